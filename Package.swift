@@ -16,32 +16,37 @@ let log: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
 let x509: Target.Dependency = .product(name: "X509", package: "swift-certificates")
+let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 
 func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
     .target(name: name, dependencies: dependencies, resources: resources, swiftSettings: strict)
+}
+
+func program(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
+    .executableTarget(name: name, dependencies: dependencies, resources: resources, swiftSettings: strict)
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
     .testTarget(
         name: name + "Tests",
         dependencies: [.byName(name: name), "NodeTesting"] + dependencies,
-        exclude: [],
         resources: resources,
         swiftSettings: strict
     )
 }
 
-// From the words of the API at the bottom to the three programs at the top: a target imports only what stands above
-// it in this list, so the list reads as the way a cluster goes from a file to a running node.
+// The targets are listed in the order in which a cluster goes from a file to a running node. Each imports only
+// targets above it; `make check` holds that.
 let package = Package(
     name: "kopslite",
     products: [
         .executable(name: "kopslite", targets: ["KopsLite"]),
         .executable(name: "nodeup", targets: ["Nodeup"]),
         .executable(name: "protokube", targets: ["Protokube"]),
+        .library(name: "Convergence", targets: ["Convergence"]),
         .library(name: "NodeTasks", targets: ["NodeTasks"]),
         .library(name: "EtcdManager", targets: ["EtcdManager"]),
-        .library(name: "AddonManager", targets: ["AddonManager"]),
+        .library(name: "Addons", targets: ["Addons"]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -60,16 +65,17 @@ let package = Package(
         .systemLibrary(name: "CLinux"),
         .systemLibrary(name: "CMalloc"),
         .systemLibrary(name: "CSystemd", pkgConfig: "libsystemd", providers: [.apt(["libsystemd-dev"])]),
-        library("KopsModel", [crypto]),
-        library("Fetch", ["CCurl", "KopsModel", crypto, system]),
+        library("Core", [crypto]),
+        library("HTTP", ["CCurl", "Core", crypto, system]),
+        library("ClusterAPI", ["Core"]),
         library("PKI", [asn1, crypto, x509]),
-        library("StateStore", ["KopsModel", crypto, system]),
-        library("ObjectStores", ["Fetch", "KopsModel", "StateStore", crypto, cryptoExtras, system]),
-        library("NodeOS", ["CLinux", "CSystemd", "KopsModel", crypto, subprocess, system]),
-        library("NodeTasks", ["KopsModel", "NodeOS", "PKI", collections, system]),
-        library(
-            "NodeBuilders",
-            ["KopsModel", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
+        library("StateStore", ["ClusterAPI", "Core", crypto, system]),
+        library("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras]),
+        library("Convergence", ["Core", collections]),
+        library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
+        library("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", subprocess, system]),
+        library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
+        library("NodeBuilders", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [
                 .embedInCode("Builders/ControlPlane/protokube.service"),
                 .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
@@ -77,85 +83,37 @@ let package = Package(
                 .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
             ]
         ),
-        library("KubeAPI", ["Fetch", "KopsModel"]),
-        library("AddonManager", ["KopsModel", "KubeAPI"]),
-        library("EtcdManager", ["Fetch", "KopsModel", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
-        library("Clouds", ["KopsModel", "NodeOS", "NodeTasks", subprocess, system]),
-        library("NodeTesting", ["CLinux", "Fetch", "KopsModel", "NodeOS", "NodeTasks", "StateStore", system]),
-        library("EtcdSimulation", ["EtcdManager", "KopsModel", "NodeOS", "NodeTesting"]),
-        .executableTarget(
-            name: "SimulateEtcd",
-            dependencies: ["EtcdManager", "EtcdSimulation", argumentParser],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "Nodeup",
-            dependencies: [
-                "Fetch", "KopsModel", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "StateStore",
-                argumentParser, log, system,
-            ],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "Protokube",
-            dependencies: [
-                "AddonManager", "CMalloc", "EtcdManager", "Fetch", "KopsModel", "KubeAPI", "NodeBuilders", "NodeOS",
-                "NodeTasks",
-                "ObjectStores",
-                "PKI", "StateStore", argumentParser, log, system,
-            ],
-            swiftSettings: strict
-        ),
-        .executableTarget(
-            name: "KopsLite",
-            dependencies: [
-                "Clouds", "EtcdManager", "Fetch", "KopsModel", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores",
-                "PKI",
-                "StateStore",
-                argumentParser, log, system, .product(name: "Yams", package: "Yams"),
-            ],
-            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")],
-            swiftSettings: strict
-        ),
-        tests("KopsModel", [], resources: [.copy("Golden")]),
-        tests("Fetch", ["KopsModel", subprocess, system]),
-        tests("PKI", [crypto, subprocess, system]),
-        tests("StateStore", ["KopsModel", subprocess, system]),
-        tests("ObjectStores", ["Fetch", "KopsModel", "StateStore", subprocess, system]),
-        tests("NodeOS", ["CSystemd", subprocess, system]),
-        tests("NodeTasks", ["KopsModel", "NodeOS", "PKI", system], resources: [.copy("Golden")]),
-        tests(
-            "NodeBuilders",
-            ["KopsModel", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
+        library("KubeAPI", ["Core", "HTTP"]),
+        library("Addons", ["Core", "HTTP", "KubeAPI"]),
+        library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
+        library("NodeTesting", ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system]),
+        library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"]),
+        program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser]),
+        program("Nodeup", ["ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "StateStore", argumentParser, system]),
+        program("Protokube", ["Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "StateStore", argumentParser, log, system]),
+        program("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "StateStore", argumentParser, system, yams],
+            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]),
+        tests("ClusterAPI", ["Core"], resources: [.copy("Golden")]),
+        tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
+        tests("PKI", [subprocess, system]),
+        tests("StateStore", ["ClusterAPI", "Core", subprocess, system]),
+        tests("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", subprocess, system]),
+        tests("NodeOS", ["CSystemd", "Core", subprocess, system]),
+        tests("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system], resources: [.copy("Golden")]),
+        tests("NodeBuilders", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [.copy("Golden")]
         ),
-        tests(
-            "Nodeup",
-            [
-                "KopsModel", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore", argumentParser, system,
-            ]
+        tests("Nodeup", ["ClusterAPI", "Convergence", "Core", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore", argumentParser, system]
         ),
-        tests("KubeAPI", ["Fetch", "KopsModel", "PKI", subprocess, system]),
-        tests("AddonManager", ["Fetch", "KopsModel", "KubeAPI"]),
-        tests(
-            "EtcdManager",
-            ["EtcdSimulation", "Fetch", "KopsModel", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess, system],
+        tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
+        tests("Addons", ["Core"]),
+        tests("EtcdManager", ["ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess, system],
             resources: [.copy("Golden")]
         ),
-        tests("Clouds", ["KopsModel", "NodeOS", "NodeTasks", subprocess, system]),
-        tests(
-            "Protokube",
-            [
-                "AddonManager", "EtcdManager", "Fetch", "KopsModel", "NodeBuilders", "NodeOS", "StateStore",
-                argumentParser, log, system,
-            ]
+        tests("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", system]),
+        tests("Protokube", ["Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "StateStore", argumentParser, log, system]
         ),
-        tests(
-            "KopsLite",
-            [
-                "Clouds", "EtcdManager", "Fetch", "KopsModel", "NodeBuilders", "NodeOS", "PKI", "StateStore",
-                argumentParser, system,
-            ],
+        tests("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "PKI", "StateStore", argumentParser, system],
             resources: [.copy("Golden")]
         ),
     ],

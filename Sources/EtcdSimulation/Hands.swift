@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import NodeOS
 
 /// One life of a machine's process; everything it does to the world waits for its turn.
 struct Hands: Sendable {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import NodeOS
 
 /// A machine's own disk and etcd process.
 struct SimulatedHost: MemberHost {

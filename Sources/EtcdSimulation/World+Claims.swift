@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import KopsModel
-import NodeOS
+import ClusterAPI
 
 /// Claims to volumes.
 extension World {

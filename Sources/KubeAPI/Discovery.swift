@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 
 /// Maps kinds to a server's resources, and asks the server again only about unknown kinds.
 actor Discovery {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Fetch
-public import KopsModel
+public import Core
+public import HTTP
 
 /// A client for a Kubernetes API server.
 ///

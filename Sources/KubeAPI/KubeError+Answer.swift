@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import HTTP
 import FoundationEssentials
 
 extension KubeError {

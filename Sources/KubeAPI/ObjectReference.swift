@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import KopsModel
+public import Core
 
 /// Identifies an object of the API.
 public struct ObjectReference: Sendable, Hashable, CustomStringConvertible {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import SystemPackage
 
 extension LiveNode {

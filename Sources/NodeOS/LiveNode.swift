@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import SystemPackage
 
 /// A real machine, or a directory tree that will become the root of one.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
+import NodeOS
 public import SystemPackage
 
 extension FakeMachine {

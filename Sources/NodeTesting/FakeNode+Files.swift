@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
+import Core
 public import NodeOS
 public import SystemPackage
 

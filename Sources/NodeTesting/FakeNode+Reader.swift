@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
+import ClusterAPI
+import Core
 public import NodeOS
 public import SystemPackage
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
-internal import NodeOS
-internal import SystemPackage
+import ClusterAPI
+import Core
+import NodeOS
+import SystemPackage
 
 extension FakeNode: ContractNode {
     /// The machine's state; keys and certificates are only marked as present, since their bytes are random.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import NodeOS
-internal import SystemPackage
+import SystemPackage
 
 extension FakeNode {
     /// See ``NodeReader/unit(named:)``.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import NodeOS
-internal import SystemPackage
+import SystemPackage
 
 /// Thrown by a ``FakeNode`` at the write at which it crashes, and by every call after that.
 public struct FakeCrash: Error, Equatable, CustomStringConvertible {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import Fetch
-public import NodeOS
+public import Core
+import HTTP
 
 /// A row in a table of faults: what is broken, and what the failure must say.
 ///

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import Glibc
+import Glibc
 
 extension FaultyThread {
     /// Injects the fault into the calling thread; returns an errno(3), or 0 on success.

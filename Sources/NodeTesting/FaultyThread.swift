@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import Glibc
-internal import Synchronization
+import Glibc
+import Synchronization
 
 /// A thread on which the kernel refuses certain operations, while all other threads work normally.
 ///

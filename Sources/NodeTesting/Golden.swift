@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Compares texts with files stored beside the tests.
 public enum Golden {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
-internal import NodeTasks
+import Convergence
+import FoundationEssentials
+import NodeTasks
 
 /// A reproducible source of randomness; its description belongs in every failure message.
 public struct Seeded: RandomNumberGenerator, Sendable, CustomStringConvertible {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import Synchronization
+import Synchronization
 
 /// A clock on which sleeping returns at once and advances the time, so that hours of waiting pass instantly.
 public final class SimulatedClock: Clock, Sendable {

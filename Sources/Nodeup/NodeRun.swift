@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Convergence
+import Core
+import HTTP
 import FoundationEssentials
 import Glibc
-import KopsModel
+import ClusterAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks

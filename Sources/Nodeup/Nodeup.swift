@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
 import Glibc
-import KopsModel
 import NodeOS
 
 /// Converges a machine to its declared state.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
-import NodeOS
 import SystemPackage
 
 /// Prevents two runs from converging the same tree at once; the kernel releases the lock when the process ends.

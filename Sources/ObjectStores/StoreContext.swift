@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Fetch
+public import HTTP
 public import FoundationEssentials
 
 /// The dependencies of a store that is accessed over the network.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import KopsModel
+import Core
 
 /// Runs etcd, the API server and the add-ons of a control-plane machine.
 @main

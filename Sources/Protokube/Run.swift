@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
+import Addons
 import EtcdManager
-import Fetch
+import HTTP
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import Logging
 import NodeBuilders
 import NodeOS
@@ -76,7 +76,7 @@ struct Run: Sendable {
             NodeLabelsStep(nodeState: nodeState, api: api, decides: decides),
             AddonsStep(
                 source: AddonSource(nodeState: nodeState, clusterState: clusterState),
-                applier: AddonApplier(target: api, clock: clock, patience: .init(total: .seconds(20))),
+                applier: AddonApplier(target: api, clock: clock),
                 stopwatch: Stopwatch(clock),
                 follows: { await reporter.follows(generation: $0, despite: $1) }
             ),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import Fetch
-import KopsModel
+import HTTP
+import ClusterAPI
 import Logging
 import NodeBuilders
 import NodeOS

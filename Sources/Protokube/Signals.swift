@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
 import Dispatch
 import Glibc
 import Logging
-import NodeOS
 
 /// The signals that ask the program to stop.
 enum Signals {

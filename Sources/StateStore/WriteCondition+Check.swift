@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Core
 
 extension WriteCondition {
     func check(_ key: StoreKey, found: ObjectVersion?) throws(StoreError) {

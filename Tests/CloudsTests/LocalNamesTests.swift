@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import Core
 import Testing
 
 @testable import Clouds

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 import Glibc
-import NodeOS
 import NodeTesting
 import SystemPackage
 

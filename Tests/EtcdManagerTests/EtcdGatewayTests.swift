@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
-import Fetch
+import HTTP
 import Testing
 
 /// How responses of different releases are interpreted.

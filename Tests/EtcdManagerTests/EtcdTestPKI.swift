@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
-import Fetch
+import HTTP
 import FoundationEssentials
 import NodeOS
 import PKI

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
-import NodeOS
+import Core
+import HTTP
 import Synchronization
 import Testing
 

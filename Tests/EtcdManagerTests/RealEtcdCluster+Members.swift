@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
-import Fetch
+import HTTP
 
 extension RealEtcdCluster {
     /// Adds a learner as soon as etcd allows it, which is when all members have been connected for five seconds.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import Fetch
+import HTTP
 import FoundationEssentials
 import Glibc
 import NodeOS

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import KopsModel
 import NodeOS
 import NodeTasks
 import SystemPackage

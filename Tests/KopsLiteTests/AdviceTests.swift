@@ -2,7 +2,7 @@
 import Clouds
 import EtcdManager
 import Foundation
-import KopsModel
+import ClusterAPI
 import StateStore
 import Testing
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
-import KopsModel
+import ClusterAPI
 import Testing
 
 @testable import KopsLite

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import StateStore
 import Testing
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import KopsModel
+import ClusterAPI
 import Testing
 
 @testable import KopsLite

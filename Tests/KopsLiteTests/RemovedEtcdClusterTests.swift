@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
 import StateStore
 import Testing
 

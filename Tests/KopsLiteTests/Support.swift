@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Fetch
+import Core
+import HTTP
 import Foundation
-import KopsModel
+import ClusterAPI
 import StateStore
 import Synchronization
 import SystemPackage

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import Foundation
 import Testing
 
 @testable import KopsLite
-@testable import KopsModel
+@testable import ClusterAPI
 
 /// Sets every field of kops' API in a valid cluster: each one either has an effect or is refused by name.
 struct SurfaceTests {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import Foundation
-import KopsModel
+import ClusterAPI
 import NodeBuilders
 import PKI
 import StateStore

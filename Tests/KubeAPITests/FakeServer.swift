@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import FoundationEssentials
-import KopsModel
 import SystemPackage
 
 /// A fake API server with a few kinds.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import FoundationEssentials
 import Glibc
-import KopsModel
 import KubeAPI
 import PKI
 import Subprocess

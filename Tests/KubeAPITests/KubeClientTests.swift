@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
-import KopsModel
+import Core
+import HTTP
 import KubeAPI
 import Testing
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Core
 import NodeBuilders
-import NodeOS
 import Testing
 
 @Suite struct AddonTests {

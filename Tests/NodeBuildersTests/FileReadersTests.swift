@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Convergence
+import Core
 import PKI
 import SystemPackage
 import Testing

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 import NodeBuilders
-import NodeOS
 import Testing
 
 @Suite struct KubernetesReleaseTests {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Convergence
+import Core
 import NodeBuilders
-import NodeOS
 import NodeTasks
 import SystemPackage
 import Testing

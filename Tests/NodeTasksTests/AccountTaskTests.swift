@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 import NodeTesting
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// Users and their groups.

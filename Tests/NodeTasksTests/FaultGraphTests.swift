@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Convergence
+import Core
 import NodeTasks
 import NodeTesting
 import Testing

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
-import KopsModel
+import ClusterAPI
 import NodeOS
 import NodeTasks
 import NodeTesting

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
 import Glibc
 import NodeOS
 import NodeTasks
@@ -8,7 +9,7 @@ import Testing
 
 /// Injects faults into a real tree and checks the class, code and remedy that a run reports.
 ///
-/// NodeOSTests has the tables for systemd, packages, images and mounts, FetchTests the one for downloads.
+/// NodeOSTests has the tables for systemd, packages, images and mounts, HTTPTests the one for downloads.
 @Suite(.enabled(if: isRoot, "mounts and owners need root"))
 struct FaultTableTests {
     static let rows = disks + obstacles + links + sources + contents + kernel + accounts

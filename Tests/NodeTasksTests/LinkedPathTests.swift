@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 import NodeTesting
 import PKI
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// Files and directories that others have moved, with a symbolic link in their old place.

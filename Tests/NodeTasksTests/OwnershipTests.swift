@@ -5,6 +5,7 @@ import PKI
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// What counts as created by a list, on machines where some of it is already there.

@@ -5,6 +5,7 @@ import PKI
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// In which order objects go that a list no longer has, and which of them stay.

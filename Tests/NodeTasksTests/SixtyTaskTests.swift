@@ -4,6 +4,7 @@ import NodeTesting
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// A run of sixty tasks with journal and ownership record, killed before and after every single write.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeTasks
+import Convergence
 import Synchronization
+
+@testable import NodeTasks
 
 /// A target that records what was done to it, for tests of the engine alone.
 final class Ledger: Sendable {
@@ -73,5 +75,5 @@ struct StubTask: ConvergentTask {
 typealias StubGraph = TaskGraph<Ledger, Ledger>
 
 extension TaskGraph where Reader == Ledger, Writer == Ledger {
-    init(stubs: [StubTask]) throws { try self.init(declared: stubs.map { $0 as any ConvergentTask<Ledger, Ledger> }) }
+    init(stubs: [StubTask]) throws { try self.init(declared: stubs.map { $0 as any ConvergentTask<Ledger, Ledger> }, claims: stubs.map(\.claims)) }
 }

@@ -4,6 +4,7 @@ import NodeTesting
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// Kernel settings in every notation that people and the kernel use.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
+import Core
 import FoundationEssentials
-import NodeOS
 import NodeTasks
 import NodeTesting
 import Testing

@@ -4,6 +4,7 @@ import NodeTesting
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// Sockets, timers and the like in one list with the units that they start on demand.

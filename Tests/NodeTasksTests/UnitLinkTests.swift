@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 import NodeTesting
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// The links that enable a unit follow its unit file, whoever in the list writes that.

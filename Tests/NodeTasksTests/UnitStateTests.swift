@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 import NodeTesting
 import SystemPackage
 import Testing
 
+@testable import Convergence
 @testable import NodeTasks
 
 /// Every state of a unit file known to systemd, combined with everything that can be declared for the unit.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
-import NodeOS
 import NodeTasks
 import NodeTesting
 import StateStore

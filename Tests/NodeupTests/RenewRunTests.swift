@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
-import NodeOS
 import NodeTesting
 import PKI
 import StateStore

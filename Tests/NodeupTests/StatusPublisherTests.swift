@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
 import NodeTasks
 import NodeTesting

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
+import Addons
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
-import NodeOS
 import NodeTesting
 import StateStore
 import SystemPackage

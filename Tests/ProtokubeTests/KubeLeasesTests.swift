@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import FoundationEssentials
-import KopsModel
 import KubeAPI
 import NodeBuilders
-import NodeOS
 import NodeTesting
 import Synchronization
 import SystemPackage

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import Logging
 import NodeBuilders
 import NodeOS

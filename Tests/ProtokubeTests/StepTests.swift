@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
+import Addons
+import Core
 import EtcdManager
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
-import NodeOS
 import NodeTesting
 import StateStore
 import SystemPackage

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeTesting
 import Synchronization
 import Testing
@@ -121,7 +123,7 @@ import Testing
                 author: "a@b",
                 message: "m",
                 trust: [key.trusted],
-                objects: objects.mapValues(sha256)
+                objects: objects.mapValues(\.sha256)
             )
         )
         let head = try GenerationHead(

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
-import NodeTasks
+import Core
 public import SystemPackage
 
 /// A cloud on this host: machines are systemd-nspawn containers, and volumes are loop devices.

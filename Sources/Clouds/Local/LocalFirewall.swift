@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import Core
 
 /// The packet filter rules of a cluster, which allow and masquerade outgoing traffic.
 ///

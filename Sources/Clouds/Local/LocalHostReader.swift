@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 import Glibc
-import KopsModel
-import NodeOS
+import ClusterAPI
 import SystemPackage
 
 /// Read-only access to a cluster, through this host's files and kernel.

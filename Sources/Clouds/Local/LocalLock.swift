@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
-import NodeOS
 import SystemPackage
 
 enum LocalLock {

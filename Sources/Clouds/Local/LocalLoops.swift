@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import Core
 import SystemPackage
 
 /// A loop device in use (loop(4)).

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
-import NodeTasks
+import ClusterAPI
+import Convergence
+import Core
 import SystemPackage
 
 /// An existing and running machine.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
-import NodeTasks
+import Convergence
+import Core
 
 /// The machines' bridge, the host's address on it, and masquerading.
 struct LocalNetworkTask: LocalTask {

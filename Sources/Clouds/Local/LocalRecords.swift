@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
-import KopsModel
-import NodeOS
+import ClusterAPI
 import SystemPackage
 
 /// The record of a cluster's network, in `network.json`.

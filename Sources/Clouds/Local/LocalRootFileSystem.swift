@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 import SystemPackage
 
 /// Creates a machine's root file system: the machine's own files in an overlay on top of the base.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
-import NodeTasks
+import Convergence
+import Core
 
 /// A task that changes this host as a cloud.
 protocol LocalTask: ConvergentTask where Reader == LocalHostReader, Writer == LocalHost, Step: LocalStep {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
-import NodeTasks
+import Convergence
+import Core
 import SystemPackage
 
 /// A volume: a sparse image file with a record of its labels; only deleting the cluster removes it.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
-import KopsModel
-import NodeOS
 import Synchronization
 
 /// Recent failures of backup work, which delay the next attempt; one instance lives as long as the process.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
-import NodeOS
 
 /// Backups that operators request and the leader takes.
 public struct RequestedBackups: Sendable {

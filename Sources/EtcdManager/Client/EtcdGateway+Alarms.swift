@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import NodeOS
+public import Core
 
 /// An alarm raised by a member: etcd rejects writes until it is disarmed, while members otherwise seem healthy.
 public struct EtcdAlarm: Sendable, Equatable {

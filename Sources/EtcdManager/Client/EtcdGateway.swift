@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Fetch
+public import HTTP
 import FoundationEssentials
 
 /// etcd's JSON API over HTTPS, which every member serves next to gRPC.

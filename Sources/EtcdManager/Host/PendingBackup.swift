@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 /// Takes and tests backups before risky steps in the background: a pass that waited for one would outlast its lease.
 public actor PendingBackup {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Core
 public import FoundationEssentials
-public import NodeOS
 public import StateStore
 
 /// The backups in a state store, as the manager's decisions need them.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 
 /// Problems that only an operator can solve, reported as failures.
 extension EtcdAgent {

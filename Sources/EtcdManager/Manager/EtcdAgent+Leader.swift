@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 
 /// What a machine does for the whole cluster while it holds the lease.
 extension EtcdAgent {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
 
 /// What a machine does for its own member.
 extension EtcdAgent {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 
 /// What a leader starts when no operation is under way, most important first.
 extension LeaderStep {

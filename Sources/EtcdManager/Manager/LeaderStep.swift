@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import KopsModel
+public import ClusterAPI
 
 /// The next thing a leader does: one change of the record, or one call to etcd.
 public enum LeaderStep: Sendable, Equatable {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import NodeOS
+public import Core
 
 /// The machine that a member's volume is attached to, as the manager uses it.
 public protocol MemberHost: Sendable {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 
 /// The problems of a member with a running etcd that an operator has to solve, and their messages.
 struct MemberProblem: Sendable {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 /// Follows the health of this machine's member from pass to pass, and reports only what does not pass by itself.
 struct MemberWatch: Sendable {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 
 extension SafetyRules {
     /// Rules that keep data from a release of etcd that cannot take it over.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 extension EtcdMigration {
     /// The number of concurrent transactions.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 /// Copies a running cluster's version 2 keys to version 3, which Kubernetes uses from 1.13 on.
 ///

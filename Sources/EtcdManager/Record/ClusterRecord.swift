@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import KopsModel
+public import ClusterAPI
 
 /// What the machines have agreed on about an etcd cluster: its members, their data, and the operation under way.
 ///

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import KopsModel
+public import ClusterAPI
 
 /// A machine's report on the member whose volume it has; only that machine writes it.
 ///

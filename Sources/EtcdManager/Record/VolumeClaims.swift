@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package import KopsModel
+package import ClusterAPI
 
 /// Which machine has which volume of an etcd cluster.
 ///

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import Core
 
 /// A release of etcd, as far as its flags differ.
 public struct EtcdRelease: Sendable, Equatable {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 /// The member that a volume belongs to, and all members, as given by its label.
 ///

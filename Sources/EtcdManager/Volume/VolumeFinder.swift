@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
-public import KopsModel
+public import ClusterAPI
 public import NodeOS
 public import SystemPackage
 

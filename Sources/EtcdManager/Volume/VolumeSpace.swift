@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
-import NodeOS
 public import SystemPackage
 
 /// The space on a member's volume, and how much of it the database may use.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import Foundation
-import KopsModel
+import ClusterAPI
 import NodeOS
 import StateStore
 import SystemPackage

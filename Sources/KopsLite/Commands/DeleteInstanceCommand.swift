@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Clouds
-import KopsModel
+import ClusterAPI
 import StateStore
 
 struct DeleteInstanceCommand: SessionCommand {

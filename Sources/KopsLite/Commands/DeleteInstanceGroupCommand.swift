@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Clouds
-import KopsModel
+import ClusterAPI
+import Core
 import StateStore
 
 struct DeleteInstanceGroupCommand: SessionCommand {

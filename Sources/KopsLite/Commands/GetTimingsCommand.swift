@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Clouds
+import Core
 import Foundation
-import KopsModel
+import ClusterAPI
 
 struct GetTimings: SessionCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import KopsModel
+import ClusterAPI
+import Core
 import StateStore
 
 struct StateOption: ParsableArguments {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import KopsModel
+import ClusterAPI
 import StateStore
 
 struct PreflightCommand: SessionCommand {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import KopsModel
+import Core
 
 struct Root: ParsableCommand {
     static let configuration = CommandConfiguration(

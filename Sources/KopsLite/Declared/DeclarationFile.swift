@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Core
 import StateStore
 
 /// Specs from files, which are checked together so that all problems are reported at once.

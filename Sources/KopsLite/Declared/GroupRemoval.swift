@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
 
 /// Removes instance groups from a cluster's specs, with the etcd members on their machines.
 struct GroupRemoval {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import KopsModel
+import ClusterAPI
 
 /// What `get drift` shows: machines grouped by drift, and those whose state is unknown.
 struct DriftView: Equatable {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import FoundationEssentials
-import KopsModel
 
 /// Chooses the backup to restore: the newest without a known problem, tested or not.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
 import EtcdManager
-import NodeOS
 
 struct EtcdBackupCommand: SessionCommand {
     static let configuration = CommandConfiguration(

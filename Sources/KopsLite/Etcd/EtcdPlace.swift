@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// One etcd cluster's records and backups in the state store.

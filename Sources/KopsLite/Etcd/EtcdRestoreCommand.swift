@@ -2,7 +2,7 @@
 import ArgumentParser
 import EtcdManager
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import StateStore
 
 struct EtcdRestoreCommand: SessionCommand {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// What the store knows of an etcd member: its last report, which remains when its machine is gone, and the state of

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import FoundationEssentials
-import KopsModel
 
 /// The steps of a restore, shown to the operator before it starts.
 struct RestorePlan {

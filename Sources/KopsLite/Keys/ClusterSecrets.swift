@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
-import KopsModel
-import NodeOS
+import ClusterAPI
 import PKI
 import StateStore
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 import StateStore
 
 /// Notes that an operator has deleted a secret, which distinguishes it from one that the store has lost.

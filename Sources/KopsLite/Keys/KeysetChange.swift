@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
 import Foundation
-import KopsModel
-import NodeOS
+import ClusterAPI
 import PKI
 import StateStore
 

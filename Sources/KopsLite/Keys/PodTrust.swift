@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
-import KopsModel
 
 /// Whether running pods trust a new CA certificate, according to the API server.
 ///

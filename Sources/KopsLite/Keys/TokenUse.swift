@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
-import KopsModel
 import PKI
 
 /// Who still uses tokens signed by a keypair of the keyset `service-account`.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import Foundation
-import KopsModel
-import NodeOS
+import ClusterAPI
 import StateStore
 
 /// Checks everything a cluster's machines will need before they exist: each role's reads and writes, and every

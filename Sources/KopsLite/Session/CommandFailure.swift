@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 import StateStore
 
 /// An error that ends a command.

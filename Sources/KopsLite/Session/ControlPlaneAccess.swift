@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import Foundation
-import KopsModel
+import ClusterAPI
 import KubeAPI
-import NodeOS
 import PKI
 import StateStore
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Fetch
+import HTTP
 import Foundation
-import KopsModel
+import ClusterAPI
 import ObjectStores
 import StateStore
 import SystemPackage

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import Foundation
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// Everything outside the program that commands use, so that tests can replace it.

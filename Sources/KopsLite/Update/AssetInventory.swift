@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import Foundation
-import KopsModel
+import ClusterAPI
 import NodeBuilders
-import NodeOS
 
 /// Every file that a cluster's machines download, as found in its file repository.
 struct AssetInventory {

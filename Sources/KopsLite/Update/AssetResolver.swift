@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import Foundation
-import KopsModel
-import NodeOS
+import ClusterAPI
 
 /// Finds a release's files in a file repository, and pins their digests when a generation is created.
 ///

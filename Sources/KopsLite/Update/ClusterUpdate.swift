@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Fetch
+import Core
+import HTTP
 import Foundation
-import KopsModel
+import ClusterAPI
 import NodeBuilders
-import NodeOS
 import StateStore
 
 /// Updates a cluster to match its specs: keys, a generation for its nodes, and machines.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// The configuration that machines currently have, by instance group.

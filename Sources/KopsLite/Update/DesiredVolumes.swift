@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import KopsModel
+import ClusterAPI
 
 /// The volumes for a cluster's etcd members.
 struct DesiredVolumes {

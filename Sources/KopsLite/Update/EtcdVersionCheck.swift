@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import KopsModel
-import NodeOS
+import ClusterAPI
 import StateStore
 
 /// Refuses etcd releases that cannot read the existing data.

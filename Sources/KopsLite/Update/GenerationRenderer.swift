@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
-import KopsModel
+import ClusterAPI
 import NodeBuilders
 
 /// Turns a cluster's completed specs into the objects of a generation.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Core
 
 /// Refuses changes that existing machines cannot apply in place.
 struct InPlaceCheck {

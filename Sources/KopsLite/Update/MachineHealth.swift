@@ -2,7 +2,7 @@
 import Clouds
 import EtcdManager
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 
 /// The state of machines according to their cloud and their last reports.
 struct MachineHealth: Sendable {

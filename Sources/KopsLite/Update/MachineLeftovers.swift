@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// What a deleted machine leaves behind: its reports, the address of its API server, its etcd member's report and its

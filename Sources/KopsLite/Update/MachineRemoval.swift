@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import EtcdManager
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// Machines that are no longer declared, and the etcd members that leave before the machines are deleted.

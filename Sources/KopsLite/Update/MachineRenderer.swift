@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import Foundation
-import KopsModel
-import NodeOS
+import ClusterAPI
 import StateStore
 
 /// Turns a cluster's instance groups into machines for its cloud.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import NodeOS
 import StateStore
 
 /// Waits for members to leave etcd, which the machines take care of once they know the new list of members.

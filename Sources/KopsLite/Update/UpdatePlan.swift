@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import Foundation
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// The changes that an update would make, and everything that is needed to make them.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
 
 /// Runs an update and prints its progress as kops does.
 struct UpdateReport {

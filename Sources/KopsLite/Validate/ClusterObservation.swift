@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import EtcdManager
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import StateStore
 
 /// Everything `validate` needs to know, read once.

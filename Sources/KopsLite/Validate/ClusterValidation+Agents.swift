@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 
 extension ClusterValidation {
     /// Agents that have failed, are retrying or have stopped reporting, and unreadable reports.

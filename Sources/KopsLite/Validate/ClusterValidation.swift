@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import EtcdManager
-import KopsModel
+import ClusterAPI
 
 /// Decides whether a cluster works, based on an observation.
 ///

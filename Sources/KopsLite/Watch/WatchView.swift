@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 
 /// What `watch` shows: a row for each machine that is declared or has reported.
 struct WatchView: Equatable {

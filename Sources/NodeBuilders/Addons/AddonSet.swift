@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import KopsModel
-import NodeOS
+public import ClusterAPI
+public import Core
 
 /// The objects that every cluster needs before it can run any other pods, as protokube applies them.
 public enum AddonSet {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 
 /// The permissions with which a machine that has the bootstrap token becomes a node.
 ///

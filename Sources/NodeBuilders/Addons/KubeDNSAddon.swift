@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Core
 
 /// The cluster's DNS, with the same layout as CoreDNS' own deployment, so that its image can be replaced by any CoreDNS
 /// image.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 
 /// Building blocks for the objects of several add-ons.
 enum Manifest {

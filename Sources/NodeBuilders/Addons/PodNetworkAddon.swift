@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Core
 import SystemPackage
 
 /// The pod network, which writes each node's CNI configuration and keeps routes to the pods of all other nodes.

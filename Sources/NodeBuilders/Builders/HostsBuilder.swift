@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 import NodeTasks
 
 /// The names that a node must resolve before there is any DNS: the API server's and its own.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Convergence
+import Core
 import NodeTasks
 
 /// Container images from archives; an image without an asset is pulled from its registry when a pod needs it.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import ClusterAPI
+import Convergence
+import Core
 import NodeTasks
 import SystemPackage
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 
 /// A control-plane component that kubelet runs from a file: a single container on the host network, with read-only
 /// access to one directory of the machine.

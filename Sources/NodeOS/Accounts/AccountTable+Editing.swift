@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// What useradd(8) and its relatives do, for a root directory in which they cannot run.
 extension AccountTable {

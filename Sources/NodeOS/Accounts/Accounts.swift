@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 /// Users and groups: changed with the system's own programs on the machine, by editing files below another root.

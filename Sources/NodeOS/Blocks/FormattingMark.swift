@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 /// Records that a blank device is being formatted, so that a half-made file system is known to be ours after a crash.

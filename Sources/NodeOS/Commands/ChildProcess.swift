@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Core
 import Glibc
 import Synchronization
 public import SystemPackage

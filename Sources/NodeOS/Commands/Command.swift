@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Core
 
 /// A program and its arguments; no shell is involved, so nothing is quoted or expanded.
 public struct Command: Sendable, Equatable, CustomStringConvertible {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Crypto
 import Glibc
-import KopsModel
 import SystemPackage
 
 extension FileTree {

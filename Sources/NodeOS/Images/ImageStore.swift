@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 /// The images of a container runtime, managed with its own client: `docker`, or `ctr` for containerd.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// Decides which packages can be removed without taking others along that were not asked to go.
 struct PackageRemoval: Sendable, Equatable {

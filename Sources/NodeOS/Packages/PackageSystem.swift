@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// A distribution's package manager; runs one transaction at a time.
 protocol PackageSystem: Sendable {

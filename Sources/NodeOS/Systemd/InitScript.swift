@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import SystemPackage
+import Core
+import SystemPackage
 
 /// A script in `/etc/init.d`, for which systemd generates a unit (systemd-sysv-generator(8)).
 ///

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CSystemd
+import Core
 
 /// The service manager, called over D-Bus (org.freedesktop.systemd1(5)).
 ///

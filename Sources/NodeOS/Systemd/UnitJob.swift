@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CSystemd
+import Core
 import Glibc
 
 /// The results of jobs that finish while a connection is listening, by object path.

@@ -118,18 +118,3 @@ extension FilePath {
     /// The path with a terminating null; unlike ``string`` it preserves every byte.
     var cString: [CChar] { withPlatformString { Array(UnsafeBufferPointer(start: $0, count: strlen($0) + 1)) } }
 }
-
-extension String {
-    /// Whether both have the same bytes; `==` also treats two spellings of a letter as equal.
-    public func isSpelled(like other: String) -> Bool {
-        var (left, right) = (self, other)
-        return left.withUTF8 { left in
-            right.withUTF8 { right in
-                guard let first = left.baseAddress, let second = right.baseAddress else {
-                    return left.count == right.count
-                }
-                return left.count == right.count && memcmp(first, second, left.count) == 0
-            }
-        }
-    }
-}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
-internal import NodeOS
+import Convergence
+import FoundationEssentials
+import NodeOS
 
 /// One line of a run's journal, encoded as JSON.
 enum JournalEntry: Codable, Equatable {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
-public import NodeOS
+public import Convergence
+public import Core
+import FoundationEssentials
+import NodeOS
 public import SystemPackage
 
 /// Records on the machine what a run intended and did, so that a power failure leaves no doubt.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
-internal import KopsModel
-internal import NodeOS
-internal import SystemPackage
+import Core
+import FoundationEssentials
+import ClusterAPI
+import NodeOS
+import SystemPackage
 
 /// What the runs of one list declared and created; only what they created may be removed once the list no longer has
 /// it.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
-internal import NodeOS
-internal import SystemPackage
+import Convergence
+import FoundationEssentials
+import NodeOS
+import SystemPackage
 
 /// Creates the tasks that remove what a list created but no longer declares.
 enum Removal {

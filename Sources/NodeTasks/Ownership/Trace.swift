@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
-internal import NodeOS
-internal import PKI
-internal import SystemPackage
+import ClusterAPI
+import Core
+import NodeOS
+import PKI
+import SystemPackage
 
 /// What tells an object from another one of the same name that somebody has put in its place.
 struct Trace: Sendable, Equatable {

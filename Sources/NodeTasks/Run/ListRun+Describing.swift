@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
+import Convergence
+import NodeOS
 
 extension ListRun {
     /// Records what each object created by this list is now, and which of the others it needs.

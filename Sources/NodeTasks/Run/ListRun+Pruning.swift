@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
+import Convergence
+import NodeOS
 
 extension ListRun {
     /// Adds what an interrupted run intended to create but could not record, provided that it now exists.

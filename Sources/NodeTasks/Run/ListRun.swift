@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Convergence
+import Core
 public import NodeOS
 
 /// Runs a list of tasks, with a journal and a record of what it creates.

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Convergence
+import Core
 public import NodeOS
 public import SystemPackage
 

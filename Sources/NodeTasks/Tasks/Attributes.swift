@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
-internal import SystemPackage
+import Convergence
+import Core
+import NodeOS
+import SystemPackage
 
 /// Declared mode and ownership; accounts are given by name or number, since an earlier task may create them.
 public struct Attributes: Sendable, Equatable {

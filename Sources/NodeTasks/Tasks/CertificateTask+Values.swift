@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
-internal import PKI
+import FoundationEssentials
+import PKI
 
 extension CertificateFacts {
     /// Whether it matches a profile; the order of names is irrelevant.

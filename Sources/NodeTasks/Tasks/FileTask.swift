@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
+import ClusterAPI
+public import Convergence
+import Core
 public import NodeOS
 public import SystemPackage
 

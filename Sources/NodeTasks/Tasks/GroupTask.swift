@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Convergence
+import Core
 public import NodeOS
-internal import SystemPackage
+import SystemPackage
 
 /// A group of users.
 ///

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
+import Core
+import NodeOS
 
 /// The two lines of `/etc/hosts` that enclose a block.
 struct HostsMarkers {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
+public import Convergence
+import Core
+import FoundationEssentials
 public import NodeOS
 public import SystemPackage
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Convergence
 public import NodeOS
-internal import SystemPackage
+import SystemPackage
 
 /// A kernel module, loaded now and at every boot (modules-load.d(5)).
 ///

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
-internal import SystemPackage
+import NodeOS
+import SystemPackage
 
 /// A small configuration file managed by a task whose main concern is live kernel state.
 struct ManagedFile: Sendable {

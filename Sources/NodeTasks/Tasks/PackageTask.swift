@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Convergence
+import Core
 public import NodeOS
 
 /// A package of the system's package manager.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
+import Convergence
+import NodeOS
 
 /// Changes the flags of an existing mount; flags that are not declared stay.
 ///

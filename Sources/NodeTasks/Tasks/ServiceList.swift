@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import SystemPackage
+import Convergence
+import SystemPackage
 
 /// The services of a list, for which it matters what else the list declares: their unit files, and units that start
 /// each other.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
+import ClusterAPI
+import Core
 public import NodeOS
-internal import SystemPackage
+import SystemPackage
 
 extension ServiceTask {
     /// Reads the current state.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
-public import NodeOS
-internal import SystemPackage
+public import Core
+import NodeOS
+import SystemPackage
 
 extension ServiceTask {
     /// Plans the steps from the current state to the declared one.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
+public import Convergence
+import NodeOS
 public import SystemPackage
 
 extension ServiceTask {

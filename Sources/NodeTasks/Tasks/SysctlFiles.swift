@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
-internal import SystemPackage
+import NodeOS
+import SystemPackage
 
 /// The files that set kernel parameters at boot (sysctl.d(5)).
 ///

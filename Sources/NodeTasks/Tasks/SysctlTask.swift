@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Convergence
 public import NodeOS
-internal import SystemPackage
+import SystemPackage
 
 /// A kernel setting, live and at every boot (sysctl.d(5)).
 ///

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
-internal import SystemPackage
+import NodeOS
+import SystemPackage
 
 /// The links that enable a unit, compared with those that its `[Install]` section asks for.
 struct UnitLinks: Sendable, Equatable {

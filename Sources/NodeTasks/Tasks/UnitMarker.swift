@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import NodeOS
-internal import SystemPackage
+import Convergence
+import NodeOS
+import SystemPackage
 
 /// A marker in `/run` for what systemd does not remember about a unit.
 ///

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Convergence
 
 /// A kind of task that can be declared in a tasks file.
 ///

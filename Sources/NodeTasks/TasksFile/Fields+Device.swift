@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import SystemPackage
+import SystemPackage
 
 extension Fields {
     /// udev's links for the names used in fstab(5) (mount(8), "Indicating the device and filesystem").

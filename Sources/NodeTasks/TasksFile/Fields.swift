@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import KopsModel
-internal import NodeOS
-internal import SystemPackage
+import ClusterAPI
+import Core
+import NodeOS
+import SystemPackage
 
 /// The reason why a value in a tasks file is refused, with its location.
 struct InvalidValue: Error {

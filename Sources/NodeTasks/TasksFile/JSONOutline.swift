@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Checks the nesting and key names of a JSON text before it is decoded.
 ///

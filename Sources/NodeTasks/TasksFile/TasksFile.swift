@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-internal import FoundationEssentials
-internal import NodeOS
+import Convergence
+import Core
+import FoundationEssentials
 
 /// A list of tasks as JSON: `{"tasks": [{"<kind>": {…}, "id": "…", "after": ["…"]}, …]}`.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
-import KopsModel
-import NodeOS
+import ClusterAPI
 import StateStore
 
 extension AssetLock {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Convergence
+import Core
 import Glibc
-import KopsModel
+import ClusterAPI
 import NodeOS
 import NodeTasks
 import SystemPackage

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Convergence
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks

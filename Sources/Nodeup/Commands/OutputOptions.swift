@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Convergence
 import NodeTasks
 
 struct OutputOptions: ParsableArguments {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeOS
 import NodeTasks
 import SystemPackage

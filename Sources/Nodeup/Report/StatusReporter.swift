@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks

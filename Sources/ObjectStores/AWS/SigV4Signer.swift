@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Crypto
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 
 /// Signs requests with AWS Signature Version 4.
 ///

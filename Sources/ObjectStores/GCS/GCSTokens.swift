@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CryptoExtras
-import Fetch
+import HTTP
 import FoundationEssentials
 import StateStore
 

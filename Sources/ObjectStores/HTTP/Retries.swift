@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
+import Core
 import StateStore
 
 /// Retries a request after transient failures, up to four attempts with increasing delays.

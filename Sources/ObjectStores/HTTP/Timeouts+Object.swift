@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import HTTP
 
 extension Timeouts {
     /// The limits for a request with a body: a minute, plus extra time for large bodies on slow connections.

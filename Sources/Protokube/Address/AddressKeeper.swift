@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Logging
-import NodeOS
 
 /// Holds the API servers' address on this machine while it is this machine's turn, and only then.
 ///

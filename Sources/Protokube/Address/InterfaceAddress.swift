@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
-import NodeOS
 import SystemPackage
 
 /// An additional address on the interface that has the machine's own address.

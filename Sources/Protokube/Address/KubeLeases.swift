@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import FoundationEssentials
-import KopsModel
 import KubeAPI
-import NodeOS
 
 /// A Lease in this machine's API server.
 ///

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
 import EtcdManager
-import Fetch
+import HTTP
 import NodeOS
 import SystemPackage
 

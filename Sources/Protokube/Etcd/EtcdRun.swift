@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
-import Fetch
-import KopsModel
+import HTTP
+import ClusterAPI
 import Logging
 import NodeOS
 import ObjectStores

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import Fetch
+import HTTP
 import Logging
 import NodeOS
 import SystemPackage

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 
 /// Converges a list of steps in order, then keeps them converged.

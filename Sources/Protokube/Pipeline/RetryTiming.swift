@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import Core
 
 /// How long the pipeline waits: briefly while it polls for something specific, longer once only a person can help.
 struct RetryTiming: Sendable, Equatable {

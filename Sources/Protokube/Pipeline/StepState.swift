@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 /// What the pipeline knows about one step.
 ///

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 extension Failure {
     /// The failure on one line: what was attempted and why it failed, the code, the remedy.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import Logging
-import NodeOS
 
 /// Turns the progress of the pipeline into protokube's status, its log and its messages to the service manager.
 actor Reporter: PipelineReport {

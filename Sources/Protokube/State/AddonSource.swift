@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
+import Addons
+import Core
 import FoundationEssentials
-import KopsModel
+import ClusterAPI
 import NodeBuilders
 import NodeOS
 import StateStore

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
-import KopsModel
-import NodeOS
+import Addons
+import Core
 
 /// This machine's API server, as protokube's steps use it.
 protocol ControlPlaneAPI: AddonTarget {

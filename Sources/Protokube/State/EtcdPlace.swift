@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
 import EtcdManager
-import Fetch
-import KopsModel
+import HTTP
 import NodeBuilders
 import NodeOS
 import NodeTasks

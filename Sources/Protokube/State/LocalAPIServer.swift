@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
-import Fetch
-import KopsModel
+import Addons
+import ClusterAPI
+import Core
+import HTTP
 import KubeAPI
 import NodeBuilders
 import NodeOS

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import NodeBuilders
-import NodeOS
 
 /// Hands kubelet this machine's API server once etcd serves, and waits until it is ready.
 struct APIServerStep: Step {

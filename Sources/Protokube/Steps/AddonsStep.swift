@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
-import KopsModel
-import NodeOS
+import Addons
+import ClusterAPI
+import Core
 
 /// Applies the add-ons of the current generation: at once when it changes, and every few minutes to correct drift.
 struct AddonsStep: Step {

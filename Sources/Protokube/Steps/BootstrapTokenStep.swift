@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
+import Addons
+import ClusterAPI
+import Core
 import FoundationEssentials
-import KopsModel
 import NodeBuilders
-import NodeOS
 
 /// Keeps the Secret of the bootstrap token, with which workers join, in the API server.
 ///

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import NodeOS
 import StateStore
 
 /// Takes, tests and prunes the backups of an etcd cluster, on the machine that leads it.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import NodeOS
 
 /// Reports an installed etcd that is not the declared release.
 ///

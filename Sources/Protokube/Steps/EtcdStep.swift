@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import KopsModel
+import ClusterAPI
 import NodeBuilders
-import NodeOS
 
 /// Runs this machine's member of an etcd cluster, and manages the cluster while this machine leads it.
 struct EtcdStep: Step {

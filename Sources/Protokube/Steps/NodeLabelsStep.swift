@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import AddonManager
-import KopsModel
+import Addons
+import ClusterAPI
+import Core
 import NodeBuilders
-import NodeOS
 import StateStore
 
 /// Keeps the labels and taints that each instance group declares on its registered nodes.

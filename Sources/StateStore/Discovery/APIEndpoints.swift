@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import FoundationEssentials
-public import KopsModel
+public import ClusterAPI
 
 /// The addresses of a cluster's API servers: one object that control-plane machines change by compare-and-swap.
 public struct APIEndpoints: Sendable {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Crypto
 public import FoundationEssentials
-public import KopsModel
+public import ClusterAPI
 
 /// The signed pointer to a cluster's current generation, and its only mutable object.
 ///

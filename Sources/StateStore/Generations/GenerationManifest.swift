@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import KopsModel
+public import ClusterAPI
 
 /// The list of a generation's objects.
 ///

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Fetch
+import Core
+import HTTP
 import FoundationEssentials
 import NodeOS
 import StateStore

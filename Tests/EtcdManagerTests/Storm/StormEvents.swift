@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import NodeOS
 import Synchronization
 
 /// Records what the machines of a cluster do, and makes their agents crash.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
-import Fetch
+import HTTP
 import Synchronization
 
 /// A client that writes one key after another, and remembers which writes were acknowledged.

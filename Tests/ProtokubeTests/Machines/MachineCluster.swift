@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
-import Fetch
+import HTTP
 import FoundationEssentials
 import Glibc
-import KopsModel
+import ClusterAPI
 import NodeOS
 import StateStore
 import Synchronization

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
 import Glibc
-import KopsModel
+import ClusterAPI
 import NodeOS
 import SystemPackage
 import Testing

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 import NodeTesting
 import SystemPackage
 import Testing

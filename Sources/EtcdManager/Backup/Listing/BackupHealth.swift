@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
-import KopsModel
 
 /// Whether an etcd cluster is properly backed up.
 ///

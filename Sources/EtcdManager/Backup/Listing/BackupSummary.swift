@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
-import KopsModel
 
 /// A summary of an etcd cluster's backups, for `validate` and a machine's report.
 public struct BackupSummary: Codable, Sendable, Equatable {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
-import KopsModel
 
 /// The table that `kopslite etcd backups` shows.
 public enum BackupTable {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import NodeOS
+public import Core
 
 /// Why a backup cannot be restored; waiting does not help.
 public struct BackupDamage: Error, Codable, Sendable, Equatable, CustomStringConvertible {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeOS
+import Core
 
 extension BackupRecord {
     /// Checks that a release of etcd can serve the backup's data: the minor that it was taken with, or the next one.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
-import NodeOS
 
 /// A backup as listed in the store, whole or damaged.
 public struct StoredBackup: Sendable, Equatable {

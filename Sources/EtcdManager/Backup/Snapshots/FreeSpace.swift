@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
-import NodeOS
 public import SystemPackage
 
 /// Returns how many bytes can still be written below a directory.

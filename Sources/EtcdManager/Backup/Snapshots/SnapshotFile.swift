@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Crypto
-import KopsModel
-import NodeOS
 import SystemPackage
 
 /// A snapshot on this machine's disk, read and written in chunks to save memory.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Crypto
-import KopsModel
+import ClusterAPI
 import NodeOS
 public import StateStore
 public import SystemPackage

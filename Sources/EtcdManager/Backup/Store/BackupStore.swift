@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Crypto
 public import FoundationEssentials
-import KopsModel
 import NodeOS
 public import StateStore
 public import SystemPackage

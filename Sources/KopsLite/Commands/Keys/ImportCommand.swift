@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import KopsModel
-import NodeOS
+import ClusterAPI
+import Core
 import PKI
 import StateStore
 

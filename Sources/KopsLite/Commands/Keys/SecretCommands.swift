@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import KopsModel
+import Core
 import StateStore
 
 /// Which machines receive a secret.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 /// apt and dpkg: runs one transaction at a time and resumes interrupted ones.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 /// apt's package lists, updated only if they do not cover a request.

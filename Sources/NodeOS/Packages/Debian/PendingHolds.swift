@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 /// Packages that were held before a transaction changed them and have to be held again.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 /// The packages locked by dnf's versionlock plugin, from the list it reads.

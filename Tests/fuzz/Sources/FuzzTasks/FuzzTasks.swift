@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
+import Core
 import NodeOS
 import NodeTasks
 

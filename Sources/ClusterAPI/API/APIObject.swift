@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Core
+
+/// A declarable object.
+public enum APIObject: Sendable, Equatable {
+    /// A cluster.
+    case cluster(Cluster)
+    /// A group of identical machines.
+    case instanceGroup(InstanceGroup)
+    /// A public key for SSH logins.
+    case sshCredential(SSHCredential)
+
+    /// The accepted API versions; the first one is written.
+    public static let versions = ["kops.k8s.io/v1alpha2", "kops/v1alpha2"]
+
+    /// Decodes a document.
+    ///
+    /// Unsupported fields of kops' API are kept; ``ClusterCheck`` reports them.
+    ///
+    /// - Throws: ``SpecError`` with every problem.
+    public init(document: JSONValue) throws(SpecError) {
+        guard case .object = document else {
+            throw SpecError(
+                subject: "document",
+                problems: [SpecProblem(SpecPath(), "must be a map with apiVersion, kind, metadata and spec")]
+            )
+        }
+        let kind = document["kind"]?.scalarText ?? ""
+        let subject =
+            "\(kind.isEmpty ? "object" : kind) \(document["metadata"]?["name"]?.scalarText ?? "without a name")"
+        var problems: [SpecProblem] = []
+        let object = Self.decoded(document, kind: kind, into: &problems)
+        guard let object, problems.isEmpty else { throw SpecError(subject: subject, problems: problems) }
+        self = object
+    }
+
+    private static func decoded(_ document: JSONValue, kind: String, into problems: inout [SpecProblem]) -> Self? {
+        switch kind {
+        case Cluster.kind: .cluster(.read(document, into: &problems))
+        case InstanceGroup.kind: .instanceGroup(.read(document, into: &problems))
+        case SSHCredential.kind: .sshCredential(.read(document, into: &problems))
+        default: refuse(kind, into: &problems)
+        }
+    }
+
+    private static func refuse(_ kind: String, into problems: inout [SpecProblem]) -> Self? {
+        let kinds = "use Cluster, InstanceGroup or SSHCredential"
+        let message = kind.isEmpty ? "is missing" : "\"\(kind)\" is not supported"
+        problems.append(SpecProblem(SpecPath("kind"), message, remedy: kinds))
+        return nil
+    }
+
+    /// The object as it is stored and shown, including `apiVersion` and `kind`.
+    public var document: JSONValue {
+        switch self {
+        case .cluster(let object): object.encoded
+        case .instanceGroup(let object): object.encoded
+        case .sshCredential(let object): object.encoded
+        }
+    }
+
+    /// The object's metadata.
+    public var metadata: ObjectMeta {
+        get {
+            switch self {
+            case .cluster(let object): object.metadata
+            case .instanceGroup(let object): object.metadata
+            case .sshCredential(let object): object.metadata
+            }
+        }
+        set {
+            switch self {
+            case .cluster(var object):
+                object.metadata = newValue
+                self = .cluster(object)
+            case .instanceGroup(var object):
+                object.metadata = newValue
+                self = .instanceGroup(object)
+            case .sshCredential(var object):
+                object.metadata = newValue
+                self = .sshCredential(object)
+            }
+        }
+    }
+
+    /// The cluster the object belongs to; `nil` if it does not name one.
+    public var clusterName: String? {
+        if case .cluster(let cluster) = self { return cluster.metadata.name }
+        return metadata.cluster
+    }
+
+    /// The object's name in messages, such as `instancegroup/nodes`.
+    public var reference: String {
+        switch self {
+        case .cluster: "cluster/\(metadata.name)"
+        case .instanceGroup: "instancegroup/\(metadata.name)"
+        case .sshCredential: "sshcredential/\(metadata.name)"
+        }
+    }
+}

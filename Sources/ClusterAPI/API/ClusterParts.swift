@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Core
+
+/// How clients find the API server.
+public struct APIAccess: Sendable, Equatable {
+    /// By its DNS name, the only supported way.
+    public var dns: EmptyObject? = EmptyObject()
+
+    /// Creates access by DNS name.
+    public init() {}
+}
+
+extension APIAccess: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("dns", &dns)
+        fields.remedy = "the local cloud has no load balancers, use dns: {}"
+    }
+}
+
+/// An object without fields; only its presence matters.
+public struct EmptyObject: Sendable, Equatable {
+    /// Creates the object.
+    public init() {}
+}
+
+extension EmptyObject: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {}
+}
+
+/// Where files are downloaded from.
+public struct AssetSource: Sendable, Equatable {
+    /// The URL of a tree with the layout of the official release server.
+    public var fileRepository: String?
+    /// Further trees with the same files, used when the first one fails or is slow.
+    public var mirrors: [String] = []
+    /// Whether machines refuse to download from any address that is not in the generation's lock file.
+    public var sealed: Bool?
+
+    /// Creates a source of files.
+    public init(fileRepository: String? = nil) { self.fileRepository = fileRepository }
+}
+
+extension AssetSource: SpecObject {
+    init() { self.init(fileRepository: nil) }
+
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("fileRepository", &fileRepository)
+        fields.field("mirrors", &mirrors)
+        fields.field("sealed", &sealed)
+        fields.remedy = "remove it, images come from the file repository"
+    }
+}
+
+/// How requests to the API are authorized.
+public struct Authorization: Sendable, Equatable {
+    /// By RBAC, the only supported way.
+    public var rbac: EmptyObject? = EmptyObject()
+
+    /// Creates authorization by RBAC.
+    public init() {}
+}
+
+extension Authorization: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("rbac", &rbac)
+        fields.remedy = "use rbac: {}"
+    }
+}
+
+/// The cluster's DNS server.
+public struct KubeDNSSpec: Sendable, Equatable {
+    /// The DNS domain of Services; the same as `clusterDNSDomain`.
+    public var domain: String?
+    /// The number of replicas.
+    public var replicas: Int?
+    /// The address of its Service.
+    public var serverIP: IPv4Address?
+    /// The servers that resolve names outside the cluster.
+    public var upstreamNameservers: [String] = []
+
+    /// Creates settings without any field set.
+    public init() {}
+}
+
+extension KubeDNSSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("domain", &domain)
+        // Either name deploys the same CoreDNS add-on.
+        fields.fixed("provider", "CoreDNS", "KubeDNS")
+        fields.field("replicas", &replicas)
+        fields.field("serverIP", &serverIP)
+        fields.field("upstreamNameservers", &upstreamNameservers)
+    }
+}
+
+/// The network between pods.
+public struct NetworkingSpec: Sendable, Equatable {
+    /// A bridge on each machine and routes between them; needs no add-on.
+    public var kubenet: EmptyObject? = EmptyObject()
+
+    /// Creates a pod network of bridges and routes.
+    public init() {}
+
+    /// The names of all pod networks in kops' API, supported or not.
+    public static let names: Set<String> = Set((Schema.kops.types["networking"] ?? [:]).keys)
+}
+
+extension NetworkingSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("kubenet", &kubenet)
+        fields.remedy = "supported: kubenet"
+    }
+}
+
+/// What is reachable from outside the cluster.
+public struct TopologySpec: Sendable, Equatable {
+    /// How DNS names are published.
+    public var dns: DNSTopology?
+
+    /// Creates the topology without any field set.
+    public init() {}
+
+    /// How DNS names are published; the local cloud writes them to every machine's hosts file.
+    public struct DNSTopology: Sendable, Equatable {
+        /// Creates the setting.
+        public init() {}
+    }
+}
+
+extension TopologySpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("dns", &dns)
+        fields.fixed("masters", "public", written: true)
+        fields.fixed("nodes", "public", written: true)
+        fields.remedy = "remove it, machines of the local cloud are directly reachable"
+    }
+}
+
+extension TopologySpec.DNSTopology: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) { fields.fixed("type", "Public", written: true) }
+}
+
+/// A subnet for machines.
+public struct SubnetSpec: Sendable, Equatable {
+    /// The name that instance groups refer to, usually the zone's name.
+    public var name: String = ""
+    /// The zone of the subnet.
+    public var zone: String = ""
+    /// Its part of the machines' network; `nil` for the whole network.
+    public var cidr: IPv4CIDR?
+
+    /// Creates a subnet without any field set.
+    public init() {}
+
+    /// Creates a subnet named after its zone.
+    public init(zone: String) {
+        self.name = zone
+        self.zone = zone
+    }
+}
+
+extension SubnetSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("cidr", &cidr)
+        fields.required("name", &name)
+        fields.fixed("type", "Public", written: true)
+        fields.required("zone", &zone)
+        fields.remedy = "remove it, the local cloud has no equivalent"
+    }
+}

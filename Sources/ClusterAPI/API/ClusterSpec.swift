@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Core
+
+/// The declared specification of a cluster.
+///
+/// - Source: kops v1alpha2, limited to the fields supported here; ``Cluster/completed(with:)`` adds the defaults.
+public struct ClusterSpec: Sendable, Equatable {
+    /// Additional names and addresses in the API server's certificate.
+    public var additionalSans: [String] = []
+    /// How clients find the API server.
+    public var api: APIAccess?
+    /// Where files are downloaded from.
+    public var assets: AssetSource?
+    /// How requests to the API are authorized.
+    public var authorization: Authorization?
+    /// Labels for all of the cluster's cloud resources.
+    public var cloudLabels: [String: String] = [:]
+    /// The cloud's name, such as `local`.
+    public var cloudProvider: String = ""
+    /// The DNS domain of Services.
+    public var clusterDNSDomain: String?
+    /// The cluster's URL in the state store, as kops writes it.
+    public var configBase: String?
+    /// The container runtime.
+    public var containerRuntime: RuntimeName?
+    /// Kubelet flags for the control plane only, which override `kubelet`; kops calls them `masterKubelet`.
+    public var controlPlaneKubelet: [String: FlagValue] = [:]
+    /// The etcd clusters: `main`, and `events` if events are stored separately.
+    public var etcdClusters: [EtcdClusterSpec] = []
+    /// The URL of the keysets, as kops writes it.
+    public var keyStore: String?
+    /// API server flags.
+    public var kubeAPIServer: [String: FlagValue] = [:]
+    /// Controller manager flags.
+    public var kubeControllerManager: [String: FlagValue] = [:]
+    /// The cluster's DNS server.
+    public var kubeDNS: KubeDNSSpec?
+    /// kube-proxy flags.
+    public var kubeProxy: [String: FlagValue] = [:]
+    /// Scheduler flags.
+    public var kubeScheduler: [String: FlagValue] = [:]
+    /// Kubelet flags on every machine.
+    public var kubelet: [String: FlagValue] = [:]
+    /// The networks from which the API server is reachable.
+    public var kubernetesApiAccess: [String] = []
+    /// The Kubernetes release.
+    public var kubernetesVersion: KubernetesVersion = .standard
+    /// The API server's name inside the cluster.
+    public var masterInternalName: String?
+    /// The API server's public name.
+    public var masterPublicName: String?
+    /// The machines' network.
+    public var networkCIDR: IPv4CIDR?
+    /// The network between pods.
+    public var networking: NetworkingSpec?
+    /// The network that contains those of pods and Services.
+    public var nonMasqueradeCIDR: IPv4CIDR?
+    /// Operating system packages for every machine.
+    public var packages: [String] = []
+    /// The pods' network.
+    public var podCIDR: IPv4CIDR?
+    /// The URL of the secrets, as kops writes it.
+    public var secretStore: String?
+    /// The Services' network.
+    public var serviceClusterIPRange: IPv4CIDR?
+    /// The networks from which machines are reachable by SSH.
+    public var sshAccess: [String] = []
+    /// Files for machines, optionally by role.
+    public var fileAssets: [FileAssetSpec] = []
+    /// The subnets for machines.
+    public var subnets: [SubnetSpec] = []
+    /// Kernel parameters, each as `key=value`.
+    public var sysctlParameters: [SysctlSetting] = []
+    /// What is reachable from outside the cluster.
+    public var topology: TopologySpec?
+
+    /// Creates a specification without any field set.
+    public init() {}
+}
+
+extension ClusterSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("additionalSans", &additionalSans)
+        fields.field("api", &api)
+        fields.field("assets", &assets)
+        fields.field("authorization", &authorization)
+        // Releases are built into this program, so kops' channel has no effect.
+        fields.fixed("channel", "stable", written: true)
+        fields.field("cloudLabels", &cloudLabels)
+        fields.required("cloudProvider", &cloudProvider, remedy: "use local")
+        fields.field("clusterDNSDomain", &clusterDNSDomain)
+        fields.field("configBase", &configBase)
+        fields.field("containerRuntime", &containerRuntime)
+        walkComponents(&fields)
+        fields.field("etcdClusters", &etcdClusters)
+        fields.field("fileAssets", &fileAssets)
+        fields.field("keyStore", &keyStore)
+        fields.field("kubeDNS", &kubeDNS)
+        fields.field("kubernetesApiAccess", &kubernetesApiAccess)
+        fields.required("kubernetesVersion", &kubernetesVersion, remedy: "use \(KubernetesVersion.standard)")
+        fields.field("masterInternalName", &masterInternalName)
+        fields.field("masterPublicName", &masterPublicName)
+        fields.field("networkCIDR", &networkCIDR)
+        fields.field("networking", &networking)
+        fields.field("nonMasqueradeCIDR", &nonMasqueradeCIDR)
+        fields.field("packages", &packages)
+        fields.field("podCIDR", &podCIDR)
+        fields.field("secretStore", &secretStore)
+        fields.field("serviceClusterIPRange", &serviceClusterIPRange)
+        fields.field("sshAccess", &sshAccess)
+        fields.field("subnets", &subnets)
+        fields.field("sysctlParameters", &sysctlParameters)
+        fields.field("topology", &topology)
+        fields.refuse("hooks", remedy: "install software with packages, or include it in the machines' image")
+        fields.refuse("addons", remedy: "apply manifests with kubectl once the cluster is running")
+        fields.refuse("docker", "containerd", remedy: "remove it, the runtime is configured automatically")
+        fields.refuse("egressProxy", remedy: "serve all files from assets.fileRepository instead")
+    }
+
+    private mutating func walkComponents(_ fields: inout FieldWalker) {
+        fields.flags("masterKubelet", of: .kubelet, &controlPlaneKubelet)
+        fields.flags("kubeAPIServer", of: .apiServer, &kubeAPIServer)
+        fields.flags("kubeControllerManager", of: .controllerManager, &kubeControllerManager)
+        fields.flags("kubeProxy", of: .proxy, &kubeProxy)
+        fields.flags("kubeScheduler", of: .scheduler, &kubeScheduler)
+        fields.flags("kubelet", of: .kubelet, &kubelet)
+    }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// A declared etcd cluster.
+public struct EtcdClusterSpec: Sendable, Equatable {
+    /// `main` or `events`; without `events`, `main` stores events too.
+    public var name: String = ""
+    /// The etcd release without a leading `v`.
+    public var version: String?
+    /// The members: 1, 3 or 5, each on its own machine.
+    public var etcdMembers: [EtcdMemberSpec] = []
+    /// The backup settings.
+    public var backups: EtcdBackupSpec?
+
+    /// Creates an etcd cluster without any field set.
+    public init() {}
+
+    /// Creates an etcd cluster from its parts.
+    public init(name: String, version: String? = nil, members: [EtcdMemberSpec]) {
+        self.name = name
+        self.version = version
+        self.etcdMembers = members
+    }
+}
+
+extension EtcdClusterSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("backups", &backups)
+        fields.field("etcdMembers", &etcdMembers)
+        // protokube always manages etcd and always enables TLS, so these fields can only confirm it.
+        fields.fixed("enableEtcdTLS", true)
+        fields.fixed("enableTLSAuth", true)
+        fields.required("name", &name)
+        fields.fixed("provider", "Manager")
+        fields.field("version", &version)
+        fields.refuse(
+            "cpuRequest",
+            "memoryRequest",
+            remedy: "remove it, etcd runs as a systemd unit, not as a pod"
+        )
+    }
+}
+
+/// The backup settings of an etcd cluster; backups cannot be disabled.
+public struct EtcdBackupSpec: Sendable, Equatable {
+    /// The location of the backups, which is always in the state store.
+    public var backupStore: String?
+    /// Whether backups are sealed to the operators and to control-plane machines, which test and restore them.
+    ///
+    /// Read access to the state store is then not enough to read a backup.
+    ///
+    /// - Differs: kops has no such field.
+    public var encrypted: Bool?
+
+    /// Creates settings without any field set.
+    public init() {}
+}
+
+extension EtcdBackupSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("backupStore", &backupStore)
+        fields.field("encrypted", &encrypted)
+        fields.remedy = "remove it, protokube takes the backups, not a container"
+    }
+}
+
+/// A member of an etcd cluster, with a volume that outlives its machine.
+public struct EtcdMemberSpec: Sendable, Equatable {
+    /// The member's name, unique in the etcd cluster, such as `a`.
+    public var name: String = ""
+    /// The control-plane instance group whose machine runs it.
+    public var instanceGroup: String = ""
+    /// The volume's size in GiB.
+    public var volumeSize: Int?
+
+    /// Creates a member without any field set.
+    public init() {}
+
+    /// Creates a member from its parts.
+    public init(name: String, instanceGroup: String, volumeSize: Int? = nil) {
+        self.name = name
+        self.instanceGroup = instanceGroup
+        self.volumeSize = volumeSize
+    }
+}
+
+extension EtcdMemberSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.required("instanceGroup", &instanceGroup)
+        fields.required("name", &name)
+        fields.field("volumeSize", &volumeSize)
+        fields.remedy = "remove it, volumes of the local cloud have no such setting"
+    }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// The fields of kops' v1alpha2 API and their types, as kops 1.5 to 1.36 accept them.
+///
+/// The schema is independent of clouds: any valid document can be stored and shown, and ``ClusterCheck`` reports the
+/// fields that are not supported.
+///
+/// - Source: kops `pkg/apis/kops/v1alpha2`; `mirrors`, `sealed` and `encrypted` are additions of this project.
+struct Schema: Sendable {
+    /// The type of a field; `list` and `object` refer to another type by name.
+    enum Kind: String {
+        case bool, int, text, textOrInt, duration, quantity
+        /// A list of texts, a map of texts, and a map of lists of texts.
+        case texts, map, lists
+        /// A map, and a list of maps, whose content Kubernetes defines.
+        case any, anys
+        case list, object
+    }
+
+    struct Field: Equatable {
+        var kind: Kind
+        /// The type of the object, or of the list's elements.
+        var type = ""
+    }
+
+    /// The fields by name, by type.
+    let types: [String: [String: Field]]
+
+    /// The names of all fields of all types.
+    let names: Set<String>
+
+    static let kops = Schema(parsing: [clusterTypes, componentTypes, networkingTypes, cloudTypes, groupTypes])
+
+    /// Parses type definitions.
+    ///
+    /// Type names are not indented, kinds are indented by four spaces, and continuation lines by eight. A field is
+    /// written as `name`, `name:type`, or `name:` if the type has the same name.
+    init(parsing texts: [String]) {
+        var types: [String: [String: Field]] = [:]
+        var type = ""
+        var kind = Kind.text
+        for line in texts.joined(separator: "\n").split(separator: "\n") {
+            let indent = line.prefix { $0 == " " }.count
+            var words = line.split(separator: " ").map(String.init)[...]
+            if indent == 0 { type = words.removeFirst() }
+            if indent == 4 { kind = Kind(rawValue: words.removeFirst()) ?? .any }
+            for word in words {
+                let parts = word.split(separator: ":").map(String.init)
+                let isObject = kind == .list || kind == .object
+                types[type, default: [:]][parts[0]] = Field(kind: kind, type: isObject ? parts.last ?? "" : "")
+            }
+        }
+        self.types = types
+        names = Set(types.values.flatMap(\.keys))
+    }
+
+    /// The deviations of a value from a type.
+    func problems(of value: JSONValue, as type: String, at path: SpecPath) -> [SpecProblem] {
+        guard let members = value.object else { return [SpecProblem(path, "must be a map, found \(value.shape)")] }
+        let fields = types[type] ?? [:]
+        return members.sorted { $0.key < $1.key }.filter { $0.value != .null }.flatMap { name, member in
+            let path = path.key(name)
+            return fields[name].map { problems(of: member, in: $0, at: path) }
+                ?? [Self.unknown(name, among: fields.keys.sorted(), at: path)]
+        }
+    }
+
+    /// The problem of an unknown field, with the closest known name as the remedy.
+    static func unknown(_ name: String, among known: [String], at path: SpecPath) -> SpecProblem {
+        let near = Spelling.nearest(to: name, in: known)
+        return SpecProblem(
+            path,
+            "unknown field",
+            remedy: near.map { "did you mean \($0)?" } ?? "remove it"
+        )
+    }
+
+    private func problems(of value: JSONValue, in field: Field, at path: SpecPath) -> [SpecProblem] {
+        switch field.kind {
+        case .object: problems(of: value, as: field.type, at: path)
+        case .list: each(of: value, at: path) { problems(of: $0, as: field.type, at: $1) }
+        case .texts: each(of: value, at: path, Self.textProblems)
+        case .map: members(of: value, at: path, Self.textProblems)
+        case .lists: members(of: value, at: path) { each(of: $0, at: $1, Self.textProblems) }
+        case .any: members(of: value, at: path) { _, _ in [] }
+        case .anys: each(of: value, at: path) { members(of: $0, at: $1) { _, _ in [] } }
+        case .text, .textOrInt: Self.textProblems(value, path)
+        case .bool: Self.refuse(value, unless: value.isBool, "true or false", path)
+        case .int: Self.refuse(value, unless: value.isInt, "a whole number", path)
+        case .duration: Self.refuse(value, unless: GoText.isDuration(value), "a duration such as 1m30s", path)
+        case .quantity: Self.refuse(value, unless: GoText.isQuantity(value), "a quantity such as 100m or 512Mi", path)
+        }
+    }
+
+    private func each(
+        of value: JSONValue,
+        at path: SpecPath,
+        _ check: (JSONValue, SpecPath) -> [SpecProblem]
+    ) -> [SpecProblem] {
+        guard let elements = value.array else { return [SpecProblem(path, "must be a list, found \(value.shape)")] }
+        return elements.enumerated().flatMap { check($1, path.index($0)) }
+    }
+
+    private func members(
+        of value: JSONValue,
+        at path: SpecPath,
+        _ check: (JSONValue, SpecPath) -> [SpecProblem]
+    ) -> [SpecProblem] {
+        guard let members = value.object else { return [SpecProblem(path, "must be a map, found \(value.shape)")] }
+        return members.sorted { $0.key < $1.key }.flatMap { check($1, path.key($0)) }
+    }
+
+    /// Accepts any scalar as text, like kops.
+    private static func textProblems(_ value: JSONValue, _ path: SpecPath) -> [SpecProblem] {
+        refuse(value, unless: value.scalarText != nil, "text", path)
+    }
+
+    private static func refuse(
+        _ value: JSONValue,
+        unless isRight: Bool,
+        _ wanted: String,
+        _ path: SpecPath
+    ) -> [SpecProblem] {
+        isRight ? [] : [SpecProblem(path, "must be \(wanted), found \(value.shape)")]
+    }
+}
+
+extension JSONValue {
+    fileprivate var isBool: Bool { if case .bool = self { true } else { false } }
+    fileprivate var isInt: Bool { if case .int = self { true } else { false } }
+
+    /// The text of a scalar; `nil` for other values.
+    var scalarText: String? {
+        switch self {
+        case .string(let text): text
+        case .int(let number): "\(number)"
+        case .double(let number): "\(number)"
+        case .bool(let flag): "\(flag)"
+        case .null, .array, .object: nil
+        }
+    }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// A role, as written in kops' API.
+public struct SpecRole: Sendable, Equatable, CustomStringConvertible {
+    /// The role.
+    public var role: InstanceRole
+
+    /// Creates the written form of a role.
+    public init(_ role: InstanceRole) { self.role = role }
+
+    /// Parses `ControlPlane`, `Master` or `Node`; `nil` for anything else.
+    public init?(_ text: String) {
+        switch text {
+        case "ControlPlane", "Master": role = .controlPlane
+        case "Node": role = .node
+        default: return nil
+        }
+    }
+
+    /// `ControlPlane` or `Node`.
+    public var description: String { role == .controlPlane ? "ControlPlane" : "Node" }
+}
+
+extension SpecRole: SpecText {
+    static var shape: String { "a role: ControlPlane (or Master), Node" }
+
+    static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
+        guard let text = String.decoded(from: value, at: path, into: &problems) else { return nil }
+        if let role = Self(text) { return role }
+        let isKnown = ["APIServer", "Bastion"].contains(text)
+        problems.append(
+            SpecProblem(
+                path,
+                isKnown ? "the role \(text) is not supported" : "\"\(text)\" is not \(shape)",
+                remedy: isKnown ? "use ControlPlane or Node" : nil
+            )
+        )
+        return nil
+    }
+}
+
+/// A container runtime, as written in kops' API.
+public struct RuntimeName: Sendable, Equatable, CustomStringConvertible {
+    /// The runtime.
+    public var runtime: ContainerRuntime
+
+    /// Creates the written form of a runtime.
+    public init(_ runtime: ContainerRuntime) { self.runtime = runtime }
+
+    /// Parses `docker` or `containerd`; `nil` for anything else.
+    public init?(_ text: String) {
+        guard let runtime = ContainerRuntime(rawValue: text) else { return nil }
+        self.runtime = runtime
+    }
+
+    /// `docker` or `containerd`.
+    public var description: String { runtime.rawValue }
+}
+
+extension RuntimeName: SpecText {
+    static var shape: String { "a container runtime: docker, containerd" }
+}
+
+/// A kernel parameter, `key=value`, sysctl.conf(5).
+public struct SysctlSetting: Sendable, Equatable, CustomStringConvertible {
+    /// The key with dots, such as `vm.max_map_count`.
+    public var key: String
+    /// The value as written.
+    public var value: String
+
+    /// Parses `key=value`; `nil` if the equals sign, the key or the value is missing.
+    public init?(_ text: String) {
+        guard let split = text.firstIndex(of: "=") else { return nil }
+        key = String(text[..<split].trimmed)
+        value = String(text[text.index(after: split)...].trimmed)
+        guard !key.isEmpty, !value.isEmpty, !key.contains(where: { $0 == " " || $0.isNewline }),
+            !value.contains(where: \.isNewline)
+        else { return nil }
+    }
+
+    /// `key=value`.
+    public var description: String { "\(key)=\(value)" }
+}
+
+extension SysctlSetting: SpecText {
+    static var shape: String { "a kernel parameter such as vm.max_map_count=262144" }
+}
+
+extension Substring {
+    fileprivate var trimmed: Substring {
+        var text = self
+        while text.first == " " { text.removeFirst() }
+        while text.last == " " { text.removeLast() }
+        return text
+    }
+}
+
+extension IPv4Address: SpecText {
+    static var shape: String { "an IPv4 address such as 10.0.0.1" }
+}
+
+extension IPv4CIDR: SpecText {
+    static var shape: String { "an IPv4 network such as 10.0.0.0/8" }
+
+    static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
+        guard let text = String.decoded(from: value, at: path, into: &problems) else { return nil }
+        if let network = Self(text) { return network }
+        if let network = Self(loose: text) {
+            problems.append(SpecProblem(path, "\(text) has host bits set", remedy: "use \(network)"))
+        } else {
+            problems.append(SpecProblem(path, "\"\(text)\" is not \(shape)"))
+        }
+        return nil
+    }
+}
+
+extension KubernetesVersion: SpecText {
+    static var shape: String { "a Kubernetes release such as 1.20.2" }
+}

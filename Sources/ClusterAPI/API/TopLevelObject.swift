@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// An API object with `apiVersion`, `kind`, `metadata` and `spec`.
+protocol TopLevelObject {
+    associatedtype Spec: SpecObject
+    static var kind: String { get }
+    /// The name of the specification's type in ``Schema``.
+    static var schema: String { get }
+    var metadata: ObjectMeta { get set }
+    var spec: Spec { get set }
+    var written: Written { get set }
+    init()
+}
+
+/// The original document of an object, valid until the specification is changed.
+///
+/// Ignored when objects are compared.
+struct Written: Sendable, Equatable {
+    /// The document; `nil` if the object was not decoded from one.
+    var document: JSONValue?
+    /// The fields and values that are valid but not supported here.
+    var problems: [SpecProblem] = []
+
+    static func == (_: Self, _: Self) -> Bool { true }
+}
+
+extension TopLevelObject {
+    /// Decodes a document; unsupported fields are recorded in ``written`` and do not count as problems.
+    static func read(_ document: JSONValue, into problems: inout [SpecProblem]) -> Self {
+        var object = Self()
+        var (version, kind, spec) = (APIVersion(), Self.kind, JSONValue.null)
+        var fields = FieldWalker(reading: document.object ?? [:], at: SpecPath())
+        fields.required("apiVersion", &version, remedy: "write \(APIObject.versions[0])")
+        fields.required("kind", &kind)
+        fields.required("metadata", &object.metadata)
+        fields.required("spec", &spec)
+        fields.rejectUnknownFields()
+        problems += fields.problems
+        guard spec != .null else { return object }
+        let path = SpecPath("spec")
+        problems += Schema.kops.problems(of: spec, as: Self.schema, at: path)
+        guard problems.isEmpty else { return object }
+        var unsupported: [SpecProblem] = []
+        if let read = Spec.decoded(from: spec, at: path, into: &unsupported) { object.spec = read }
+        object.written = Written(document: document, problems: unsupported)
+        return object
+    }
+
+    /// The original document, or one in the current API version.
+    var encoded: JSONValue {
+        var document =
+            written.document ?? [
+                "apiVersion": .string(APIObject.versions[0]), "kind": .string(Self.kind), "spec": spec.encoded,
+            ]
+        document["metadata"] = metadata.encoded
+        return document
+    }
+}
+
+private struct APIVersion: SpecText {
+    static var shape: String { "a supported API version: \(APIObject.versions.joined(separator: ", "))" }
+    var description: String { APIObject.versions[0] }
+
+    init() {}
+    init?(_ text: String) {
+        guard APIObject.versions.contains(text) else { return nil }
+    }
+}

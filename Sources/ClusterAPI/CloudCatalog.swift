@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Core
+
+/// The known clouds, with the facts about them that do not require a request.
+public struct CloudCatalog: Sendable, Equatable {
+    /// The name in specifications.
+    public let name: String
+    /// The names of the zones.
+    public let zones: [String]
+    /// The default network for machines.
+    public let networkCIDR: IPv4CIDR
+    /// Whether all machines share an Ethernet segment, so that an address can move between them by ARP.
+    public let sharesSegment: Bool
+
+    /// Runs machines as containers on this host.
+    public static let local = Self(
+        name: "local",
+        zones: ["local-a", "local-b", "local-c"],
+        networkCIDR: IPv4CIDR(containing: IPv4Address(number: 10 << 24 | 64 << 16), prefix: 24),
+        sharesSegment: true
+    )
+
+    /// The supported clouds.
+    public static let supported = [local]
+    /// The names of clouds that kops supports, or that are planned here.
+    public static let reserved = [
+        "alicloud", "aws", "azure", "baremetal", "digitalocean", "gce", "hetzner", "metal", "openstack", "scaleway",
+        "vsphere",
+    ]
+
+    /// The supported cloud with a name; `nil` if there is none.
+    public static func named(_ name: String) -> Self? { supported.first { $0.name == name } }
+
+    /// Whether clusters in this cloud can be declared although they cannot be created yet.
+    public static func isPlanned(_ name: String) -> Bool { named(name) == nil && reserved.contains(name) }
+
+    /// Why a cloud is not supported, with the remedy.
+    public static func refusal(of name: String) -> (message: String, remedy: String) {
+        let names = supported.map(\.name)
+        if reserved.contains(name) {
+            return ("the cloud \(name) is not supported by this version", "supported: \(names.joined(separator: ", "))")
+        }
+        let near = Spelling.nearest(to: name, in: names)
+        return (
+            "\"\(name)\" is not a cloud",
+            near.map { "did you mean \($0)?" } ?? "supported: \(names.joined(separator: ", "))"
+        )
+    }
+}

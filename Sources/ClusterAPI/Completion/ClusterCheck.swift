@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// Finds every problem of a cluster that can be known before its machines exist.
+///
+/// - Source: kops `pkg/apis/kops/validation`.
+/// - Differs: kops stops at the first error; here all are reported, each with its path and remedy.
+public struct ClusterCheck: Sendable {
+    let cluster: Cluster
+    let groups: [InstanceGroup]
+    let store: String?
+    let full: ClusterSpec
+
+    /// Checks a cluster with its instance groups.
+    ///
+    /// - Parameters:
+    ///   - cluster: The declared cluster.
+    ///   - groups: The instance groups known so far.
+    ///   - store: The state store's URL, which `configBase` and similar fields must match; `nil` to skip that check.
+    public init(cluster: Cluster, groups: [InstanceGroup], store: String?) {
+        self.cluster = cluster
+        self.groups = groups.sorted { $0.metadata.name < $1.metadata.name }
+        self.store = store
+        self.full = cluster.completed(with: groups).spec
+    }
+
+    /// The problems of each object and of their combination; empty if the cluster can run.
+    public func all() -> [SpecError] {
+        var errors = separate()
+        guard isUnderstood else { return errors }
+        let together = combinedProblems() + etcdGroupProblems()
+        guard !together.isEmpty else { return errors }
+        if let first = errors.first, first.subject == subject {
+            errors[0] = SpecError(subject: subject, problems: first.problems + together)
+        } else {
+            errors.insert(SpecError(subject: subject, problems: together), at: 0)
+        }
+        return errors
+    }
+
+    /// The problems of each object by itself, while others may still be missing.
+    public func separate() -> [SpecError] {
+        // The other fields can only be checked for a supported cloud.
+        if let problem = cloudProblem { return [SpecError(subject: subject, problems: [problem])] }
+        var errors: [SpecError] = []
+        let unsupported = cluster.written.problems
+        let problems =
+            unsupported.isEmpty
+            ? identityProblems() + storeProblems() + networkProblems() + subnetProblems() + settingProblems()
+                + accessProblems() + fileProblems() + etcdProblems()
+            : unsupported
+        if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
+        for group in groups {
+            let problems = GroupCheck(group: group, cluster: cluster).problems()
+            guard !problems.isEmpty else { continue }
+            errors.append(SpecError(subject: "InstanceGroup \(group.metadata.name)", problems: problems))
+        }
+        return errors
+    }
+
+    private var isUnderstood: Bool {
+        cloudProblem == nil && cluster.written.problems.isEmpty && groups.allSatisfy(\.written.problems.isEmpty)
+    }
+
+    private var subject: String { "Cluster \(cluster.metadata.name)" }
+    private var spec: SpecPath { SpecPath("spec") }
+
+    private var cloudProblem: SpecProblem? {
+        guard CloudCatalog.named(full.cloudProvider) == nil, !full.cloudProvider.isEmpty else { return nil }
+        let refusal = CloudCatalog.refusal(of: full.cloudProvider)
+        return SpecProblem(spec.key("cloudProvider"), refusal.message, remedy: refusal.remedy)
+    }
+
+    private func identityProblems() -> [SpecProblem] {
+        var problems: [SpecProblem] = []
+        if !DNSName.isClusterName(cluster.metadata.name) {
+            problems.append(ClusterCheck.badName(cluster.metadata.name, at: SpecPath("metadata", "name")))
+        }
+        let version = full.kubernetesVersion
+        let minors = KubernetesVersion.supportedMinors
+        if !version.isSupported {
+            problems.append(
+                SpecProblem(
+                    spec.key("kubernetesVersion"),
+                    "Kubernetes \(version) is not supported",
+                    remedy: "choose a release from 1.\(minors.lowerBound) to 1.\(minors.upperBound)"
+                )
+            )
+        } else if full.containerRuntime?.runtime == .docker, version.standardRuntime != .docker {
+            problems.append(
+                SpecProblem(
+                    spec.key("containerRuntime"),
+                    "Kubernetes \(version) does not run on docker",
+                    remedy: "use containerd, or a release before 1.\(KubernetesVersion.firstMinorWithoutDocker)"
+                )
+            )
+        }
+        return problems
+    }
+
+    /// The problem of an invalid cluster name.
+    public static func badName(_ name: String, at path: SpecPath) -> SpecProblem {
+        SpecProblem(
+            path,
+            "\"\(name)\" is not a valid cluster name",
+            remedy: "use a lower-case DNS name with a dot, such as demo.example.com"
+        )
+    }
+
+    private func storeProblems() -> [SpecProblem] {
+        guard let store else { return [] }
+        let base = "\(store)/\(cluster.metadata.name)"
+        let stated = [
+            ("configBase", cluster.spec.configBase, base), ("keyStore", cluster.spec.keyStore, base + "/pki"),
+            ("secretStore", cluster.spec.secretStore, base + "/secrets"),
+        ]
+        return stated.compactMap { name, value, expected in
+            guard let value, value != expected else { return nil }
+            return SpecProblem(
+                spec.key(name),
+                "\(value) is not in the state store \(store)",
+                remedy: "remove it, or use \(expected)"
+            )
+        }
+    }
+
+    private func settingProblems() -> [SpecProblem] {
+        var problems: [SpecProblem] = []
+        if let networking = cluster.spec.networking, networking.kubenet == nil {
+            problems.append(
+                SpecProblem(spec.key("networking"), "selects no pod network", remedy: "use kubenet: {}")
+            )
+        }
+        if let url = cluster.spec.assets?.fileRepository, !Self.isFileRepository(url) {
+            problems.append(Self.badFileRepository(url, at: spec.key("assets").key("fileRepository")))
+        }
+        let names =
+            [
+                ("masterPublicName", full.masterPublicName), ("masterInternalName", full.masterInternalName),
+                ("clusterDNSDomain", full.clusterDNSDomain),
+            ]
+        for case (let name, let value?) in names where !DNSName.isSubdomain(value) {
+            problems.append(SpecProblem(spec.key(name), "\"\(value)\" is not a DNS name"))
+        }
+        for (number, name) in cluster.spec.additionalSans.enumerated()
+        where !DNSName.isSubdomain(name) {
+            problems.append(
+                SpecProblem(
+                    spec.key("additionalSans").index(number),
+                    "\"\(name)\" is neither a DNS name nor an IPv4 address"
+                )
+            )
+        }
+        if let replicas = full.kubeDNS?.replicas, replicas < 1 {
+            problems.append(SpecProblem(spec.key("kubeDNS").key("replicas"), "must be at least 1, found \(replicas)"))
+        }
+        let servers = SpecPath("spec", "kubeDNS", "upstreamNameservers")
+        for (number, server) in (cluster.spec.kubeDNS?.upstreamNameservers ?? []).enumerated()
+        where !Self.isNameserver(server) {
+            problems.append(
+                SpecProblem(
+                    servers.index(number),
+                    "\"\(server)\" is not the address of a name server",
+                    remedy: "use an address such as 10.0.0.1 or 10.0.0.1:53"
+                )
+            )
+        }
+        return problems
+    }
+
+    private static func isNameserver(_ text: String) -> Bool {
+        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+        return parts.count < 3 && IPv4Address(String(parts[0])) != nil && (parts.count == 1 || UInt16(parts[1]) != nil)
+    }
+
+    /// Whether a URL can be a file repository: `http` or `https` with a host, or `file` with an absolute path.
+    public static func isFileRepository(_ url: String) -> Bool {
+        let hasPlace = ["http://", "https://", "file:///"].contains { url.hasPrefix($0) && url.count > $0.count }
+        return hasPlace && !url.contains { $0.isWhitespace || "?#".contains($0) }
+    }
+
+    /// The problem of an invalid file repository URL.
+    public static func badFileRepository(_ url: String, at path: SpecPath) -> SpecProblem {
+        SpecProblem(
+            path,
+            "\"\(url)\" is not a valid file repository URL",
+            remedy: "use http://, https:// or file:/// with the location of the release files"
+        )
+    }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Core
+
+/// A complete and valid cluster; everything past the specification works with this type.
+public struct ResolvedCluster: Sendable, Equatable {
+    /// The cluster with all defaults filled in.
+    public let cluster: Cluster
+    /// The instance groups with all defaults filled in, sorted by name.
+    public let groups: [InstanceGroup]
+    /// The addresses and names in machines' configurations; API servers listen on port 443.
+    public private(set) var network: NetworkConfig
+    /// The network of the machines.
+    public let networkCIDR: IPv4CIDR
+    /// The etcd cluster `main`.
+    public let etcd: EtcdClusterSpec
+    /// All etcd clusters as in machines' configurations, `main` first.
+    public var etcdClusters: [EtcdClusterConfig] {
+        EtcdClusterConfig.names.compactMap { name in
+            cluster.spec.etcdClusters.first { $0.name == name }.map { etcd in
+                EtcdClusterConfig(
+                    name: name,
+                    version: etcd.version ?? Cluster.standardEtcdVersion,
+                    members: etcd.etcdMembers.map(\.name)
+                )
+            }
+        }
+    }
+
+    /// Completes and checks a cluster.
+    ///
+    /// - Parameters:
+    ///   - cluster: The declared cluster.
+    ///   - groups: All instance groups of the cluster.
+    ///   - store: The state store's URL, which `configBase` and similar fields must match; `nil` to skip that check.
+    /// - Throws: ``InvalidCluster`` with every problem.
+    public init(_ cluster: Cluster, groups: [InstanceGroup], store: String?) throws(InvalidCluster) {
+        let errors = ClusterCheck(cluster: cluster, groups: groups, store: store).all()
+        guard errors.isEmpty else { throw InvalidCluster(errors: errors) }
+        let full = cluster.completed(with: groups)
+        guard let network = full.spec.networkConfig, let networkCIDR = full.spec.networkCIDR,
+            let etcd = full.spec.etcdClusters.first(where: { $0.name == EtcdClusterConfig.names[0] })
+        else {
+            let problem = SpecProblem(SpecPath("spec"), "does not determine the network or etcd")
+            throw InvalidCluster(errors: [SpecError(subject: "Cluster \(full.metadata.name)", problems: [problem])])
+        }
+        self.cluster = full
+        self.groups = groups.map { $0.completed(in: full) }.sorted { $0.metadata.name < $1.metadata.name }
+        self.networkCIDR = networkCIDR
+        self.etcd = etcd
+        self.network = network
+        if machines.count(where: { $0.role == .controlPlane }) > 1,
+            CloudCatalog.named(full.spec.cloudProvider)?.sharesSegment == true
+        {
+            self.network.apiAddress = networkCIDR.lastUsable?.description
+        }
+    }
+
+    /// The cluster with the shared API address that machines and kubeconfigs already use.
+    ///
+    /// It is kept even if only one API server remains, unless it is outside of the machines' network.
+    public func keeping(apiAddress: String?) -> ResolvedCluster {
+        guard network.apiAddress == nil, let apiAddress, let address = IPv4Address(apiAddress),
+            networkCIDR.contains(address)
+        else { return self }
+        var result = self
+        result.network.apiAddress = apiAddress
+        return result
+    }
+
+    /// The cluster's DNS name.
+    public var name: String { cluster.metadata.name }
+    /// The Kubernetes release.
+    public var kubernetesVersion: KubernetesVersion { cluster.spec.kubernetesVersion }
+    /// The container runtime.
+    public var containerRuntime: ContainerRuntime {
+        cluster.spec.containerRuntime?.runtime ?? kubernetesVersion.standardRuntime
+    }
+
+    /// All declared machines, sorted by group and number.
+    public var machines: [ResolvedMachine] { groups.flatMap(machines(of:)) }
+
+    /// The machines of a group, distributed over its subnets in turn.
+    public func machines(of group: InstanceGroup) -> [ResolvedMachine] {
+        let zones = group.spec.subnets.compactMap { name in cluster.spec.subnets.first { $0.name == name }?.zone }
+        guard let size = group.spec.minSize, size > 0, !zones.isEmpty else { return [] }
+        return (1...size).map { number in
+            ResolvedMachine(
+                name: "\(group.metadata.name)-\(number)",
+                group: group.metadata.name,
+                role: group.spec.role.role,
+                zone: zones[(number - 1) % zones.count]
+            )
+        }
+    }
+
+    /// The component flags for a group, by component and flag name without dashes.
+    ///
+    /// The group's kubelet flags override those of the control plane, which override the cluster's.
+    public func flags(for group: InstanceGroup) -> [String: [String: String]] {
+        let isControlPlane = group.spec.role.role == .controlPlane
+        let spec = cluster.spec
+        let kubelet = [spec.kubelet, isControlPlane ? spec.controlPlaneKubelet : [:], group.spec.kubelet]
+            .reduce(into: [String: FlagValue]()) { all, next in all.merge(next) { $1.over($0) } }
+        var fields: [Component: [String: FlagValue]] = [.kubelet: kubelet, .proxy: spec.kubeProxy]
+        if isControlPlane {
+            fields[.apiServer] = spec.kubeAPIServer
+            fields[.controllerManager] = spec.kubeControllerManager
+            fields[.scheduler] = spec.kubeScheduler
+        }
+        return fields.reduce(into: [:]) { all, part in
+            let arguments = FlagTable.of(part.key).arguments(part.value)
+            if !arguments.isEmpty { all[part.key.rawValue] = arguments }
+        }
+    }
+
+    /// The kernel parameters for a group; its own override the cluster's.
+    public func sysctls(for group: InstanceGroup) -> [String: String] {
+        (cluster.spec.sysctlParameters + group.spec.sysctlParameters).reduce(into: [:]) { $0[$1.key] = $1.value }
+    }
+
+    /// The cloud labels for a group's machines; its own override the cluster's.
+    public func cloudLabels(of group: String) -> [String: String] {
+        let own = groups.first { $0.metadata.name == group }?.spec.cloudLabels ?? [:]
+        return cluster.spec.cloudLabels.merging(own) { $1 }
+    }
+
+    /// The declared files for a group's machines.
+    public func files(for group: InstanceGroup) -> [NodeFile] {
+        let declared = cluster.spec.fileAssets + group.spec.fileAssets
+        return declared.filter { $0.roles.isEmpty || $0.roles.contains(group.spec.role) }.compactMap { file in
+            guard let bytes = file.bytes, let mode = file.permissions else { return nil }
+            return NodeFile(path: file.place, mode: mode, contents: bytes)
+        }
+    }
+
+    /// The operating system packages for a group, sorted and without duplicates.
+    public func packages(for group: InstanceGroup) -> [String] {
+        Set(cluster.spec.packages + group.spec.packages).sorted()
+    }
+}
+
+/// A declared machine.
+public struct ResolvedMachine: Sendable, Equatable {
+    /// The name, unique in the cluster: the group's name and a number starting at 1.
+    public let name: String
+    /// The instance group's name.
+    public let group: String
+    /// The machine's role.
+    public let role: InstanceRole
+    /// The machine's zone.
+    public let zone: String
+}
+
+/// All problems of a cluster that cannot be used.
+public struct InvalidCluster: Error, Sendable, Equatable, CustomStringConvertible {
+    /// At least one error: the cluster's first, then those of instance groups by name.
+    public let errors: [SpecError]
+
+    /// Creates an error from its parts.
+    public init(errors: [SpecError]) { self.errors = errors }
+
+    /// One line per problem.
+    public var description: String { errors.map(\.description).joined(separator: "\n") }
+}
+
+extension ClusterSpec {
+    fileprivate var networkConfig: NetworkConfig? {
+        guard let host = masterInternalName, let pods = podCIDR, let services = serviceClusterIPRange,
+            let api = services.address(at: 1), let dns = kubeDNS?.serverIP, let domain = clusterDNSDomain
+        else { return nil }
+        return NetworkConfig(
+            apiHost: host,
+            apiPort: 443,
+            podCIDR: pods.description,
+            serviceCIDR: services.description,
+            apiServiceAddress: api.description,
+            dnsAddress: dns.description,
+            dnsDomain: domain
+        )
+    }
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Core
+public import FoundationEssentials
+
+/// The configuration of an instance group's machines: everything `nodeup` needs to set up a node, resolved by the CLI.
+///
+/// - Shape: JSON; the object `nodes/<instance group>.json` of a generation.
+/// - Differs: kops nodes read the whole cluster specification; here a node reads only this object and the secrets of
+///   its role.
+public struct NodeConfig: Codable, Sendable, Equatable {
+    /// The cluster's DNS name, such as `demo.example.com`.
+    public var clusterName: String
+    /// The name of the instance group.
+    public var instanceGroup: String
+    /// The machines' role.
+    public var role: InstanceRole
+    /// The cloud's name, such as `local`.
+    public var cloud: String
+    /// The Kubernetes release without a leading `v`, such as `1.20.2`.
+    public var kubernetesVersion: String
+    /// The container runtime.
+    public var containerRuntime: ContainerRuntime
+    /// The cluster's network.
+    public var network: NetworkConfig
+    /// The CA certificates in PEM, by keyset name, such as `kubernetes-ca`.
+    public var certificateAuthorities: [String: String]
+    /// The identifier of the key pair that signs, by keyset name, for the keysets of the role.
+    public var signingPairs: [String: String]
+    /// The identifiers of the trusted key pairs, by keyset name, for the keysets of the role.
+    ///
+    /// `nil` in generations of older releases.
+    public var trustedPairs: [String: [String]]?
+    /// The revisions of the keysets that have been changed, by keyset name, for the keysets of the role.
+    ///
+    /// `nil` in generations of older releases.
+    public var keysetRevisions: [String: Int]?
+    /// The CA certificate that currently signs kubelet certificates, PEM; `nil` in generations of older releases.
+    public var kubeletSigner: String?
+    /// The names of the secrets that are written to files, readable by root only.
+    public var secrets: [String]
+    /// The SHA-256 of each sealed object that the machines may open, by its name in the store.
+    ///
+    /// `nil` in generations of older releases, whose machines accept any object.
+    public var secretDigests: [String: String]?
+    /// The files to download, by asset name, such as `kubelet`.
+    public var assets: [String: Asset]
+    /// Whether the machine refuses to download from any address that is not in the generation's lock file.
+    public var assetsSealed: Bool
+    /// Additional files; `nil` in generations of older releases.
+    public var files: [NodeFile]?
+    /// Additional operating system packages, besides those for the runtime and kubelet.
+    public var packages: [String]
+    /// Labels with which kubelet registers the node.
+    public var nodeLabels: [String: String]
+    /// Taints with which kubelet registers the node, each as `key=value:Effect`.
+    public var taints: [String]
+    /// Additional kernel parameters.
+    public var sysctls: [String: String]
+    /// Flags that override the defaults of the release, by component and flag name without dashes; each line of a value
+    /// is passed as a separate flag.
+    public var flags: [String: [String: String]]
+    /// The configuration of the control plane; `nil` on workers.
+    public var controlPlane: ControlPlaneConfig?
+
+    /// Creates a configuration from its parts.
+    public init(
+        clusterName: String,
+        instanceGroup: String,
+        role: InstanceRole,
+        cloud: String,
+        kubernetesVersion: String,
+        containerRuntime: ContainerRuntime,
+        network: NetworkConfig,
+        certificateAuthorities: [String: String],
+        signingPairs: [String: String] = [:],
+        trustedPairs: [String: [String]]? = nil,
+        kubeletSigner: String? = nil,
+        secrets: [String] = [],
+        assets: [String: Asset],
+        assetsSealed: Bool = false,
+        packages: [String] = [],
+        nodeLabels: [String: String] = [:],
+        taints: [String] = [],
+        sysctls: [String: String] = [:],
+        flags: [String: [String: String]] = [:],
+        controlPlane: ControlPlaneConfig? = nil
+    ) {
+        self.clusterName = clusterName
+        self.instanceGroup = instanceGroup
+        self.role = role
+        self.cloud = cloud
+        self.kubernetesVersion = kubernetesVersion
+        self.containerRuntime = containerRuntime
+        self.network = network
+        self.certificateAuthorities = certificateAuthorities
+        self.signingPairs = signingPairs
+        self.trustedPairs = trustedPairs
+        self.kubeletSigner = kubeletSigner
+        self.secrets = secrets
+        self.assets = assets
+        self.assetsSealed = assetsSealed
+        self.packages = packages
+        self.nodeLabels = nodeLabels
+        self.taints = taints
+        self.sysctls = sysctls
+        self.flags = flags
+        self.controlPlane = controlPlane
+    }
+}
+
+/// A declared file for machines.
+public struct NodeFile: Codable, Sendable, Equatable {
+    /// The absolute path.
+    public var path: String
+    /// The permission bits.
+    public var mode: UInt16
+    /// The content.
+    public var contents: Data
+
+    /// Creates a file from its parts.
+    public init(path: String, mode: UInt16, contents: Data) {
+        self.path = path
+        self.mode = mode
+        self.contents = contents
+    }
+}
+
+/// The role of a machine in the cluster.
+public enum InstanceRole: String, Codable, Sendable, CaseIterable {
+    /// Runs etcd and the API server; `Master` and `ControlPlane` in kops' API.
+    case controlPlane = "control-plane"
+    /// Runs workloads; `Node` in kops' API.
+    case node
+}
+
+/// The container runtime for kubelet.
+public enum ContainerRuntime: String, Codable, Sendable, CaseIterable {
+    /// Docker with kubelet's dockershim, only before Kubernetes 1.24.
+    case docker
+    /// containerd over CRI.
+    case containerd
+}
+
+/// The addresses and names of a cluster's network.
+public struct NetworkConfig: Codable, Sendable, Equatable {
+    /// The API server's internal DNS name, such as `api.internal.demo.example.com`.
+    public var apiHost: String
+    /// The API server's TCP port.
+    public var apiPort: Int
+    /// An address in the machines' network that leads to any available API server; `nil` if there is only one
+    /// control-plane machine.
+    public var apiAddress: String?
+    /// The pods' network, such as `100.96.0.0/11`.
+    public var podCIDR: String
+    /// The Services' network, such as `100.64.0.0/13`.
+    public var serviceCIDR: String
+    /// The address of the API server's Service, the first in `serviceCIDR`.
+    public var apiServiceAddress: String
+    /// The address of the DNS Service, the tenth in `serviceCIDR`.
+    public var dnsAddress: String
+    /// The DNS domain of Services, such as `cluster.local`.
+    public var dnsDomain: String
+
+    /// Creates a network from its parts.
+    public init(
+        apiHost: String,
+        apiPort: Int,
+        apiAddress: String? = nil,
+        podCIDR: String,
+        serviceCIDR: String,
+        apiServiceAddress: String,
+        dnsAddress: String,
+        dnsDomain: String
+    ) {
+        self.apiHost = apiHost
+        self.apiPort = apiPort
+        self.apiAddress = apiAddress
+        self.podCIDR = podCIDR
+        self.serviceCIDR = serviceCIDR
+        self.apiServiceAddress = apiServiceAddress
+        self.dnsAddress = dnsAddress
+        self.dnsDomain = dnsDomain
+    }
+}
