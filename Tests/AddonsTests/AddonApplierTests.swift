@@ -70,17 +70,17 @@ import Testing
     }
 
     @Test func transientErrorsAreRetriedWithCappedBackoff() async throws {
-        await cluster.fail("dns", with: Array(repeating: .transient("no answer"), count: 8))
+        await cluster.fail("dns", with: Array(repeating: .transient("no answer"), count: 6))
         let results = try await applier.apply([Self.dns])
         #expect(results == [AddonResult(name: "kube-dns", outcome: .applied(changed: 7))])
-        #expect(clock.sleeps.map { $0 / .milliseconds(1) } == [250, 500, 1000, 2000, 4000, 8000, 8000, 8000])
+        #expect(clock.sleeps.map { $0 / .milliseconds(1) } == [250, 500, 1000, 2000, 4000, 8000])
     }
 
     @Test func aServerThatNeverAnswersCostsOneBudgetForAllAddons() async throws {
         await cluster.fail("dns", with: Array(repeating: .transient("no answer"), count: 1000))
         let results = try await applier.apply([Self.dns, Self.dns, Self.dns])
         #expect(results.allSatisfy { $0.outcome == .failed(reason: "Namespace dns: no answer", retryable: true) })
-        #expect(clock.now.offset == .seconds(60))
+        #expect(clock.now.offset == .seconds(20))
     }
 }
 
