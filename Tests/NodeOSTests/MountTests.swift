@@ -51,6 +51,12 @@ import Testing
         #expect(mounts.map(\.root) == ["/srv/a"] && mounts.map(\.isDeleted) == [true])
     }
 
+    /// In a `String`, a space and the accent after it are one character.
+    @Test func aSourceMayStartWithAnAccent() {
+        let mounts = MountTable(parsing: "21 1 0:9 / /a rw - tmpfs \u{301}x rw\n".bytes).entries
+        #expect(mounts.map(\.filesystem) == ["tmpfs"] && mounts.map(\.source) == ["\u{301}x"])
+    }
+
     @Test func aMountPointIsItsBytes() {
         let bytes = "21 1 254:0 / /caf".bytes + [0xE9] + " rw - ext4 /dev/vda rw\n".bytes
         let path = FilePath(ByteString(bytes: "/caf".bytes + [0xE9]))

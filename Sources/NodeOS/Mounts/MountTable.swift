@@ -75,7 +75,7 @@ extension MountTable.Line {
     fileprivate init?(_ line: ByteString) {
         let names = line.split(separator: " ").map(unescape)
         // Apart from names, everything is ASCII.
-        let fields = line.legible.split(separator: " ", omittingEmptySubsequences: false)
+        let fields = line.split(separator: " ").map(\.legible)
         guard fields.count >= 10, let dash = fields[6...].firstIndex(of: "-"), fields.count >= dash + 4,
             let number = Int(fields[0]), let parent = Int(fields[1])
         else { return nil }
@@ -95,7 +95,7 @@ extension MountTable.Line {
             entry: MountEntry(
                 source: names[dash + 2],
                 path: path,
-                filesystem: String(fields[dash + 1]),
+                filesystem: fields[dash + 1],
                 options: [first] + options.filter { $0 != "rw" && $0 != "ro" },
                 root: FilePath(ByteString(bytes: names[3].bytes.dropLast(isDeleted ? mark.utf8.count : 0))),
                 deviceNumbers: String(fields[2]),

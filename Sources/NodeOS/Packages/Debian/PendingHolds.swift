@@ -12,7 +12,7 @@ struct PendingHolds: Sendable {
     /// The names, sorted; empty if no hold has to be restored.
     func names() throws(Failure) -> [String] {
         guard try files.status(of: file) != nil else { return [] }
-        return ByteString(bytes: try files.read(file)).legible.split(separator: "\n").map(String.init).sorted()
+        return LineFile(try files.read(file)).lines.filter { !$0.isEmpty }.map(\.legible).sorted()
     }
 
     func add(_ names: [String]) throws(Failure) {
