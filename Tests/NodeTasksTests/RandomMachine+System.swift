@@ -156,7 +156,7 @@ extension RandomMachine {
                 source: "/dev/root",
                 path: path,
                 filesystem: "ext4",
-                options: pick(["rw"], ["ro"]),
+                options: pick(["rw"], ["ro"], ["rw", "nosuid", "nodev"]),
                 root: source
             )
         )

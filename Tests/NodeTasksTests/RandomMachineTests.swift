@@ -35,7 +35,15 @@ struct RandomMachineTests {
         #expect(await node.snapshot() == before, "\(random)")
     }
 
-    @Test("laws 4 and 5 hold on machines with a history", arguments: Seeded.seeds(6))
+    @Test("all five laws hold with each kind of history", arguments: RandomMachine.History.allCases)
+    func laws(with kind: RandomMachine.History) async throws {
+        let found = (1...UInt64(500)).first { RandomMachine(seed: $0).history.contains(kind) }
+        let seed = try #require(found)
+        try await planAndRun(seed: seed)
+        try await laws(seed: seed)
+    }
+
+    @Test("laws 4 and 5 hold on random machines", arguments: Seeded.seeds(100, sample: 2))
     func laws(seed: UInt64) async throws {
         let state = RandomMachine(seed: seed)
         let contract = TaskContract("TEST_SEED=\(seed)", tasks: state.tasks) { FakeNode(state.machine) }
