@@ -10,6 +10,7 @@ public struct StoreContract: Sendable {
         case listsAreSortedDeepAndOnlyBelowThePrefix
         case removingTwiceIsNoError
         case ofManyWritersOfOneVersionExactlyOneWins
+        case aSealedChunkOfABackupIsReadBack
         case namesAreKeptWhateverTheyHold
     }
 
@@ -41,6 +42,7 @@ public struct StoreContract: Sendable {
         case .listsAreSortedDeepAndOnlyBelowThePrefix: try await listing()
         case .removingTwiceIsNoError: try await removing()
         case .ofManyWritersOfOneVersionExactlyOneWins: try await racing()
+        case .aSealedChunkOfABackupIsReadBack: try await readingAChunk()
         case .namesAreKeptWhateverTheyHold: try await naming()
         }
     }
@@ -61,6 +63,12 @@ public struct StoreContract: Sendable {
         }
         try expect(try await store.read(StoreKey("a/b/d")) == nil, "an object that was never written exists")
         try expect(try await store.read(StoreKey("x/y")) == nil, "an object that was never written exists")
+    }
+
+    private func readingAChunk() async throws {
+        let (key, size) = (try StoreKey("chunk"), (16 << 20) + 16)
+        try await store.write([UInt8](repeating: 7, count: size), to: key, when: .absent)
+        try expect(try await store.read(key)?.bytes.count == size, "\(size) bytes were not read back")
     }
 
     private func conditions() async throws {

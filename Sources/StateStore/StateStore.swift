@@ -60,6 +60,9 @@ public struct ObjectVersion: Hashable, Sendable, CustomStringConvertible {
 
 /// An object in a store.
 public struct StoredObject: Sendable, Equatable {
+    /// The size of the largest object that every store reads, in bytes.
+    public static let sizeLimit = 17 << 20
+
     /// The object's bytes.
     public let bytes: [UInt8]
     /// The version of these bytes.

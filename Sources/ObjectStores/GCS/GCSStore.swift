@@ -16,7 +16,6 @@ public struct GCSStore: StateStore {
     private let credentials: GCSTokens
     private let retries: Retries
 
-    private static let sizeLimit = 16 << 20
 
     /// Creates a store without accessing it.
     ///
@@ -166,7 +165,7 @@ public struct GCSStore: StateStore {
                 url: address,
                 headers: headers,
                 body: body,
-                bodyLimit: Self.sizeLimit,
+                bodyLimit: StoredObject.sizeLimit,
                 followsRedirects: false,
                 timeouts: .sending(body.count)
             )

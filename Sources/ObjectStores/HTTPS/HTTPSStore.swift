@@ -14,7 +14,6 @@ public struct HTTPSStore: StateStore {
     private let context: StoreContext
     private let retries: Retries
 
-    private static let sizeLimit = 16 << 20
     static let index = "index.json"
 
     /// Creates a store without accessing it.
@@ -71,7 +70,7 @@ public struct HTTPSStore: StateStore {
             response = try await context.http.send(
                 HTTPRequest(
                     url: address,
-                    bodyLimit: Self.sizeLimit,
+                    bodyLimit: StoredObject.sizeLimit,
                     decompresses: true,
                     timeouts: .sending(0)
                 )

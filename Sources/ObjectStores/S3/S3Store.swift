@@ -15,8 +15,6 @@ public struct S3Store: StateStore {
     private let client: S3Client
     private let retries: Retries
 
-    /// Objects in a state store have a few kilobytes, so anything larger does not belong there.
-    private static let sizeLimit = 16 << 20
 
     /// Creates a store without accessing it.
     ///
@@ -31,7 +29,7 @@ public struct S3Store: StateStore {
     /// An object's bytes and version; `nil` if it does not exist.
     public func read(_ key: StoreKey) async throws -> StoredObject? {
         try await retries.run { _ in
-            try await outcome(of: S3Client.Call("GET", location.key(key), limit: Self.sizeLimit)) { answer in
+            try await outcome(of: S3Client.Call("GET", location.key(key), limit: StoredObject.sizeLimit)) { answer in
                 if answer.response.status == 404, answer.isAboutObject { return .done(nil) }
                 guard answer.response.status == 200 else { return nil }
                 guard let version = answer.version else {
@@ -70,7 +68,7 @@ public struct S3Store: StateStore {
         if !prefix.isEmpty { query.append(("prefix", prefix)) }
         if let token { query.append(("continuation-token", token)) }
         return try await retries.run { _ in
-            try await outcome(of: S3Client.Call("GET", "", query: query, limit: Self.sizeLimit)) { answer in
+            try await outcome(of: S3Client.Call("GET", "", query: query, limit: StoredObject.sizeLimit)) { answer in
                 guard answer.response.status == 200 else { return nil }
                 guard let list = XMLElement(parsing: answer.response.body), list.name == "ListBucketResult" else {
                     throw StoreError.corrupt(key: prefix, reason: "the server returned an invalid list of objects")
@@ -175,7 +173,7 @@ public struct S3Store: StateStore {
             StoreRefusal(
                 code: "object-too-large",
                 url: location.shown,
-                reason: "\(call.key) is larger than \(Self.sizeLimit >> 20) MiB, which is too large for a state store",
+                reason: "\(call.key) is larger than \(StoredObject.sizeLimit >> 20) MiB, the limit of a state store",
                 hint: "check who wrote it, then remove it"
             )
         )

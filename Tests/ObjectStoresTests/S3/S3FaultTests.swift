@@ -135,7 +135,7 @@ import Testing
 
     @Test func whatIsNoStateIsNotReadWhole() async throws {
         let http = ScriptedHTTP { request in
-            #expect(request.bodyLimit <= 16 << 20)
+            #expect(request.bodyLimit <= StoredObject.sizeLimit)
             throw FetchError(.permanent, code: "answer-too-large", "10 GB")
         }
         let found = await #expect(throws: StoreError.self) { try await store(http).read(StoreKey("a")) }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Crypto
+import StateStore
 import SystemPackage
 
 /// A snapshot on this machine's disk, read and written in chunks to save memory.
 struct SnapshotFile {
-    /// In bytes; every store can write an object of this size in a single request.
-    static let chunkSize = 16 << 20
+    /// In bytes; it leaves room for a seal below the size that stores read.
+    static let chunkSize = StoredObject.sizeLimit - (1 << 20)
 
     let path: FilePath
 
