@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 
 extension AgentStatus {
@@ -21,7 +22,7 @@ extension AgentStatus {
                 debugDescription: "\"\(text)\" is not an ISO 8601 time"
             )
         }
-        self = try decoder.decode(AgentStatus.self, from: Data(bytes))
+        self = try decoder.decodeBounded(AgentStatus.self, from: bytes)
     }
 
     /// The report as it is stored, with times in ISO 8601 and UTC, to the millisecond.

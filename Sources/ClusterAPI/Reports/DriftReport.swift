@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
 
 /// How a machine differs from its declared state; only that machine writes it.
@@ -98,7 +99,7 @@ extension DriftReport {
     public init(parsing bytes: [UInt8]) throws {
         let decoder = JSONDecoder()
         decoder.dateDecodingStrategy = .iso8601
-        self = try decoder.decode(DriftReport.self, from: Data(bytes))
+        self = try decoder.decodeBounded(DriftReport.self, from: bytes)
     }
 
     /// The report as it is stored, truncated to its limits, with the time in UTC (RFC 3339).

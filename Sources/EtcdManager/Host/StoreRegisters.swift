@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 public import StateStore
 
@@ -22,7 +23,7 @@ public struct StoreRegisters: Registers {
         let object = try await reaching(slot.path) { store, key in try await store.read(key) }
         guard let object else { return nil }
         // A damaged record means that a cluster existed, so it must never be mistaken for a missing one.
-        guard let value = try? JSONDecoder().decode(Value.self, from: Data(object.bytes)) else {
+        guard let value = try? JSONDecoder().decodeBounded(Value.self, from: object.bytes) else {
             let path = "etcd/\(etcdCluster)/\(slot.path)"
             throw RegisterError.damaged(path: path, version: SlotVersion(object.version.text))
         }

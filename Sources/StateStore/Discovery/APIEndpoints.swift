@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 public import ClusterAPI
 
@@ -79,6 +80,6 @@ public struct APIEndpoints: Sendable {
     }
 
     private static func records(in object: StoredObject) throws -> [String: EndpointRecord] {
-        try JSONDecoder().decode([String: EndpointRecord].self, from: Data(object.bytes))
+        try JSONDecoder().decodeBounded([String: EndpointRecord].self, from: object.bytes)
     }
 }

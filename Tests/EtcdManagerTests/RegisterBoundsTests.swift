@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+import StateStore
+import Testing
+
+@testable import EtcdManager
+
+@Suite struct RegisterBoundsTests {
+    @Test("a lease whose token would overflow is damaged, and is replaced", arguments: [Int.max, .min, .max - 1])
+    func overflowingLease(token: Int) async throws {
+        let store = MemoryStore()
+        let registers = StoreRegisters(layout: ClusterLayout(clusterName: "a.test"), etcdCluster: "main") { store }
+        try await registers.write(LeaderLease(holder: "x", token: token, renewals: 0), to: .lease, replacing: nil)
+        await #expect(throws: RegisterError.self) { try await registers.read(.lease) }
+        var leadership = Leadership(holder: "a")
+        leadership.fence = 3
+        for time in [Duration.zero, LeaderLease.length] { try await leadership.pursue(registers) { time } }
+        #expect(leadership.token == 4)
+    }
+}
