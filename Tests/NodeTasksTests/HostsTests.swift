@@ -17,6 +17,12 @@ import Testing
         return try await NodeTaskGraph([task]).plan(on: FakeNode(machine))
     }
 
+    @Test(arguments: ["10.0.0.1 evil", "10.0.0.1\n10.6.6.6", "10.0.0.1\tevil", "#"])
+    func anAddressAddsNoNameAndNoLine(address: String) {
+        let failure = #expect(throws: Failure.self) { try HostsBlockTask("a", entries: [address: ["api"]]).plan(from: nil) }
+        #expect(failure?.code == "bad-hosts-entry")
+    }
+
     @Test func anEarlierLineThatWinsIsNamed() async throws {
         let text = try await plan("127.0.0.1 localhost\n10.9.9.9\tother API # old\r\n").text
         let note = "note: /etc/hosts says \"10.9.9.9 other API\" before this block; the first line wins"

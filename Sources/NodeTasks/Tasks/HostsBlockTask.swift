@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import Convergence
 public import NodeOS
 import SystemPackage
@@ -48,6 +49,8 @@ public struct HostsBlockTask: DeclaredTask {
     public let name: String
     /// One line per address, sorted.
     let lines: [ByteString]
+    /// An address or name that would be read as more than one word.
+    private let badWord: ByteString?
     /// Whether it should exist.
     public let ensure: Ensure
     private let path: FilePath = "/etc/hosts"
@@ -66,6 +69,8 @@ public struct HostsBlockTask: DeclaredTask {
         self.lines = entries.filter { !$0.value.isEmpty }.sorted { $0.key < $1.key }
             .map { ByteString(([$0.key] + $0.value).joined(separator: " ")) }
         self.ensure = ensure
+        let words: [String] = entries.flatMap { [$0.key] + $0.value }
+        badWord = words.filter { $0.utf8.contains { $0 <= 0x20 || $0 == UInt8(ascii: "#") } }.min().map { ByteString($0) }
     }
 
     /// Decodes the task from a tasks file.
@@ -127,6 +132,14 @@ public struct HostsBlockTask: DeclaredTask {
     /// Plans the steps from the current state to the declared one.
     public func plan(from found: Found?) throws -> [Step] {
         guard ensure == .present else { return found?.block.map { [.remove($0)] } ?? [] }
+        if let badWord {
+            throw Failure(
+                .permanent,
+                code: "bad-hosts-entry",
+                "cannot write \"\(badWord)\" to \(path): it is neither an address nor a host name",
+                hint: "machines publish their addresses in the state store; check who else can write to it"
+            )
+        }
         return found?.block == lines ? [] : [.write(from: found?.block, to: lines, note: note(on: found))]
     }
 
