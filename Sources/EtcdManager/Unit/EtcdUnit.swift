@@ -173,6 +173,7 @@ public struct EtcdUnit: Sendable, Equatable {
             Restart=always
             RestartSec=2
             TimeoutStopSec=30
+            LimitCORE=0
             LimitNOFILE=65536
             OOMScoreAdjust=-999
             UMask=0077
