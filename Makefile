@@ -4,11 +4,13 @@ KOPSLITE_CACHE ?= /var/cache/kopslite
 export KOPSLITE_CACHE
 
 SCHEDULES ?= 100000
-STRICT := -Xswiftc -warnings-as-errors
+# Debug information takes long to compile; for a debugger, set DEBUG_INFO=-g.
+DEBUG_INFO ?= -gnone
+STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
 RELEASE := -c release --static-swift-stdlib -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
 
-.PHONY: build release test unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
+.PHONY: build release test test-build test-servers unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
 	swift build $(STRICT)
@@ -21,11 +23,18 @@ release: prerequisites
 assets: prerequisites
 	@packaging/assets/build
 
-test: check unit rules e2e
+# Downloads and long stretches of the builds use one core at most, so they run side by side. The tests then have the machine.
+test: prerequisites
+	@$(MAKE) --no-print-directory --jobs 2 check test-build test-servers assets
+	@$(MAKE) --no-print-directory unit rules e2e
 
-unit: prerequisites
-	@packaging/test-servers > /dev/null
+test-build: prerequisites
 	swift build --build-tests $(STRICT)
+
+test-servers: prerequisites
+	@packaging/test-servers > /dev/null
+
+unit: test-servers test-build
 	swift test --skip-build --experimental-maximum-parallelization-width 4
 
 e2e: release assets
