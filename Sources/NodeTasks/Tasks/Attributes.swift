@@ -205,3 +205,13 @@ func conflict(
 ) -> Failure {
     Failure(.permanent, code: code, message, hint: hint)
 }
+
+extension Attributes {
+    init(_ fields: Fields) throws {
+        self.init(
+            mode: try fields.mode("mode"),
+            owner: try fields.accountName("owner"),
+            group: try fields.accountName("group")
+        )
+    }
+}

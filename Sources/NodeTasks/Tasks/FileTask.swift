@@ -242,13 +242,3 @@ public struct FileTask: DeclaredTask {
         }
     }
 }
-
-extension Attributes {
-    init(_ fields: Fields) throws {
-        self.init(
-            mode: try fields.mode("mode"),
-            owner: try fields.accountName("owner"),
-            group: try fields.accountName("group")
-        )
-    }
-}

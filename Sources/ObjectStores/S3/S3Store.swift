@@ -173,7 +173,7 @@ public struct S3Store: StateStore {
             StoreRefusal(
                 code: "object-too-large",
                 url: location.shown,
-                reason: "\(call.key) is larger than \(StoredObject.sizeLimit >> 20) MiB, the limit of a state store",
+                reason: "\(call.key) is larger than \(StoredObject.sizeLimit >> 20) MiB, which is too large for a state store",
                 hint: "check who wrote it, then remove it"
             )
         )
