@@ -2,7 +2,7 @@
 import Convergence
 import Core
 import FoundationEssentials
-import NodeOS
+public import NodeOS
 import PKI
 import SystemPackage
 
