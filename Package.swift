@@ -73,7 +73,8 @@ let package = Package(
         library("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras]),
         library("Convergence", ["Core", collections]),
         library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
-        library("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", subprocess, system]),
+        library("Platform", ["ClusterAPI", "Core", "NodeOS", system]),
+        library("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", subprocess, system]),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
         library("NodeBuilders", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [
@@ -89,9 +90,9 @@ let package = Package(
         library("NodeTesting", ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system]),
         library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"]),
         program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser]),
-        program("Nodeup", ["ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "StateStore", argumentParser, system]),
-        program("Protokube", ["Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "StateStore", argumentParser, log, system]),
-        program("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "StateStore", argumentParser, system, yams],
+        program("Nodeup", ["ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system]),
+        program("Protokube", ["Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "Platform", "StateStore", argumentParser, log, system]),
+        program("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system, yams],
             resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]),
         tests("ClusterAPI", ["Core"], resources: [.copy("Golden")]),
         tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
@@ -110,7 +111,7 @@ let package = Package(
         tests("EtcdManager", ["ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess, system],
             resources: [.copy("Golden")]
         ),
-        tests("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", system]),
+        tests("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "Platform", system]),
         tests("Protokube", ["Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "StateStore", argumentParser, log, system]
         ),
         tests("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "PKI", "StateStore", argumentParser, system],

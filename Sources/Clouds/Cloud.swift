@@ -85,8 +85,8 @@ public struct DesiredMachine: Sendable, Equatable {
     public var role: InstanceRole
     /// The machine's zone.
     public var zone: String
-    /// The user-data, to be completed with the address that the cloud assigns.
-    public var userData: UserDataTemplate
+    /// The user-data, which is the same for all machines of a group.
+    public var userData: String
     /// Files readable by root only, which the cloud delivers outside of user-data.
     public var confidential: [ConfidentialFile]
     /// Labels of the machine in the cloud.
@@ -98,7 +98,7 @@ public struct DesiredMachine: Sendable, Equatable {
         instanceGroup: String,
         role: InstanceRole,
         zone: String,
-        userData: UserDataTemplate,
+        userData: String,
         confidential: [ConfidentialFile] = [],
         labels: [String: String] = [:]
     ) {
@@ -127,34 +127,6 @@ public struct ConfidentialFile: Sendable, Equatable, CustomStringConvertible {
 
     /// Never contains the bytes.
     public var description: String { path }
-}
-
-/// User-data with the placeholders `{{INSTANCE}}` and `{{ADDRESS}}` for values that only the cloud knows.
-public struct UserDataTemplate: Sendable, Equatable {
-    /// The text with placeholders.
-    public var text: String
-
-    /// Creates a template from its text.
-    public init(_ text: String) { self.text = text }
-
-    /// The text for a machine.
-    ///
-    /// Inserted values are not searched again, so a name that looks like a placeholder is kept. Unknown placeholders
-    /// are kept too, since user-data may contain templates of its own.
-    public func filled(instance: String, address: String) -> String {
-        let values = ["{{INSTANCE}}": instance, "{{ADDRESS}}": address]
-        var result = ""
-        var rest = text[...]
-        while !rest.isEmpty {
-            if let (placeholder, value) = values.first(where: { rest.hasPrefix($0.key) }) {
-                result += value
-                rest = rest.dropFirst(placeholder.count)
-            } else {
-                result.append(rest.removeFirst())
-            }
-        }
-        return result
-    }
 }
 
 /// A disk that outlives its machine.

@@ -9,6 +9,7 @@ import NodeBuilders
 import NodeOS
 import NodeTasks
 import ObjectStores
+import Platform
 import StateStore
 import SystemPackage
 

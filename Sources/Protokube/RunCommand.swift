@@ -5,6 +5,7 @@ import ClusterAPI
 import Logging
 import NodeBuilders
 import NodeOS
+import Platform
 import SystemPackage
 
 /// `run` brings up this machine's control plane and keeps it running.

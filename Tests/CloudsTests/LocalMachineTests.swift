@@ -235,7 +235,7 @@ private struct Bench: Sendable {
     }
 
     func machine(_ name: String, _ role: InstanceRole) -> DesiredMachine {
-        DesiredMachine(name: name, instanceGroup: "g", role: role, zone: "a", userData: UserDataTemplate(script))
+        DesiredMachine(name: name, instanceGroup: "g", role: role, zone: "a", userData: script)
     }
 
     /// Appends a line of `name=value` pairs to the machine's own report.
@@ -257,9 +257,10 @@ private struct Bench: Sendable {
             fi
             umount /mnt
         fi
-        report=$cluster/status/{{INSTANCE}}/report
+        own() { grep -w "$1" /etc/kopslite/instance.json | cut -d'"' -f4; }
+        report=$cluster/status/$(own name)/report
         { cat $report 2>/dev/null
-          echo "instance={{INSTANCE}} address={{ADDRESS}} admin=$(look $cluster/private/admin)" \\
+          echo "instance=$(own name) address=$(own address) admin=$(look $cluster/private/admin)" \\
             "control-plane=$(look $cluster/private/control-plane) spec=$spec other=$other volume=$volume assets=$assets"
         } >$report.new
         mv $report.new $report

@@ -24,7 +24,7 @@ struct LocalPlanTests {
                     instanceGroup: "g",
                     role: $0 == "cp-1" ? .controlPlane : .node,
                     zone: "a",
-                    userData: UserDataTemplate("x")
+                    userData: "x"
                 )
             },
             volumes: [DesiredVolume(name: "a.etcd-main", zone: "a", size: 1, labels: ["k": "v"], machine: "cp-1")]

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import Platform
 import SystemPackage
 
 /// Creates a machine's root file system: the machine's own files in an overlay on top of the base.
@@ -100,6 +101,8 @@ struct LocalRootFileSystem: Sendable {
             "var/lib/cloud/seed/nocloud/meta-data",
             "instance-id: \(record.instanceID)\nlocal-hostname: \(record.name)\n"
         )
+        let identity = try LocalJSON.encode(MachineIdentity(name: record.name, address: record.address))
+        try put(LocalPlatform.metadataPath, String(decoding: identity, as: UTF8.self))
         // It may contain secrets.
         try put("var/lib/cloud/seed/nocloud/user-data", userData, mode: .ownerReadWrite)
         for file in confidential { try Self.put(file.bytes, at: file.path, below: upper, mode: .ownerReadWrite) }

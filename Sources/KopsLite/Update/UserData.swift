@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 import Core
 import Foundation
 import ClusterAPI
+import Platform
 
 /// The user-data of an instance group's machines, from `cloud-init/user-data.sh`.
 enum UserData {
-    /// The script, except for what only the cloud knows.
+    /// The script, which is the same for all machines of the group.
     static func template(
         store: String,
         clusterName: String,
         instanceGroup: String,
         trust: [TrustedKey],
         nodeup: Asset
-    ) throws -> UserDataTemplate {
-        let boot = BootConfig(
+    ) throws -> String {
+        let boot = BootFile(
             store: store,
             clusterName: clusterName,
             instanceGroup: instanceGroup,
-            instance: "{{INSTANCE}}",
-            address: "{{ADDRESS}}",
+            platform: .local,
             trust: trust
         )
         let encoder = JSONEncoder()
@@ -34,7 +33,7 @@ enum UserData {
         ] {
             text = text.replacingOccurrences(of: "{{\(name)}}", with: value)
         }
-        return UserDataTemplate(text)
+        return text
     }
 
     /// Quotes a text for the shell.

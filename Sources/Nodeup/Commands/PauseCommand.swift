@@ -5,6 +5,7 @@ import ClusterAPI
 import NodeBuilders
 import NodeOS
 import ObjectStores
+import Platform
 import SystemPackage
 
 /// `pause` waits before nodeup.service runs again, longer after each failure.

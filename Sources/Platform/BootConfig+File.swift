@@ -1,17 +1,17 @@
+public import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import FoundationEssentials
-public import ClusterAPI
 public import NodeOS
 public import SystemPackage
 
 extension BootConfig {
-    /// Reads this machine's boot configuration.
+    /// Reads this machine's boot configuration, and asks its platform for its name and address.
     ///
     /// `otherwise` is a hint for machines that belong to no cluster.
     ///
-    /// - Throws: ``Failure`` `no-boot-config` on a machine without a cluster, or `boot-config-damaged`; both are
-    ///   permanent.
+    /// - Throws: ``Failure`` `no-boot-config` on a machine without a cluster, `boot-config-damaged` or
+    ///   `no-instance-metadata`; all are permanent.
     public init(from file: FilePath, on node: any NodeReader, otherwise: String? = nil) async throws {
         guard try await node.status(of: file) != nil else {
             throw Failure(
@@ -21,10 +21,20 @@ extension BootConfig {
                 hint: "user-data creates it" + (otherwise.map { "; \($0)" } ?? "")
             )
         }
+        let boot: BootFile
         do {
-            self = try JSONDecoder().decode(BootConfig.self, from: Data(try await node.read(file)))
+            boot = try JSONDecoder().decode(BootFile.self, from: Data(try await node.read(file)))
         } catch {
             throw Failure(.permanent, code: "boot-config-damaged", "\(file) cannot be read", cause: error)
         }
+        let identity = try await boot.machinePlatform(on: node).identity()
+        self.init(
+            store: boot.store,
+            clusterName: boot.clusterName,
+            instanceGroup: boot.instanceGroup,
+            instance: identity.name,
+            address: identity.address,
+            trust: boot.trust
+        )
     }
 }

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
+import NodeOS
+
+/// The contents of `boot.json`, which a machine completes with its identity to get its `BootConfig`.
+public struct BootFile: Codable, Sendable, Equatable {
+    /// Whom a machine asks for its identity.
+    public enum PlatformName: String, Codable, Sendable {
+        case local
+        case metal
+    }
+
+    var store: String
+    var clusterName: String
+    var instanceGroup: String
+    var trust: [TrustedKey]
+    /// `nil` means metal, which reads the next two fields.
+    var platform: PlatformName?
+    var instance: String?
+    var address: String?
+
+    /// Creates the file that all machines of a group share.
+    public init(
+        store: String,
+        clusterName: String,
+        instanceGroup: String,
+        platform: PlatformName,
+        trust: [TrustedKey]
+    ) {
+        self.store = store
+        self.clusterName = clusterName
+        self.instanceGroup = instanceGroup
+        self.platform = platform
+        self.trust = trust
+    }
+
+    func machinePlatform(on node: any NodeReader) -> any MachinePlatform {
+        switch platform ?? .metal {
+        case .local: LocalPlatform(node: node)
+        case .metal: MetalPlatform(boot: self)
+        }
+    }
+}

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// No cloud: whoever set the machine up wrote its name and address into the boot file.
+struct MetalPlatform: MachinePlatform {
+    let boot: BootFile
+
+    func identity() throws -> MachineIdentity {
+        guard let name = boot.instance, let address = boot.address else {
+            throw Failure(
+                .permanent,
+                code: "boot-config-damaged",
+                "the boot configuration of a machine without a cloud needs both instance and address",
+                hint: "create it with `kopslite toolbox boot-config`"
+            )
+        }
+        return MachineIdentity(name: name, address: address)
+    }
+}
