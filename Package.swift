@@ -72,9 +72,10 @@ let package = Package(
         library("StateStore", ["ClusterAPI", "Core", crypto, system]),
         library("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras]),
         library("Convergence", ["Core", collections]),
+        library("CloudObjects", ["Convergence", "Core"]),
         library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
         library("Platform", ["ClusterAPI", "Core", "NodeOS", system]),
-        library("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", subprocess, system]),
+        library("Clouds", ["CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", subprocess, system]),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
         library("NodeBuilders", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [
@@ -111,7 +112,7 @@ let package = Package(
         tests("EtcdManager", ["ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess, system],
             resources: [.copy("Golden")]
         ),
-        tests("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "Platform", system]),
+        tests("Clouds", ["CloudObjects", "ClusterAPI", "Core", "NodeOS", "Platform", system]),
         tests("Protokube", ["Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "StateStore", argumentParser, log, system]
         ),
         tests("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "PKI", "StateStore", argumentParser, system],

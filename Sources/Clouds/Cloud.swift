@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-public import FoundationEssentials
+@_exported public import CloudObjects
 public import ClusterAPI
+public import FoundationEssentials
 
 /// A provider of machines, networks and volumes.
 ///
-/// Cloud resources are declared as tasks of the engine that also converges machines, so their plans are printed and
+/// Cloud resources are objects for the engine that also converges machines, so their plans are printed and
 /// applied, and fail, in the same way.
 public protocol Cloud: Sendable {
     /// The name used in specifications, such as `local`.

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import Convergence
-import Core
-import Glibc
+import CloudObjects
 import ClusterAPI
-import NodeOS
-import NodeTasks
+import Core
 import SystemPackage
 import Testing
 
@@ -76,29 +73,27 @@ struct LocalPlanTests {
     }
 
     @Test("attaches only new volumes to a running machine")
-    func addedVolumes() throws {
-        let volumes = try ["a.etcd-main", "a.etcd-events"].map {
-            try LocalVolumeTask(DesiredVolume(name: $0, zone: "a", size: 1, labels: ["k": $0], machine: "cp-1")).record
+    func addedVolumes() async throws {
+        try await withTemporaryDirectory { root in
+            let cloud = LocalCloud(root: root)
+            let host = try cloud.host(of: "plan-test.example.com")
+            try place("cp-1", at: "10.117.93.10", complete: true, in: host)
+            let path = host.layout.announcement("cp-1")
+            try LocalFiles.makeDirectory(path.removingLastComponent())
+            func plan(_ attached: [String], label: String = "v", runs: Bool = true) async throws -> [String]? {
+                let volumes = attached.map { AnnouncedVolume(name: $0, device: "d", size: 1, labels: ["k": label]) }
+                try LocalFiles.write(LocalJSON.encode(VolumeAnnouncement(volumes: volumes)), to: path)
+                var reader = host.reader
+                reader.knownMachines = ["cp-1": (record("cp-1", at: "10.117.93.10"), runs)]
+                let changes = try await cloud.objects(for: desired(), on: reader).plan(on: reader).changes
+                return changes.first { $0.name == "cp-1" }?.details
+            }
+            #expect(try await plan(["a.etcd-main"]) == nil)
+            #expect(try await plan(["a.etcd-main", "old"]) == nil)
+            #expect(try await plan(["old"]) == ["+ attached  a.etcd-main"])
+            #expect(try await plan(["a.etcd-main"], label: "w") == ["+ attached  a.etcd-main"])
+            #expect(try await plan([], runs: false) == ["~ state  stopped -> running"])
         }
-        let task = LocalMachineTask(
-            desired: desired().machines[0],
-            address: try #require(IPv4Address("10.117.93.10")),
-            store: nil,
-            fileRepository: nil,
-            volumes: volumes,
-            network: "network:x"
-        )
-        func plan(_ attached: [String: [String: String]], runs: Bool = true) throws -> [String] {
-            let record = record("cp-1", at: "10.117.93.10")
-            let found = LocalMachineTask.Found(record: record, isComplete: true, isRunning: runs, attached: attached)
-            return try task.plan(from: found).map(\.change.description)
-        }
-        let both = Dictionary(uniqueKeysWithValues: volumes.map { ($0.name, $0.labels) })
-        #expect(try plan(both).isEmpty)
-        #expect(try plan(both.merging(["old": [:]]) { $1 }).isEmpty)
-        #expect(try plan(both.filter { $0.key == "a.etcd-main" }) == ["+ attached  a.etcd-events"])
-        #expect(try plan(both.merging(["a.etcd-main": ["k": "w"]]) { $1 }) == ["+ attached  a.etcd-main"])
-        #expect(try plan([:], runs: false) == ["~ state  stopped -> running"])
     }
 
     @Test("completes an incomplete machine, and deletes one that is not desired")
@@ -209,99 +204,6 @@ struct LocalPlanTests {
             store: nil,
             fileRepository: nil
         )
-    }
-}
-
-@Suite("A volume's task")
-struct LocalVolumeTaskTests {
-    private func task(size: Int = 1, labels: [String: String] = ["k": "v"]) throws -> LocalVolumeTask {
-        try LocalVolumeTask(DesiredVolume(name: "a.etcd-main", zone: "a", size: size, labels: labels, machine: "cp-1"))
-    }
-
-    @Test("converges from nothing and after a crash between any steps, and is idempotent")
-    func laws() async throws {
-        let count = try task().plan(from: nil).count
-        #expect(count == 2)
-        for crash in 0...count {
-            try await withTemporaryDirectory { root in
-                let host = try LocalCloud(root: root).host(of: "a.example.com")
-                for step in try task().plan(from: nil).prefix(crash) { try await task().apply(step, on: host) }
-                try await LocalRunner.converge([task()], on: host) { _ in }
-                let found = try await task().find(on: host.reader)
-                #expect(try task().plan(from: found).isEmpty)
-                #expect(found?.imageSize == 1 << 30)
-            }
-        }
-    }
-
-    @Test("grows a volume without losing data, updates its labels, and never shrinks it")
-    func changes() async throws {
-        try await withTemporaryDirectory { root in
-            let host = try LocalCloud(root: root).host(of: "a.example.com")
-            try await LocalRunner.converge([task()], on: host) { _ in }
-            let image = host.layout.image(ofVolume: "a.etcd-main")
-            try LocalFiles.overwrite(image, "precious")
-            try await LocalRunner.converge([task(size: 2, labels: ["k": "w"])], on: host) { _ in }
-            #expect(LocalFiles.size(of: image) == 2 << 30)
-            let file = try FileDescriptor.open(image, .readOnly)
-            let start = try file.closeAfter {
-                try [UInt8](unsafeUninitializedCapacity: 8) { buffer, count in
-                    count = try file.read(into: UnsafeMutableRawBufferPointer(buffer))
-                }
-            }
-            #expect(String(decoding: start, as: UTF8.self) == "precious")
-            #expect(try host.reader.volume("a.etcd-main")?.labels == ["k": "w"])
-            let failure = await #expect(throws: Failure.self) {
-                try await LocalRunner.converge([task(size: 1)], on: host) { _ in }
-            }
-            #expect(failure?.code == "volume-shrinks")
-            #expect(LocalFiles.size(of: image) == 2 << 30)
-        }
-    }
-
-    @Test("makes no change that was not approved")
-    func approved() async throws {
-        try await withTemporaryDirectory { root in
-            let host = try LocalCloud(root: root).host(of: "a.example.com")
-            let plan = try await LocalRunner.changes([task()], on: host.reader).values.sorted()
-            let failure = await #expect(throws: Failure.self) {
-                try await LocalRunner.converge([task(size: 2)], on: host, approved: plan) { _ in }
-            }
-            #expect(failure?.code == "plan-outdated")
-            #expect(LocalFiles.list(root).isEmpty)
-            try await LocalRunner.converge([task()], on: host, approved: plan) { _ in }
-            #expect(try host.reader.volume("a.etcd-main")?.size == 1)
-        }
-    }
-
-    @Test(
-        "resizes the loop device along with the image",
-        .enabled(if: geteuid() == 0, "only root has loop devices")
-    )
-    func growingDevice() async throws {
-        try await withTemporaryDirectory { root in
-            let host = try LocalCloud(root: root).host(of: "a.example.com")
-            try await LocalRunner.converge([task()], on: host) { _ in }
-            let device = try await LoopDevice.attach(host.layout.image(ofVolume: "a.etcd-main"))
-            do {
-                try await LocalRunner.converge([task(size: 2)], on: host) { _ in }
-                #expect(try await LiveNode().blockDevice(FilePath(device.path))?.size == 2 << 30)
-            } catch {
-                Issue.record(error)
-            }
-            try await device.detach()
-        }
-    }
-
-    @Test("leaves an image alone whose size was changed by someone else")
-    func replaced() async throws {
-        try await withTemporaryDirectory { root in
-            let host = try LocalCloud(root: root).host(of: "a.example.com")
-            try await LocalRunner.converge([task()], on: host) { _ in }
-            try LocalFiles.remove(host.layout.image(ofVolume: "a.etcd-main"))
-            try LocalFiles.setSize(4096, of: host.layout.image(ofVolume: "a.etcd-main"))
-            #expect(try await task().plan(from: task().find(on: host.reader)).isEmpty)
-        }
     }
 }
 

@@ -22,8 +22,7 @@ extension LocalCloud: MachineControl {
         try await LocalLock.hold(host.layout.cluster) {
             if let network = try host.reader.networkRecord() {
                 let subnet = try IPv4CIDR(ofMachines: network.networkCIDR)
-                let task = LocalNetworkTask(names: host.names, subnet: subnet)
-                try await LocalRunner.converge([task], on: host) { _ in }
+                try await LocalObjects(declared: [LocalNetwork(names: host.names, subnet: subnet)]).apply(on: host)
             }
             try await host.start(machine)
         }

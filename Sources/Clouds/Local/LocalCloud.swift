@@ -73,7 +73,7 @@ public struct LocalCloud: Cloud {
         progress: @Sendable (ResourceChange) -> Void
     ) async throws {
         var host = try host(of: desired.clusterName)
-        let tasks = try tasks(for: desired, on: host.reader)
+        let objects = try objects(for: desired, on: host.reader)
         let base = LocalBase(source: try base(of: desired), cache: cache)
         try LocalCommand.require("systemd-nspawn", "setsid", "tar", "ip", "losetup")
         try LocalFiles.makeDirectory(host.layout.cluster)
@@ -81,7 +81,7 @@ public struct LocalCloud: Cloud {
             host.base = try await base.prepare(waiting: host)
         }
         try await LocalLock.hold(host.layout.cluster) {
-            try await LocalRunner.converge(tasks, on: host, approved: approved, progress: progress)
+            try await objects.apply(on: host, approved: approved, progress: progress)
         }
     }
 
@@ -101,18 +101,17 @@ public struct LocalCloud: Cloud {
         )
     }
 
-    /// The tasks for the desired resources: the network, then the volumes, then all machines concurrently.
-    func tasks(for desired: DesiredCloud, on host: LocalHostReader) throws -> [any LocalTask] {
+    /// The objects for the desired resources: the network, then the volumes, then all machines concurrently.
+    func objects(for desired: DesiredCloud, on host: LocalHostReader) throws -> LocalObjects {
         for machine in desired.machines { try LocalNames.check(machine: machine.name) }
         let machineNames = desired.machines.map(\.name)
         try Self.checkUnique(machineNames, "machine")
         try Self.checkUnique(desired.volumes.map(\.name), "volume")
         let subnet = try IPv4CIDR(ofMachines: desired.networkCIDR)
-        let network = LocalNetworkTask(names: host.names, subnet: subnet)
-        let volumes = try desired.volumes.map(LocalVolumeTask.init)
+        let network = LocalNetwork(names: host.names, subnet: subnet)
+        let volumes = try desired.volumes.map(LocalVolume.init)
 
         let surplus = host.machineNames().filter { !machineNames.contains($0) && !desired.retained.contains($0) }
-        let removals = surplus.map { LocalMachineRemovalTask(name: $0) }
         let known = try host.machines()
         let addresses = try subnet.allocate(
             machineNames,
@@ -120,19 +119,23 @@ public struct LocalCloud: Cloud {
         )
         let repository = Self.directory(desired.fileRepository)
         _ = try base(of: desired)
-        let machines = desired.machines.compactMap { machine in
-            addresses[machine.name].map { address in
-                LocalMachineTask(
-                    desired: machine,
-                    address: address,
-                    store: Self.directory(desired.store),
-                    fileRepository: repository,
-                    volumes: volumes.map(\.record).filter { $0.machine == machine.name },
-                    network: network.id
-                )
-            }
+        var objects = LocalObjects(declared: [network], surplus: surplus)
+        for volume in volumes { objects.declared.append(volume) }
+        for machine in desired.machines {
+            guard let address = addresses[machine.name] else { continue }
+            let launch = LocalMachine.Launch(
+                desired: machine,
+                address: address,
+                store: Self.directory(desired.store),
+                fileRepository: repository,
+                network: network.reference
+            )
+            let attached = volumes.filter { $0.record?.machine == machine.name }.sorted { $0.name < $1.name }
+            objects.declared.append(
+                LocalMachine(name: machine.name, launch: launch, labels: machine.labels, volumes: attached)
+            )
         }
-        return [network] + volumes + removals + machines
+        return objects
     }
 
     private func base(of desired: DesiredCloud) throws -> FilePath {
@@ -175,6 +178,6 @@ struct LocalSnapshot: CloudSnapshot {
     let inventory: CloudInventory
 
     func plan(_ desired: DesiredCloud) async throws -> [ResourceChange] {
-        try await LocalRunner.changes(cloud.tasks(for: desired, on: host), on: host).values.sorted()
+        try await cloud.objects(for: desired, on: host).plan(on: host).changes
     }
 }

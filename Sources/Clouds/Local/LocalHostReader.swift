@@ -1,8 +1,8 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import FoundationEssentials
 import Glibc
-import ClusterAPI
 import SystemPackage
 
 /// Read-only access to a cluster, through this host's files and kernel.
@@ -28,8 +28,9 @@ struct LocalHostReader: Sendable {
 
     func networkRecord() throws -> NetworkRecord? { try LocalJSON.decode(NetworkRecord.self, from: layout.network) }
 
-    func network(_ subnet: IPv4CIDR) async throws -> LocalNetworkTask.Found {
-        var found = LocalNetworkTask.Found()
+    func network(_ subnet: IPv4CIDR) async throws -> LocalNetwork {
+        var found = LocalNetwork(names: names, subnet: subnet)
+        found.hasAddress = false
         found.record = try networkRecord()
         found.hasBridge = hasBridge
         found.forwards = LocalFiles.text(Self.forwarding) == "1"

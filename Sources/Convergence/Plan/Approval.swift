@@ -2,10 +2,10 @@
 import Core
 
 /// The changes in an approved plan.
-struct Approval: Sendable {
+package struct Approval: Sendable {
     private let lines: [TaskID: Set<String>]
 
-    init(_ plan: Plan) {
+    package init(_ plan: Plan) {
         lines = Dictionary(
             plan.entries.map { ($0.id, Set($0.changes.map(Self.line))) },
             uniquingKeysWith: { first, _ in first }
@@ -13,7 +13,7 @@ struct Approval: Sendable {
     }
 
     /// Throws if a change was not approved; making fewer changes than approved is fine.
-    func check(_ changes: [Change], of id: TaskID) throws {
+    package func check(_ changes: [Change], of id: TaskID) throws {
         guard let other = changes.first(where: { lines[id]?.contains(Self.line($0)) != true }) else { return }
         throw Failure(
             .permanent,

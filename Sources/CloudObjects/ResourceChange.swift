@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
 
 /// A line of a plan.
 public struct ResourceChange: Sendable, Equatable, Comparable, CustomStringConvertible {
@@ -18,6 +19,10 @@ public struct ResourceChange: Sendable, Equatable, Comparable, CustomStringConve
     public var name: String
     /// Details for a dry run, as pairs of field and value.
     public var details: [String]
+    /// What the change costs the machines; the details end with it unless it is nothing.
+    public internal(set) var cost = MachineCost.nothing
+    /// What the engine may do once this change is approved.
+    var approves: [Change] = []
 
     /// Creates a value from its parts.
     public init(_ action: Action, _ kind: String, _ name: String = "", details: [String] = []) {

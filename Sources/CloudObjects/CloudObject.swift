@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Something in a cloud, as a value.
+///
+/// Declared and found objects have the same type, so a plan compares two values.
+public protocol CloudObject<Reader, Writer>: Sendable {
+    /// Read-only access to the cloud.
+    associatedtype Reader: Sendable
+    /// Write access to the cloud.
+    associatedtype Writer: Sendable
+
+    /// The kind in plans, such as `volume`.
+    static var kind: String { get }
+    /// The attributes that can only be changed by deleting the object and creating it again.
+    static var immutable: Set<String> { get }
+    /// The name, unique among the cluster's objects of this kind.
+    var name: String { get }
+    /// What a plan compares; an attribute that is not declared is left alone.
+    ///
+    /// A found object leaves out an attribute that refers to something that has been deleted.
+    var attributes: [String: AttributeValue] { get }
+    /// Whether a found object was created completely; if not, the plan creates what is missing.
+    var isComplete: Bool { get }
+
+    /// Throws if the found object must not be changed into this one.
+    func check(against found: Self) throws
+    /// What a plan calls a change of these attributes in place.
+    static func action(changing attributes: Set<String>) -> ResourceChange.Action
+    /// What an action on these attributes costs the machines.
+    static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost
+
+    /// Reads this one object from the cloud; `nil` if there is nothing to compare with.
+    func find(in cloud: Reader) async throws -> Self?
+    /// Sets the changed attributes, creating the object if necessary; must be repeatable after a crash.
+    func write(_ changed: Set<String>, over found: Self?, in cloud: Writer) async throws
+    /// Deletes this found object.
+    func delete(in cloud: Writer) async throws
+}
+
+extension CloudObject {
+    /// Every attribute can be changed in place.
+    public static var immutable: Set<String> { [] }
+    /// Whatever is found is complete.
+    public var isComplete: Bool { true }
+    /// Allows every change.
+    public func check(against found: Self) throws {}
+    /// Calls every change a modification.
+    public static func action(changing attributes: Set<String>) -> ResourceChange.Action { .modify }
+    /// No action costs anything.
+    public static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost {
+        .nothing
+    }
+
+    /// What other objects use to refer to this one.
+    public var reference: ObjectReference { ObjectReference(kind: Self.kind, name: name) }
+
+    var references: [ObjectReference] { attributes.values.flatMap(\.references) }
+
+    /// This found object with the type of its declaration.
+    func matching<Declared: CloudObject>(_ declared: Declared) -> Declared? { self as? Declared }
+}

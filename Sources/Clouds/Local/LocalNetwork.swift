@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Core
+
+/// The machines' bridge, the host's address on it, and masquerading.
+struct LocalNetwork: CloudObject {
+    static let kind = "network"
+    /// The limit for all machines together: systemd, Docker and kubelet need dozens each, and the default of 128 is not
+    /// enough for three machines.
+    static let inotifyInstances = 1024
+
+    let names: LocalNames
+    let subnet: IPv4CIDR
+    var record: NetworkRecord?
+    var hasBridge = true
+    var hasAddress = true
+    var forwards = true
+    var inotifyInstances = Self.inotifyInstances
+    var hasRules = true
+    /// The address of another interface that is in the same network.
+    var conflict: String?
+
+    init(names: LocalNames, subnet: IPv4CIDR) {
+        self.names = names
+        self.subnet = subnet
+        record = NetworkRecord(clusterName: names.clusterName, bridge: names.bridge, networkCIDR: subnet.description)
+    }
+
+    var name: String { names.clusterName }
+    var isComplete: Bool { record != nil }
+    private var address: String { "\(subnet.gateway)/\(subnet.prefix)" }
+
+    var attributes: [String: AttributeValue] {
+        var all: [String: AttributeValue] = [
+            "net.ipv4.ip_forward": .text(forwards ? "1" : "0"),
+            // A higher limit is left alone.
+            "fs.inotify.max_user_instances": .text(String(min(inotifyInstances, Self.inotifyInstances))),
+        ]
+        if let record, record.clusterName == name, record.bridge == names.bridge {
+            all["network"] = .text(record.networkCIDR)
+        }
+        if hasBridge { all["bridge"] = .text(names.bridge) }
+        if hasAddress { all["address"] = .text(address) }
+        if hasRules { all["masquerading"] = .text("on") }
+        return all
+    }
+
+    func check(against found: LocalNetwork) throws {
+        if let conflict = found.conflict {
+            throw Failure(
+                .permanent,
+                code: "network-taken",
+                "the machine network \(subnet) overlaps with \(conflict) on this host",
+                hint: "choose another one with --network-cidr or spec.networkCIDR, or delete the cluster that uses it"
+            )
+        }
+        if let record = found.record, record.networkCIDR != subnet.description {
+            throw Failure(
+                .permanent,
+                code: "network-fixed",
+                "the machine network of \(names.clusterName) is \(record.networkCIDR) and cannot be changed to"
+                    + " \(subnet)",
+                hint: "set spec.networkCIDR back to \(record.networkCIDR)"
+            )
+        }
+    }
+
+    func find(in host: LocalHostReader) async throws -> LocalNetwork? { try await host.network(subnet) }
+
+    func write(_ changed: Set<String>, over found: LocalNetwork?, in host: LocalHost) async throws {
+        if changed.contains("network"), let record {
+            try LocalFiles.makeDirectory(host.layout.cluster)
+            try LocalFiles.write(LocalJSON.encode(record), to: host.layout.network)
+        }
+        if changed.contains("bridge") {
+            let mac = names.bridgeHardwareAddress
+            try await LocalCommand("ip", "link", "add", "name", names.bridge, "address", mac, "type", "bridge").run()
+        }
+        if changed.contains("address") {
+            try await LocalCommand("ip", "address", "replace", address, "dev", names.bridge).run()
+            try await LocalCommand("ip", "link", "set", names.bridge, "up").run()
+        }
+        // Both settings are kept when the cluster is deleted, since something else may rely on them by then.
+        if changed.contains("net.ipv4.ip_forward") { try LocalFiles.overwrite(LocalHostReader.forwarding, "1") }
+        if changed.contains("fs.inotify.max_user_instances") {
+            try LocalFiles.overwrite(LocalHostReader.inotify, String(inotifyInstances))
+        }
+        if changed.contains("masquerading") { try await LocalFirewall.ofHost().complete(names, subnet) }
+    }
+
+    func delete(in host: LocalHost) throws {
+        throw Failure(.permanent, code: "unexpected", "the network of \(name) can only be deleted with its cluster")
+    }
+}

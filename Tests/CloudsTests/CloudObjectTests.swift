@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Core
+import Testing
+
+@Suite("Cloud objects")
+struct CloudObjectTests {
+    private func objects(range: String = "a", subnet: String = "subnet") -> [FakeObject] {
+        [
+            FakeObject(name: "group", attributes: ["peer": FakeObject.link(subnet)]),
+            FakeObject(name: subnet, attributes: ["parent": FakeObject.link("vpc")]),
+            FakeObject(name: "vpc", attributes: ["range": .text(range)]),
+        ]
+    }
+
+    /// Checks that exactly these writes lead from one state to the other, even with a crash after any of them.
+    private func laws(from old: [FakeObject], to new: [FakeObject], writes: [String]) async throws {
+        for crash in 0...writes.count {
+            let cloud = FakeObjectCloud(old, crashAfter: crash)
+            let plan = try await cloud.plan(new).changes
+            #expect(plan.count == writes.count)
+            #expect(try await cloud.plan(new.reversed()).changes == plan)
+            #expect(await cloud.writes.isEmpty)
+            if crash > 0 { await #expect(throws: Failure.self) { try await cloud.apply(new) } }
+            try await cloud.apply(new, approved: plan)
+            #expect(await cloud.writes == writes)
+            #expect(await cloud.reads <= writes.count)
+            #expect(try await cloud.plan(new).changes.isEmpty)
+        }
+    }
+
+    @Test("are created in the order of their references, and removed in reverse")
+    func order() async throws {
+        try await laws(from: [], to: objects(), writes: ["+vpc", "+subnet", "+group"])
+        try await laws(from: objects(), to: [], writes: ["-group", "-subnet", "-vpc"])
+        try await laws(from: objects(), to: objects(subnet: "new"), writes: ["+new", "+group", "-subnet"])
+    }
+
+    @Test("are replaced if an immutable attribute changes, which changes what refers to them")
+    func replacement() async throws {
+        let new = objects(range: "b")
+        try await laws(from: objects(), to: new, writes: ["-subnet", "-vpc", "+vpc", "+subnet", "+group"])
+        let plan = try await FakeObjectCloud(objects()).plan(new).changes
+        #expect(plan.map(\.cost) == [.reload, .replace, .nothing, .replace, .nothing])
+        #expect(plan.first?.details == ["+ peer  subnet", "cost: reload"])
+    }
+
+    @Test("keep attributes that are not declared")
+    func undeclared() async throws {
+        var old = objects()
+        old[0].attributes["owner"] = .text("somebody")
+        try await laws(from: old, to: objects(), writes: [])
+    }
+
+    @Test("are not touched if any change was not approved")
+    func approval() async throws {
+        let cloud = FakeObjectCloud(objects())
+        let plan = try await cloud.plan(objects(range: "b")).changes
+        let failure = await #expect(throws: Failure.self) { try await cloud.apply(objects(range: "c"), approved: plan) }
+        #expect(failure?.code == "plan-outdated")
+        #expect(await cloud.writes.isEmpty)
+    }
+}
