@@ -47,6 +47,7 @@ let package = Package(
         .library(name: "NodeTasks", targets: ["NodeTasks"]),
         .library(name: "EtcdManager", targets: ["EtcdManager"]),
         .library(name: "Addons", targets: ["Addons"]),
+        .library(name: "Operations", targets: ["Operations"]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -86,13 +87,14 @@ let package = Package(
         library("KubeAPI", ["Core", "HTTP"]),
         library("Addons", ["Core", "HTTP", "KubeAPI"]),
         library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
+        library("Operations", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "StateStore", system],
+            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]),
         library("NodeTesting", ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system]),
         library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"]),
         program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser]),
         program("Nodeup", ["ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "StateStore", argumentParser, system]),
         program("Protokube", ["Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "StateStore", argumentParser, log, system]),
-        program("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "StateStore", argumentParser, system, yams],
-            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]),
+        program("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI", "StateStore", argumentParser, system, yams]),
         tests("ClusterAPI", ["Core"], resources: [.copy("Golden")]),
         tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
         tests("PKI", [subprocess, system]),
@@ -113,7 +115,7 @@ let package = Package(
         tests("Clouds", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", system]),
         tests("Protokube", ["Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "StateStore", argumentParser, log, system]
         ),
-        tests("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "PKI", "StateStore", argumentParser, system],
+        tests("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Operations", "PKI", "StateStore", argumentParser, system],
             resources: [.copy("Golden")]
         ),
     ],

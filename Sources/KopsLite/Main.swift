@@ -4,8 +4,7 @@ import Foundation
 @main
 enum KopsLite {
     static func main() async {
-        let session = Session.live()
-        let code = await Runner(session: session).run(Array(CommandLine.arguments.dropFirst()))
+        let code = await Runner(context: CommandContext()).run(Array(CommandLine.arguments.dropFirst()))
         exit(code)
     }
 }

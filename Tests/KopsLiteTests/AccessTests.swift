@@ -5,6 +5,7 @@ import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite struct AccessTests {
     let layout = ClusterLayout(clusterName: "demo.example.com")
@@ -35,16 +36,17 @@ import Testing
     @Test("preflight finds missing objects and reports their codes")
     func preflight() async throws {
         let bench = try await Bench.withGeneration()
+        let secrets = "node (nodes-1), with your credentials restricted to the role's access: reads its secrets: "
         let untouched = await bench.store.keys
         let whole = await bench.run("preflight demo.example.com").output
         #expect(await bench.store.keys == untouched, "what preflight has written is deleted")
-        #expect(!whole.contains("node (nodes-1): reads its secrets: "), "\(whole)")
+        #expect(!whole.contains(secrets), "\(whole)")
         try await bench.store.remove(layout.secret("bootstrap-token", for: .node), when: .always)
         try await bench.store.write([1], to: layout.object("nodes/nodes.json", in: 1), when: .always)
         let keys = await bench.store.keys
         let broken = await bench.run("preflight demo.example.com")
         #expect(broken.code == 2)
-        #expect(broken.output.contains("FAILED\tnode (nodes-1): reads its secrets: "))
+        #expect(broken.output.contains("FAILED\t\(secrets)"))
         #expect(broken.output.contains("[generation-object-altered]"))
         #expect(await bench.store.keys == keys, "what preflight has written is deleted")
     }
@@ -52,7 +54,6 @@ import Testing
     @Test("what preflight suggests before the first update creates no machines")
     func beforeMachines() async throws {
         var bench = try await Bench.withCluster("--node-count 1 --file-repository \(RepositoryHTTP.url)")
-        bench.isReal = true
         bench.cloud = TestCloud(isReal: true)
         let first = await bench.run("preflight demo.example.com")
         let hints = Set(Remedy.commands(in: first.output))

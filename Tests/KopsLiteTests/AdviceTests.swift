@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import EtcdManager
 import Foundation
-import ClusterAPI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Advice that a tired operator may follow word by word, when several things have gone wrong at once.
 @Suite("advice costs no cluster") struct AdviceTests {

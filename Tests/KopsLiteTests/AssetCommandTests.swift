@@ -4,6 +4,7 @@ import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite("mirrors and bundles") struct AssetCommandTests {
     @Test(

@@ -1,10 +1,11 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
-import ClusterAPI
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Parses kops' own files in the directory `KOPS_CORPUS`, and expects to write them back unchanged.
 struct CorpusTests {

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite("create, replace and get")
 struct CreateTests {
@@ -49,9 +50,10 @@ struct CreateTests {
     @Test("--yes runs update as well")
     func yes() async throws {
         let bench = Bench()
-        #expect(await bench.run("create cluster demo.example.com --yes").code == 0)
-        #expect(await bench.run("update cluster demo.example.com").code == 0)
-        #expect(bench.updates.all == ["demo.example.com true", "demo.example.com false"])
+        let created = await bench.run("create cluster demo.example.com --yes --file-repository", RepositoryHTTP.url)
+        #expect(created.code == 0 && created.output.contains("publish generation 1\n"), "\(created.text)")
+        let again = await bench.run("update cluster demo.example.com")
+        #expect(again.code == 0 && again.output == "No changes need to be applied\n", "\(again.text)")
     }
 
     @Test("a second cluster gets another network")

@@ -1,11 +1,12 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import ClusterAPI
 import StateStore
 import Testing
 
 @testable import EtcdManager
 @testable import KopsLite
+@testable import Operations
 
 /// Restores as operators use them.
 @Suite("etcd restore") struct EtcdRestoreTests {

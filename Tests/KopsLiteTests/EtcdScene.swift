@@ -1,11 +1,12 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
 import Foundation
-import ClusterAPI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// A cluster with three control planes in a working test cloud; the tests play the machines' part.
 struct EtcdScene {
@@ -16,7 +17,6 @@ struct EtcdScene {
     /// Creates both etcd clusters with three running members, and one worker.
     init() async throws {
         bench = Bench()
-        bench.isReal = true
         bench.cloud = TestCloud(isReal: true)
         for line in [
             "create cluster \(Self.cluster) --control-plane-count 3 --node-count 1 --kubernetes-version 1.20.2"

@@ -4,6 +4,7 @@ import Core
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite("spec files")
 struct FileTests {

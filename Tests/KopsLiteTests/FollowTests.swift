@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import Core
 import FoundationEssentials
-import ClusterAPI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// How each command reports machines that have not applied the current generation.
 @Suite struct FollowTests {

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Checks that every kopslite command in this project's messages can be run as it is printed.
 @Suite("hints") struct HintTests {

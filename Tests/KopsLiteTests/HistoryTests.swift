@@ -1,11 +1,12 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import ClusterAPI
 import PKI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite struct HistoryTests {
     @Test("a generation contains the specs, the downloads and the machines' configuration")

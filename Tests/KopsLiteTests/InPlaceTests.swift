@@ -4,12 +4,12 @@ import ClusterAPI
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Changes that existing machines cannot apply in place.
 @Suite struct InPlaceTests {
     private func bench() async throws -> Bench {
         var bench = Bench()
-        bench.isReal = true
         bench.cloud = TestCloud(isReal: true)
         for line in [
             "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.20.2 --file-repository"

@@ -1,11 +1,12 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import ClusterAPI
 import PKI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite struct KeypairTests {
     static let name = "--name demo.example.com"
@@ -169,7 +170,6 @@ import Testing
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: directory) }
         var bench = Bench()
-        bench.isReal = true
         bench.environment["KOPSLITE_KEYRING"] = directory
         try await run(
             bench,

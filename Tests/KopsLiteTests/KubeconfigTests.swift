@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import Core
 import Foundation
-import ClusterAPI
 import PKI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite("kubeconfig and delete")
 struct KubeconfigTests {
@@ -64,8 +65,7 @@ struct KubeconfigTests {
 
     @Test("several API servers are reached at one address, once any of them has published its own", arguments: [1, 3])
     func server(count: Int) async throws {
-        var bench = Bench()
-        bench.isReal = true
+        let bench = Bench()
         let lines = [
             "create cluster demo.example.com --control-plane-count \(count) --file-repository \(RepositoryHTTP.url)",
             "update cluster demo.example.com --yes",

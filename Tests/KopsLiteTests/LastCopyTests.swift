@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Foundation
 import ClusterAPI
+import Foundation
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Machines may have the last copy of what the store has lost.
 @Suite("what only machines still have is kept") struct LastCopyTests {
@@ -51,7 +52,6 @@ import Testing
     @Test("a lost store does not lead to new keys beside running machines")
     func lostStore() async throws {
         var bench = Bench()
-        bench.isReal = true
         bench.cloud = TestCloud(isReal: true)
         let create =
             "create cluster \(Self.cluster) --zones local-a --kubernetes-version 1.20.2 --file-repository"

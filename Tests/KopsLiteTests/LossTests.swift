@@ -1,11 +1,12 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import ClusterAPI
 import PKI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Objects missing from the store: running the suggested commands repairs the cluster without harming its machines.
 @Suite("lost objects") struct LossTests {

@@ -3,6 +3,7 @@ import Core
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite("files for machines that no cloud launches") struct MachineFileTests {
     private func boot(_ options: String) async throws -> Bench.Result {

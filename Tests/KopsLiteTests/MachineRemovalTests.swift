@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import Core
 import EtcdManager
 import Foundation
-import ClusterAPI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Deleting machines, whose etcd members leave first.
 @Suite struct MachineRemovalTests {

@@ -4,22 +4,22 @@ import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// An update plans once, and makes the changes of that plan.
 @Suite("one plan") struct OnePlanTests {
     @Test("asks for each file once, and looks at the cloud once if nothing has changed")
     func asksOnce() async throws {
         var bench = Bench()
-        bench.isReal = true
         bench.cloud = TestCloud(isReal: true)
         let created = await bench.run("create cluster demo.example.com --file-repository \(RepositoryHTTP.url)")
         try #require(created.code == 0, "\(created.text)")
         // The first update changes the cloud, and looks again before it does.
         for expected in [2, 1] {
-            let (asked, looks) = (bench.http.requests.all.count, await bench.cloud.looks)
+            let (asked, looks) = (bench.fileRepository.requests.all.count, await bench.cloud.looks)
             let result = await bench.run("update cluster demo.example.com --yes")
             #expect(result.code == 0, "\(result.text)")
-            let requests = bench.http.requests.all.dropFirst(asked)
+            let requests = bench.fileRepository.requests.all.dropFirst(asked)
             #expect(requests.count == 11 && Set(requests).count == 11, "\(requests.sorted())")
             #expect(await bench.cloud.looks == looks + expected)
         }
@@ -31,16 +31,7 @@ import Testing
         try await bench.edit("instancegroups nodes", "  maxSize: 1\n  minSize: 1", "  maxSize: 3\n  minSize: 3")
         let repository = ClusterRepository(store: bench.store)
         let cluster = try await repository.resolved("demo.example.com")
-        let update = ClusterUpdate(
-            request: UpdateRequest(repository: repository, cluster: cluster, isConfirmed: true),
-            cloud: bench.cloud,
-            http: bench.http,
-            machineCredentials: MachineCredentials(environment: [:]),
-            author: "test@host",
-            now: Date(timeIntervalSince1970: 1_700_000_000),
-            clock: bench.clock,
-            kubeAPI: { [kube = bench.kube] in kube }
-        )
+        let update = try ClusterUpdate(UpdateRequest(repository: repository, cluster: cluster), in: bench)
         let plan = try await update.plan()
         #expect(await bench.run("update cluster demo.example.com --yes").code == 0)
         await #expect(throws: GenerationError.self) { try await update.apply(plan) { _ in } }

@@ -1,12 +1,13 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
-import ClusterAPI
 import PKI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Key rotations wait for pods as well as for machines.
 @Suite("pods during a key rotation") struct PodTrustTests {

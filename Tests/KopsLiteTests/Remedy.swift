@@ -4,6 +4,7 @@ import Foundation
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Finds the kopslite commands in messages and runs them as an operator would.
 enum Remedy {

@@ -4,6 +4,7 @@ import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// The etcd cluster `events` is removed from the spec while the control plane shrinks.
 @Suite("removed etcd cluster") struct RemovedEtcdClusterTests {

@@ -4,6 +4,7 @@ import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Objects that depend on each other are declared together.
 @Suite struct ReplaceTests {

@@ -1,10 +1,11 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import ClusterAPI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Machines learn from the signed generation for whom to seal backups.
 @Suite("sealed backups") struct SealedBackupTests {

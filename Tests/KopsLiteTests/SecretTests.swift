@@ -3,6 +3,7 @@ import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 @Suite("secrets") struct SecretTests {
     private func bench() async throws -> Bench {

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Core
-import HTTP
-import Foundation
 import ClusterAPI
+import Core
+import Foundation
+import HTTP
 import StateStore
 import Synchronization
 import SystemPackage
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Compares a text with a golden file; `UPDATE_GOLDEN=1` rewrites the file, but the test still fails.
 func expectGolden(_ text: String, _ name: String, source: SourceLocation = #_sourceLocation) throws {
@@ -205,19 +206,18 @@ final class Transcript: Sendable {
 }
 
 /// Everything a command needs, replaced for tests.
-struct Bench: Sendable {
+struct Bench: World {
     var store = TestStore()
     var cloud = TestCloud()
-    var http = RepositoryHTTP()
+    var fileRepository = RepositoryHTTP()
     var kube = TestKube()
     var kubeFailure: String?
     var files: [String: String] = [:]
     var environment = ["KOPS_STATE_STORE": "memory://store/"]
-    var clock = TestClock()
+    var clock: any Clock<Duration> = TestClock()
     var isTerminal = false
-    var updates = Recorder()
-    /// Whether `update` really updates the cluster.
-    var isReal = false
+    let now = Date(timeIntervalSince1970: 1_700_000_000)
+    let author = "test@host"
 
     /// Records strings.
     final class Recorder: Sendable {
@@ -236,73 +236,46 @@ struct Bench: Sendable {
 
     func run(_ line: String...) async -> Result {
         let transcript = Transcript()
-        let session = session(transcript)
+        let context = CommandContext(world: self, console: transcript.console(isTerminal: isTerminal)) { path in
+            guard let text = files[path] else { throw CommandFailure("\(path) does not exist") }
+            return Array(text.utf8)
+        }
         let arguments = line.flatMap { $0.split(separator: " ").map(String.init) }
-        let code = await Runner(session: session).run(arguments)
+        let code = await Runner(context: context).run(arguments)
         return Result(code: code, output: transcript.output, notes: transcript.notes)
     }
 
-    private func session(_ transcript: Transcript) -> Session {
-        Session(
-            console: transcript.console(isTerminal: isTerminal),
-            environment: environment,
-            clock: clock,
-            now: { Date(timeIntervalSince1970: 1_700_000_000) },
-            readFile: { [files] path in
-                guard let text = files[path] else { throw CommandFailure("\(path) does not exist") }
-                return Array(text.utf8)
-            },
-            openStore: { [store] url in
-                guard url == store.url else { throw StoreError.badURL(url, reason: "is not the test's") }
-                return store
-            },
-            cloud: { [cloud] _ in cloud },
-            kubeAPI: { [kube, kubeFailure] _, _ in
-                if let kubeFailure { throw CommandFailure(kubeFailure) }
-                return kube
-            },
-            adminCredentials: { _, cluster, _ in
-                AdminCredentials(
-                    server: "https://\(cluster.cluster.spec.masterPublicName ?? "")",
-                    serverName: nil,
-                    authorities: "CA\n",
-                    certificate: "CERT\n",
-                    privateKey: "KEY\n"
-                )
-            },
-            assets: { [http] cluster in try await AssetInventory(cluster: cluster, http: http).lock() },
-            mirror: { _, _, _ in },
-            preflight: { repository, cluster in
-                Preflight(
-                    repository: repository,
-                    cluster: cluster,
-                    http: NoHTTP(),
-                    now: { Date(timeIntervalSince1970: 1_700_000_000) },
-                    storeOf: { _ in Preflight.RoleStore(store: repository.store, isOwn: true) }
-                )
-            },
-            update: { [updates, cloud, http, isReal] request, session in
-                updates.add("\(request.cluster.name) \(request.isConfirmed)")
-                guard isReal else { return }
-                let update = ClusterUpdate(
-                    request: request,
-                    cloud: cloud,
-                    http: http,
-                    machineCredentials: MachineCredentials(environment: [:]),
-                    author: "test@host",
-                    now: session.now(),
-                    clock: session.clock,
-                    kubeAPI: { try await session.kubeAPI(request.repository, request.cluster) }
-                )
-                try await UpdateReport(update: update, console: session.console).run(isConfirmed: request.isConfirmed)
-            }
+    var http: any HTTPClient { fileRepository }
+
+    func store(at url: String, credentialsFile: String?) throws -> any StateStore {
+        guard url == store.url else { throw StoreError.badURL(url, reason: "is not the test's") }
+        return store
+    }
+
+    func cloud(named name: String) -> any Cloud { cloud }
+
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) throws -> any KubeReading {
+        if let kubeFailure { throw CommandFailure(kubeFailure) }
+        return kube
+    }
+
+    func adminCredentials(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        lifetime: Duration
+    ) async throws -> AdminCredentials {
+        AdminCredentials(
+            server: "https://\(cluster.cluster.spec.masterPublicName ?? "")",
+            serverName: nil,
+            authorities: "CA\n",
+            certificate: "CERT\n",
+            privateKey: "KEY\n"
         )
     }
 
     /// Creates demo.example.com and publishes its first generation.
     static func withGeneration() async throws -> Bench {
-        var bench = Bench()
-        bench.isReal = true
+        let bench = Bench()
         let declared = await bench.run(
             "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.20.2 --file-repository",
             RepositoryHTTP.url

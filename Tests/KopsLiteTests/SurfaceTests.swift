@@ -4,8 +4,9 @@ import Core
 import Foundation
 import Testing
 
-@testable import KopsLite
 @testable import ClusterAPI
+@testable import KopsLite
+@testable import Operations
 
 /// Sets every field of kops' API in a valid cluster: each one either has an effect or is refused by name.
 struct SurfaceTests {

@@ -2,13 +2,6 @@
 import HTTP
 import StateStore
 
-/// A network without servers.
-struct NoHTTP: HTTPClient {
-    func send(_ request: HTTPRequest) throws -> HTTPResponse {
-        throw FetchError(.transient, code: "connection-refused", "\(request.url) does not exist")
-    }
-}
-
 /// A file repository with every file of a release; it compresses responses unless told not to.
 struct RepositoryHTTP: HTTPClient {
     static let url = "http://10.0.0.1/files"

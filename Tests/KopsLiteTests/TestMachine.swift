@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Foundation
 import ClusterAPI
+import Foundation
 import NodeBuilders
 import PKI
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// A control-plane machine of demo.example.com that applies generations and never goes back to an older one.
 struct TestMachine {

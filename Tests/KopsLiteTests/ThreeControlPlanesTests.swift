@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Foundation
 import ClusterAPI
+import Foundation
 import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// The volumes and the configuration of three control-plane machines.
 @Suite struct ThreeControlPlanesTests {
     private func bench(_ count: Int) async throws -> Bench {
-        var bench = Bench()
-        bench.isReal = true
+        let bench = Bench()
         for line in [
             "create cluster demo.example.com --control-plane-count \(count) --file-repository \(RepositoryHTTP.url)",
             "update cluster demo.example.com --yes",
@@ -71,7 +71,6 @@ import Testing
     @Test("a cluster declared without the etcd cluster events is not given one")
     func withoutEvents() async throws {
         var bench = Bench()
-        bench.isReal = true
         let created = await bench.run("create cluster demo.example.com --file-repository \(RepositoryHTTP.url)")
         try #require(created.code == 0, "\(created.text)")
         try await bench.edit("all", EtcdScene.events, "")

@@ -4,6 +4,7 @@ import StateStore
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// Changes that are refused, and undone by the printed commands.
 @Suite("undo") struct UndoTests {
@@ -13,7 +14,6 @@ import Testing
 
     private func bench(_ options: String) async throws -> Bench {
         var bench = Bench()
-        bench.isReal = true
         bench.cloud = TestCloud(isReal: true)
         for line in [
             "create cluster \(Self.name) --node-count 1 --file-repository \(RepositoryHTTP.url) \(options)",

@@ -4,6 +4,7 @@ import Core
 import Testing
 
 @testable import KopsLite
+@testable import Operations
 
 /// YAML as people write it for kops.
 struct YamlTests {

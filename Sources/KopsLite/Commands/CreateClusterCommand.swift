@@ -2,9 +2,10 @@
 import ArgumentParser
 import ClusterAPI
 import Core
+import Operations
 import StateStore
 
-struct CreateClusterCommand: SessionCommand {
+struct CreateClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
         abstract: "Create a cluster's spec, and with --yes the cluster itself."
@@ -50,29 +51,29 @@ struct CreateClusterCommand: SessionCommand {
     @Flag(name: [.short, .long], help: "Build the cluster right away.")
     var yes = false
 
-    func run(in session: Session) async throws {
-        let name = try nameOption.resolve(clusterName, in: session)
+    func run(in context: CommandContext) async throws {
+        let name = try nameOption.resolve(clusterName, in: context)
         if dryRun, output == nil || output == .table {
             throw CommandFailure("--dry-run requires an output format", remedy: "pass -o yaml or -o json")
         }
         if output != nil, !dryRun { throw CommandFailure("-o is only valid with --dry-run", remedy: "add --dry-run") }
         var template = try template(name: name)
-        let repository = try state.repository(in: session)
-        template.takenNetworks = try await takenNetworks(in: repository, besides: name)
+        let repository = try state.repository(in: context)
+        template.takenNetworks = try await repository.networks(besides: name)
         let declaration = Declaration(clusterName: name, objects: template.objects)
         let resolved = try ResolvedCluster(template.cluster, groups: template.groups, store: repository.store.url)
         if dryRun {
-            return try ObjectPrinter(console: session.console).documents(
+            return try ObjectPrinter(console: context.console).documents(
                 template.objects,
                 format: output ?? .yaml,
                 areStored: false
             )
         }
-        _ = try await declaration.create(in: repository.store, now: session.now())
-        session.console.line("Cluster configuration has been created.")
-        guard yes else { return suggest(name, session.console) }
-        session.console.line()
-        try await session.update(UpdateRequest(repository: repository, cluster: resolved, isConfirmed: true), session)
+        _ = try await declaration.create(in: repository.store, now: context.world.now)
+        context.console.line("Cluster configuration has been created.")
+        guard yes else { return suggest(name, context.console) }
+        context.console.line()
+        try await context.update(UpdateRequest(repository: repository, cluster: resolved), isConfirmed: true)
     }
 
     private func template(name: String) throws -> ClusterTemplate {
@@ -98,19 +99,16 @@ struct CreateClusterCommand: SessionCommand {
                 ClusterCheck.badFileRepository(fileRepository, at: SpecPath("--file-repository")).description
             )
         }
-        return ClusterTemplate(
-            name: name,
-            cloud: catalog,
-            zones: try zones(of: catalog),
-            nodeCount: try checkedNodeCount(),
-            controlPlaneCount: try checkedControlPlaneCount(),
-            kubernetesVersion: version,
-            containerRuntime: try runtime(),
-            fileRepository: fileRepository,
-            preloadImages: preloadImages,
-            chosenNetwork: try chosenNetwork(),
-            takenNetworks: []
-        )
+        var template = ClusterTemplate(name: name, cloud: catalog)
+        template.zones = try zones(of: catalog)
+        template.nodeCount = try checkedNodeCount()
+        template.controlPlaneCount = try checkedControlPlaneCount()
+        template.kubernetesVersion = version
+        template.containerRuntime = try runtime()
+        template.fileRepository = fileRepository
+        template.preloadImages = preloadImages
+        template.chosenNetwork = try chosenNetwork()
+        return template
     }
 
     private func zones(of catalog: CloudCatalog) throws -> [String] {
@@ -169,15 +167,6 @@ struct CreateClusterCommand: SessionCommand {
             )
         }
         return runtime
-    }
-
-    private func takenNetworks(in repository: ClusterRepository, besides name: String) async throws -> [IPv4CIDR] {
-        var networks: [IPv4CIDR] = []
-        for other in try await repository.names() where other != name {
-            guard let cluster = try await repository.cluster(other) else { continue }
-            if let network = cluster.completed(with: []).spec.networkCIDR { networks.append(network) }
-        }
-        return networks
     }
 
     private func suggest(_ name: String, _ console: Console) {

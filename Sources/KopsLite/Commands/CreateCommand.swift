@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import Operations
 import StateStore
 
-struct CreateCommand: SessionCommand {
+struct CreateCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "create",
         abstract: "Create a cluster, keypair or secret, or the resources in a file.",
@@ -16,25 +17,25 @@ struct CreateCommand: SessionCommand {
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
 
-    func run(in session: Session) async throws {
+    func run(in context: CommandContext) async throws {
         guard !input.filenames.isEmpty else {
             throw CommandFailure(
                 "nothing to create",
                 remedy: "run kopslite create cluster NAME, or kopslite create -f FILE"
             )
         }
-        let repository = try state.repository(in: session)
-        let file = try DeclarationFile(input.filenames, in: session)
+        let repository = try state.repository(in: context)
+        let file = try DeclarationFile(input.filenames, in: context)
         let declarations = try file.declarations(only: nameOption.name)
         for declaration in declarations { try await file.check(declaration, in: repository) }
         for declaration in declarations {
-            for outcome in try await declaration.create(in: repository.store, now: session.now()) {
-                session.console.line("\(outcome.isWritten ? "Created" : "Unchanged") \(outcome.reference)")
+            for outcome in try await declaration.create(in: repository.store, now: context.world.now) {
+                context.console.line("\(outcome.isWritten ? "Created" : "Unchanged") \(outcome.reference)")
             }
         }
-        session.console.line()
+        context.console.line()
         for declaration in declarations {
-            session.console.line(await Self.next(after: declaration, in: repository))
+            context.console.line(await Self.next(after: declaration, in: repository))
         }
     }
 }
@@ -57,7 +58,7 @@ extension CreateCommand {
     }
 }
 
-struct ReplaceCommand: SessionCommand {
+struct ReplaceCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
         abstract: "Replace cluster and instance group specs with those in files.",
@@ -77,14 +78,14 @@ struct ReplaceCommand: SessionCommand {
         guard !input.filenames.isEmpty else { throw ValidationError("nothing to replace; name a file with -f FILE") }
     }
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let file = try DeclarationFile(input.filenames, in: session)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let file = try DeclarationFile(input.filenames, in: context)
         let declarations = try file.declarations(only: nameOption.name)
         for declaration in declarations { try await file.check(declaration, in: repository) }
         for declaration in declarations {
             for outcome in try await declaration.replace(in: repository, isForced: force) {
-                session.console.line("\(outcome.text) \(outcome.reference)")
+                context.console.line("\(outcome.text) \(outcome.reference)")
             }
         }
     }

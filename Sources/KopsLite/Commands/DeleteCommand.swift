@@ -2,6 +2,7 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
+import Operations
 import StateStore
 
 struct DeleteCommand: ParsableCommand {
@@ -15,7 +16,7 @@ struct DeleteCommand: ParsableCommand {
     )
 }
 
-struct DeleteClusterCommand: SessionCommand {
+struct DeleteClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
         abstract: "Delete a cluster; without --yes, only show what would be deleted."
@@ -30,53 +31,42 @@ struct DeleteClusterCommand: SessionCommand {
     @Flag(name: [.short, .long], help: "Delete the cluster.")
     var yes = false
 
-    func run(in session: Session) async throws {
-        let name = try nameOption.resolve(clusterName, in: session)
-        let repository = try state.repository(in: session)
+    func run(in context: CommandContext) async throws {
+        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try state.repository(in: context)
         let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
         if keys.isEmpty, !external { _ = try await repository.existing(name) }
-        let clouds = try await clouds(of: name, in: repository, session)
-        guard yes else { return try await preview(name, clouds, objects: keys.count, session) }
+        let clouds = try await clouds(of: name, in: repository, context)
+        guard yes else { return try await preview(name, clouds, objects: keys.count, context) }
         for cloud in clouds {
-            let console = session.console
+            let console = context.console
             try await cloud.delete(name) { change in console.line("\(change.kind):\(change.name)\tok") }
         }
-        try await forget(name, in: repository.store)
-        try Kubeconfig.File(environment: session.environment)?.remove(name)
-        session.console.line("Deleted cluster: \"\(name)\"")
+        try await repository.forget(name)
+        try Kubeconfig.File(environment: context.world.environment)?.remove(name)
+        context.console.line("Deleted cluster: \"\(name)\"")
     }
 
     /// The cloud in the cluster's spec, or every supported one if the spec is gone.
     private func clouds(
         of name: String,
         in repository: ClusterRepository,
-        _ session: Session
+        _ context: CommandContext
     ) async throws -> [any Cloud] {
         let declared = (try? await repository.cluster(name))?.spec.cloudProvider
-        return try (declared.map { [$0] } ?? CloudCatalog.supported.map(\.name)).map(session.cloud)
+        return try (declared.map { [$0] } ?? CloudCatalog.supported.map(\.name)).map(context.world.cloud)
     }
 
-    private func preview(_ name: String, _ clouds: [any Cloud], objects: Int, _ session: Session) async throws {
+    private func preview(_ name: String, _ clouds: [any Cloud], objects: Int, _ context: CommandContext) async throws {
         var rows: [[String]] = []
         for cloud in clouds {
             let inventory = try await cloud.inventory(of: name)
             rows += inventory.machines.map { ["machine", $0.name, $0.address] }
             rows += inventory.volumes.map { ["volume", $0, $0] } + inventory.networks.map { ["network", $0, $0] }
         }
-        if !rows.isEmpty { session.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }
-        session.console.line("\(objects) object\(objects == 1 ? "" : "s") in the state store")
-        session.console.line()
-        session.console.line("Must specify --yes to delete cluster")
-    }
-
-    /// Removes every object, the cluster's own last, so that an interrupted deletion can be repeated.
-    private func forget(_ name: String, in store: any StateStore) async throws {
-        let layout = ClusterLayout(clusterName: name)
-        let last = try layout.cluster()
-        // Without a head, running machines find nothing to follow instead of an incomplete generation.
-        let first = try layout.head()
-        try await store.remove(first, when: .always)
-        for key in try await store.list(layout.root()) where key != last { try await store.remove(key, when: .always) }
-        try await store.remove(last, when: .always)
+        if !rows.isEmpty { context.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }
+        context.console.line("\(objects) object\(objects == 1 ? "" : "s") in the state store")
+        context.console.line()
+        context.console.line("Must specify --yes to delete cluster")
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import Operations
 import StateStore
 
 struct ExportCommand: ParsableCommand {
@@ -11,7 +12,7 @@ struct ExportCommand: ParsableCommand {
     )
 }
 
-struct ExportKubeconfigCommand: SessionCommand {
+struct ExportKubeconfigCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "kubeconfig",
         abstract: "Export a kubeconfig for a cluster.",
@@ -35,9 +36,9 @@ struct ExportKubeconfigCommand: SessionCommand {
         }
     }
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         guard admin else {
             throw CommandFailure(
                 "cannot export a kubeconfig without credentials",
@@ -45,19 +46,20 @@ struct ExportKubeconfigCommand: SessionCommand {
             )
         }
         guard
-            let file = kubeconfig.map(Kubeconfig.File.init(path:)) ?? Kubeconfig.File(environment: session.environment)
+            let file = kubeconfig.map(Kubeconfig.File.init(path:))
+                ?? Kubeconfig.File(environment: context.world.environment)
         else {
             throw CommandFailure(
                 "cannot tell where to write the kubeconfig",
                 remedy: "pass --kubeconfig FILE, or set HOME"
             )
         }
-        let credentials = try await session.adminCredentials(
-            repository,
-            cluster,
-            validity?.duration ?? .seconds(18 * 3600)
+        let credentials = try await context.world.adminCredentials(
+            of: cluster,
+            in: repository,
+            lifetime: validity?.duration ?? .seconds(18 * 3600)
         )
         try file.merge(credentials, as: cluster.name)
-        session.console.line("kopslite has set your kubectl context to \(cluster.name)")
+        context.console.line("kopslite has set your kubectl context to \(cluster.name)")
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import Operations
 import StateStore
 
 struct GetCommand: ParsableCommand {
@@ -16,7 +17,7 @@ struct GetCommand: ParsableCommand {
     )
 }
 
-struct GetClusters: SessionCommand {
+struct GetClusters: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "clusters",
         abstract: "Show the clusters in the state store.",
@@ -29,13 +30,13 @@ struct GetClusters: SessionCommand {
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
         let all = try await repository.names()
         guard !all.isEmpty else { throw repository.noClusters() }
         var clusters: [Cluster] = []
         for name in names.isEmpty ? all : names { clusters.append(try await repository.existing(name)) }
-        let printer = ObjectPrinter(console: session.console)
+        let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
             return try printer.documents(clusters.map(APIObject.cluster), format: output)
         }
@@ -43,7 +44,7 @@ struct GetClusters: SessionCommand {
     }
 }
 
-struct GetInstanceGroups: SessionCommand {
+struct GetInstanceGroups: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "instancegroups",
         abstract: "Show the instance groups of a cluster.",
@@ -57,12 +58,12 @@ struct GetInstanceGroups: SessionCommand {
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.existing(try nameOption.resolve(nil, in: session))
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
         let all = try await repository.groups(of: cluster.metadata.name)
         let groups = try select(from: all, in: cluster)
-        let printer = ObjectPrinter(console: session.console)
+        let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
             return try printer.documents(groups.map(APIObject.instanceGroup), format: output)
         }
@@ -87,7 +88,7 @@ struct GetInstanceGroups: SessionCommand {
     }
 }
 
-struct GetAll: SessionCommand {
+struct GetAll: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "all",
         abstract: "Show a cluster and its instance groups."
@@ -100,18 +101,18 @@ struct GetAll: SessionCommand {
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.existing(try nameOption.resolve(clusterName, in: session))
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.existing(try nameOption.resolve(clusterName, in: context))
         let groups = try await repository.groups(of: cluster.metadata.name)
-        let printer = ObjectPrinter(console: session.console)
+        let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
             return try printer.documents([.cluster(cluster)] + groups.map(APIObject.instanceGroup), format: output)
         }
-        session.console.line("Cluster")
+        context.console.line("Cluster")
         printer.clusters([cluster])
-        session.console.line()
-        session.console.line("Instance Groups")
+        context.console.line()
+        context.console.line("Instance Groups")
         printer.groups(groups, of: cluster)
     }
 }

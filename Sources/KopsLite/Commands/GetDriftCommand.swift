@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import Operations
 import StateStore
 
-struct GetDrift: SessionCommand {
+struct GetDrift: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "drift",
         abstract: "Show which machines have drifted from their configuration, and how.",
@@ -17,16 +18,16 @@ struct GetDrift: SessionCommand {
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         let view = DriftView(
             declared: cluster.machines.map(\.name),
             board: try await DriftBoard.read(of: cluster.name, in: repository.store),
             head: try await repository.generations(of: cluster.name).head()?.head.generation,
-            now: session.now()
+            now: context.world.now
         )
-        try view.print(format: output, to: session.console)
+        try view.print(format: output, to: context.console)
         // The drifted machines have been printed already.
         if view.hasDrift { throw CommandFailure(reasons: [], exitCode: 2) }
     }

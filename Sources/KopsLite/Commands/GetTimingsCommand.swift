@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Clouds
+import ClusterAPI
 import Core
 import Foundation
-import ClusterAPI
+import Operations
 
-struct GetTimings: SessionCommand {
+struct GetTimings: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "timings",
         abstract: "Show where time was spent when a cluster's machines last started."
@@ -16,12 +17,14 @@ struct GetTimings: SessionCommand {
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
-        let ready = try await readyTimes(of: cluster, repository, session)
-        let machines = try await session.cloud(cluster.cluster.spec.cloudProvider).inventory(of: cluster.name).machines
+        let ready = try await readyTimes(of: cluster, repository, context)
+        let machines = try await context.world.cloud(named: cluster.cluster.spec.cloudProvider).inventory(
+            of: cluster.name
+        ).machines
         let rows = machines.sorted { $0.name < $1.name }.compactMap { machine -> Waterfall.Machine? in
             guard let launched = machine.launched else { return nil }
             return Waterfall.Machine(
@@ -31,16 +34,16 @@ struct GetTimings: SessionCommand {
                 ready: ready[machine.name]
             )
         }
-        session.console.line(Waterfall(machines: rows).text())
+        context.console.line(Waterfall(machines: rows).text())
     }
 
     /// When each node last became Ready, by name; empty if the API server does not answer.
     private func readyTimes(
         of cluster: ResolvedCluster,
         _ repository: ClusterRepository,
-        _ session: Session
+        _ context: CommandContext
     ) async throws -> [String: Date] {
-        guard let api = try? await session.kubeAPI(repository, cluster),
+        guard let api = try? await context.world.kubeAPI(of: cluster, in: repository),
             let nodes = try? await api.get("/api/v1/nodes")["items"]?.array
         else { return [:] }
         var times: [String: Date] = [:]

@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import Core
+import Operations
 import StateStore
 
 struct StateOption: ParsableArguments {
@@ -16,19 +17,19 @@ struct StateOption: ParsableArguments {
     )
     var keyring: String?
 
-    func repository(in session: Session) throws -> ClusterRepository {
-        let file = keyring ?? session.environment["KOPSLITE_KEYRING"]
-        return ClusterRepository(store: try open(in: session), keyringFile: file.flatMap { $0.isEmpty ? nil : $0 })
+    func repository(in context: CommandContext) throws -> ClusterRepository {
+        let file = keyring ?? context.world.environment["KOPSLITE_KEYRING"]
+        return ClusterRepository(store: try open(in: context), keyringFile: file.flatMap { $0.isEmpty ? nil : $0 })
     }
 
-    func open(in session: Session) throws -> any StateStore {
-        let given = state ?? session.environment["KOPS_STATE_STORE"] ?? ""
+    func open(in context: CommandContext) throws -> any StateStore {
+        let given = state ?? context.world.environment["KOPS_STATE_STORE"] ?? ""
         var url = given
         while url.hasSuffix("/"), !url.hasSuffix("//") { url.removeLast() }
         guard !url.isEmpty else {
             throw CommandFailure("no state store given", remedy: "pass --state URL, or export KOPS_STATE_STORE")
         }
-        return try session.openStore(url)
+        return try context.world.store(at: url)
     }
 }
 
@@ -38,11 +39,11 @@ struct NameOption: ParsableArguments {
     var name: String?
 
     /// The cluster's name, from the command line if it is given there, otherwise from the environment.
-    func resolve(_ argument: String?, in session: Session) throws -> String {
+    func resolve(_ argument: String?, in context: CommandContext) throws -> String {
         if let name, let argument, name != argument {
             throw CommandFailure("two clusters given, \(argument) and --name \(name)", remedy: "name one")
         }
-        let found = argument ?? name ?? session.environment["KOPS_CLUSTER_NAME"] ?? ""
+        let found = argument ?? name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
         guard !found.isEmpty else {
             throw CommandFailure("no cluster given", remedy: "pass its name, or export KOPS_CLUSTER_NAME")
         }

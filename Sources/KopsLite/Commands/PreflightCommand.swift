@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import Operations
 import StateStore
 
-struct PreflightCommand: SessionCommand {
+struct PreflightCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "preflight",
         abstract: "Check every read, write and download that a cluster's machines will need, before creating them.",
@@ -18,24 +19,21 @@ struct PreflightCommand: SessionCommand {
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
-        let checks = await session.preflight(repository, cluster).run()
-        for trace in try RoleAccessCheck.traces(of: cluster.machines, in: ClusterLayout(clusterName: cluster.name)) {
-            try? await repository.store.remove(trace, when: .always)
-        }
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let checks = try await Preflight.run(for: cluster, in: repository, context.world)
         for check in checks {
             guard let failure = check.failure else {
-                session.console.line("\(check.note)\t\(check.subject)")
+                context.console.line("\(check.note)\t\(check.subject)")
                 continue
             }
-            session.console.line("FAILED\t\(check.subject): \(failure.message) [\(failure.code)]")
-            if !failure.hint.isEmpty { session.console.line("\thint: \(failure.hint)") }
+            context.console.line("FAILED\t\(check.subject): \(failure.message) [\(failure.code)]")
+            if !failure.hint.isEmpty { context.console.line("\thint: \(failure.hint)") }
         }
         let failed = checks.count { $0.failure != nil }
-        session.console.line()
-        session.console.line("\(checks.count - failed) passed, \(failed) failed")
+        context.console.line()
+        context.console.line("\(checks.count - failed) passed, \(failed) failed")
         guard failed == 0 else { throw CommandFailure(reasons: [], exitCode: 2) }
     }
 }

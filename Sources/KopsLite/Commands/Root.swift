@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Core
+import Operations
 
 struct Root: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -20,14 +21,14 @@ struct Root: ParsableCommand {
 }
 
 /// A command that needs access to the outside world.
-protocol SessionCommand: ParsableCommand {
-    func run(in session: Session) async throws
+protocol ContextCommand: ParsableCommand {
+    func run(in context: CommandContext) async throws
 }
 
 /// Runs a command line and returns its exit code: 0 for success, 1 for an error, 2 if a check fails, such as
 /// `validate`.
 struct Runner: Sendable {
-    var session: Session
+    var context: CommandContext
 
     func run(_ arguments: [String]) async -> Int32 {
         do {
@@ -36,8 +37,8 @@ struct Runner: Sendable {
             }
             if let unknown { throw CommandFailure(unknown.message, remedy: unknown.remedy) }
             var command = try Root.parseAsRoot(arguments)
-            if let command = command as? any SessionCommand {
-                try await command.run(in: session)
+            if let command = command as? any ContextCommand {
+                try await command.run(in: context)
             } else {
                 try command.run()
             }
@@ -48,13 +49,13 @@ struct Runner: Sendable {
     }
 
     private func report(_ error: any Error) -> Int32 {
-        if let failure = error as? CommandFailure {
+        if let failure = error as? CommandFailure ?? (error as? EditConflict)?.failure {
             failure.reasons.forEach(complain)
-            failure.details.forEach(session.console.note)
+            failure.details.forEach(context.console.note)
             return failure.exitCode
         }
         if Root.exitCode(for: error) == .success {
-            session.console.output(Root.fullMessage(for: error).withFinalNewline)
+            context.console.output(Root.fullMessage(for: error).withFinalNewline)
             return 0
         }
         // On a bad command line the parser would print its usage and exit with 64; here every error is one line and
@@ -77,15 +78,15 @@ struct Runner: Sendable {
         return "\(end); see \(hint[hint.index(after: open)..<close])"
     }
 
-    private func complain(_ line: String) { session.console.note("error: \(line)") }
+    private func complain(_ line: String) { context.console.note("error: \(line)") }
 }
 
 extension String {
     fileprivate var withFinalNewline: String { hasSuffix("\n") ? self : self + "\n" }
 }
 
-struct VersionCommand: SessionCommand {
+struct VersionCommand: ContextCommand {
     static let configuration = CommandConfiguration(commandName: "version", abstract: "Print the version.")
 
-    func run(in session: Session) async throws { session.console.line("kopslite \(Release.version)") }
+    func run(in context: CommandContext) async throws { context.console.line("kopslite \(Release.version)") }
 }

@@ -2,6 +2,7 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
+import Operations
 import StateStore
 
 struct ToolboxCommand: ParsableCommand {
@@ -22,10 +23,10 @@ struct MachineArgument: ParsableArguments {
     @OptionGroup var state: StateOption
 
     /// The machine's cloud, and the cluster's name.
-    func find(in session: Session) async throws -> (cloud: any MachineControl, cluster: String) {
-        let (cloud, name) = try await cloud(in: session)
+    func find(in context: CommandContext) async throws -> (cloud: any MachineControl, cluster: String) {
+        let (cloud, name) = try await cloud(in: context)
         let machines = try await cloud.inventory(of: name).machines.map(\.name)
-        guard machines.contains(machine) else { throw try await absent(from: cloud, with: machines, name, in: session) }
+        guard machines.contains(machine) else { throw try await absent(from: cloud, with: machines, name, in: context) }
         return (cloud, name)
     }
 
@@ -34,10 +35,10 @@ struct MachineArgument: ParsableArguments {
         from cloud: any Cloud,
         with machines: [String],
         _ cluster: String,
-        in session: Session
+        in context: CommandContext
     ) async throws -> CommandFailure {
         let layout = ClusterLayout(clusterName: cluster)
-        guard try await !state.open(in: session).list(layout.statuses(on: machine)).isEmpty else {
+        guard try await !state.open(in: context).list(layout.statuses(on: machine)).isEmpty else {
             return missing(among: machines, of: cluster)
         }
         return CommandFailure(
@@ -47,10 +48,10 @@ struct MachineArgument: ParsableArguments {
     }
 
     /// The cloud of the cluster, and the cluster's name.
-    func cloud(in session: Session) async throws -> (cloud: any MachineControl, cluster: String) {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.existing(try nameOption.resolve(nil, in: session))
-        guard let cloud = try session.cloud(cluster.spec.cloudProvider) as? any MachineControl else {
+    func cloud(in context: CommandContext) async throws -> (cloud: any MachineControl, cluster: String) {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
+        guard let cloud = try context.world.cloud(named: cluster.spec.cloudProvider) as? any MachineControl else {
             throw CommandFailure("the cloud \(cluster.spec.cloudProvider) cannot control single machines")
         }
         return (cloud, cluster.metadata.name)
@@ -63,29 +64,29 @@ struct MachineArgument: ParsableArguments {
     }
 }
 
-struct ToolboxStop: SessionCommand {
+struct ToolboxStop: ContextCommand {
     static let configuration = CommandConfiguration(commandName: "stop", abstract: "Shut down a machine.")
     @OptionGroup var argument: MachineArgument
 
-    func run(in session: Session) async throws {
-        let (cloud, cluster) = try await argument.find(in: session)
+    func run(in context: CommandContext) async throws {
+        let (cloud, cluster) = try await argument.find(in: context)
         try await cloud.stop(machine: argument.machine, of: cluster)
-        session.console.line("Stopped machine/\(argument.machine)")
+        context.console.line("Stopped machine/\(argument.machine)")
     }
 }
 
-struct ToolboxStart: SessionCommand {
+struct ToolboxStart: ContextCommand {
     static let configuration = CommandConfiguration(commandName: "start", abstract: "Start a stopped machine.")
     @OptionGroup var argument: MachineArgument
 
-    func run(in session: Session) async throws {
-        let (cloud, cluster) = try await argument.find(in: session)
+    func run(in context: CommandContext) async throws {
+        let (cloud, cluster) = try await argument.find(in: context)
         try await cloud.start(machine: argument.machine, of: cluster)
-        session.console.line("Started machine/\(argument.machine)")
+        context.console.line("Started machine/\(argument.machine)")
     }
 }
 
-struct ToolboxExec: SessionCommand {
+struct ToolboxExec: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "exec",
         abstract: "Run a command on a machine and exit with its status."
@@ -94,26 +95,26 @@ struct ToolboxExec: SessionCommand {
     @Argument(parsing: .postTerminator, help: "The command and its arguments, after --.")
     var program: [String]
 
-    func run(in session: Session) async throws {
+    func run(in context: CommandContext) async throws {
         guard !program.isEmpty else { throw CommandFailure("no command given", remedy: "put it after --") }
-        let (cloud, cluster) = try await argument.find(in: session)
+        let (cloud, cluster) = try await argument.find(in: context)
         let end = try await cloud.execute(program, in: argument.machine, of: cluster)
-        session.console.output(String(decoding: end.standardOutput, as: UTF8.self))
-        session.console.diagnostics(String(decoding: end.standardError, as: UTF8.self))
+        context.console.output(String(decoding: end.standardOutput, as: UTF8.self))
+        context.console.diagnostics(String(decoding: end.standardError, as: UTF8.self))
         if end.status != 0 { throw CommandFailure(reasons: [], exitCode: Int32(end.status)) }
     }
 }
 
-struct ToolboxConsole: SessionCommand {
+struct ToolboxConsole: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "console",
         abstract: "Show a machine's console output."
     )
     @OptionGroup var argument: MachineArgument
 
-    func run(in session: Session) async throws {
-        let (cloud, cluster) = try await argument.find(in: session)
-        session.console.output(
+    func run(in context: CommandContext) async throws {
+        let (cloud, cluster) = try await argument.find(in: context)
+        context.console.output(
             String(decoding: try await cloud.console(of: argument.machine, of: cluster), as: UTF8.self)
         )
     }

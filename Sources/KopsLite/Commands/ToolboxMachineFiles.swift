@@ -2,9 +2,10 @@
 import ArgumentParser
 import ClusterAPI
 import Core
+import Operations
 import StateStore
 
-struct ToolboxReaderKey: SessionCommand {
+struct ToolboxReaderKey: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "reader-key",
         abstract: "Print the private key that opens the secrets of a role's machines.",
@@ -18,20 +19,20 @@ struct ToolboxReaderKey: SessionCommand {
     @Option(help: "control-plane or node.")
     var role: String
 
-    func run(in session: Session) async throws {
+    func run(in context: CommandContext) async throws {
         guard let role = InstanceRole(rawValue: role) else {
             throw CommandFailure("there is no role \(role)", remedy: "use control-plane or node")
         }
-        let repository = try state.repository(in: session)
-        let name = try nameOption.resolve(clusterName, in: session)
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
         _ = try await repository.existing(name)
         let keyring = try await repository.keyringPlace(of: name).existing()
         let key = try keyring.key(of: SecretReader(role))
-        session.console.output(String(decoding: try key.encoded(), as: UTF8.self))
+        context.console.output(String(decoding: try key.encoded(), as: UTF8.self))
     }
 }
 
-struct ToolboxBootConfig: SessionCommand {
+struct ToolboxBootConfig: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "boot-config",
         abstract: "Print the boot configuration of a machine that no cloud launches.",
@@ -50,9 +51,9 @@ struct ToolboxBootConfig: SessionCommand {
     @Option(help: "The IPv4 address at which other machines reach it.")
     var address: String
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let name = try nameOption.resolve(clusterName, in: session)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
         let cluster = try await repository.resolved(name)
         try check(in: cluster)
         let boot = BootConfig(
@@ -63,7 +64,7 @@ struct ToolboxBootConfig: SessionCommand {
             address: address,
             trust: try await repository.keyringPlace(of: name).existing().trust
         )
-        try ObjectPrinter(console: session.console).value(boot, format: .json)
+        try ObjectPrinter(console: context.console).value(boot, format: .json)
     }
 
     /// Rejects unreachable addresses, and undeclared names, because `watch`, `get drift` and key rotations only

@@ -2,9 +2,10 @@
 import ArgumentParser
 import ClusterAPI
 import Core
+import Operations
 import StateStore
 
-struct ToolboxPolicy: SessionCommand {
+struct ToolboxPolicy: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "policy",
         abstract: "Print the minimal access to the state store that a role's machines need."
@@ -27,12 +28,12 @@ struct ToolboxPolicy: SessionCommand {
     @Option(help: "table, aws (an IAM policy document) or gcs (conditional IAM bindings).")
     var format = Format.table
 
-    func run(in session: Session) async throws {
+    func run(in context: CommandContext) async throws {
         guard let role = InstanceRole(rawValue: role) else {
             throw CommandFailure("there is no role \(role)", remedy: "use control-plane or node")
         }
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         let known = cluster.machines.first { $0.name == machine }
         guard machine == nil || known?.role == role else {
             throw CommandFailure("there is no machine \(machine ?? "") with role \(role.rawValue) in \(cluster.name)")
@@ -50,7 +51,7 @@ struct ToolboxPolicy: SessionCommand {
                     rule.purpose,
                 ]
             }
-            return session.console.output(Table(["MAY", "OBJECTS", "FOR"], rows: rows, isSorted: false).text)
+            return context.console.output(Table(["MAY", "OBJECTS", "FOR"], rows: rows, isSorted: false).text)
         }
         guard let location = BucketLocation(url: repository.store.url),
             (location.scheme == "s3") == (format == .aws)
@@ -60,10 +61,7 @@ struct ToolboxPolicy: SessionCommand {
                 remedy: "use aws for s3:// stores, gcs for gs:// stores"
             )
         }
-        let document =
-            format == .aws
-            ? AWSPolicy(access: access, location: location).document
-            : GCSPolicy(access: access, location: location).document
-        session.console.output(String(decoding: try document.encoded(), as: UTF8.self))
+        let document = location.policy(for: access)
+        context.console.output(String(decoding: try document.encoded(), as: UTF8.self))
     }
 }

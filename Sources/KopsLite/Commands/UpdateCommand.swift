@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Operations
 
 struct UpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -9,7 +10,7 @@ struct UpdateCommand: ParsableCommand {
     )
 }
 
-struct UpdateClusterCommand: SessionCommand {
+struct UpdateClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
         abstract: "Update a cluster to match its spec; without --yes, only show what would change."
@@ -30,13 +31,17 @@ struct UpdateClusterCommand: SessionCommand {
         if wait != nil, !yes { throw ValidationError("--wait requires --yes") }
     }
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
-        var request = UpdateRequest(repository: repository, cluster: cluster, isConfirmed: yes)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.isByReplacement = replacement.byReplacement
-        try await session.update(request, session)
-        if let wait { try await FollowProgress.wait(for: cluster, in: repository, within: wait.duration, session) }
+        try await context.update(request, isConfirmed: yes)
+        guard let wait else { return }
+        let head = try await FollowProgress.wait(for: cluster, in: repository, within: wait.duration, context.world) {
+            context.console.note($0)
+        }
+        if let head { context.console.line("Every machine has applied generation \(head).") }
     }
 }

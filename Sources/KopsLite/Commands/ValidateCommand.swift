@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import Operations
 import StateStore
 
 struct ValidateCommand: ParsableCommand {
@@ -11,7 +12,7 @@ struct ValidateCommand: ParsableCommand {
     )
 }
 
-struct ValidateClusterCommand: SessionCommand {
+struct ValidateClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
         abstract: "Check that a cluster's machines, nodes, agents and system pods work.",
@@ -30,40 +31,22 @@ struct ValidateClusterCommand: SessionCommand {
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         if output == .table {
-            session.console.line("Validating cluster \(cluster.name)")
-            session.console.line()
+            context.console.line("Validating cluster \(cluster.name)")
+            context.console.line()
         }
-        let report = try await validated(cluster, in: repository, session)
-        try report.print(for: cluster, format: output, to: session.console)
+        let report = try await ValidationReport.validating(
+            cluster,
+            in: repository,
+            world: context.world,
+            wait: wait?.duration,
+            note: context.console.note
+        )
+        try report.print(for: cluster, format: output, to: context.console)
         // The problems have been printed already.
         guard report.isValid else { throw CommandFailure(reasons: [], exitCode: 2) }
-    }
-
-    private func validated(
-        _ cluster: ResolvedCluster,
-        in repository: ClusterRepository,
-        _ session: Session
-    ) async throws -> ValidationReport {
-        let elapsed = session.stopwatch()
-        let limit = wait?.duration ?? .zero
-        var said = ""
-        while true {
-            let observation = try await ClusterObservation.take(of: cluster, repository: repository, session: session)
-            let report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
-            let left = limit - elapsed()
-            guard report.mayImprove, left > .zero else { return report }
-            let count = report.problems.count
-            let names = Set(report.problems.map(\.name)).sorted().joined(separator: ", ")
-            let line =
-                "waiting for \(names): \(count) \(count == 1 ? "problem" : "problems"), the first:"
-                + " \(report.problems[0].message)"
-            if line != said { session.console.note(line) }
-            said = line
-            try await session.clock.sleep(for: min(.seconds(5), left))
-        }
     }
 }

@@ -2,6 +2,7 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
+import Operations
 import StateStore
 
 struct WatchCommand: ParsableCommand {
@@ -12,7 +13,7 @@ struct WatchCommand: ParsableCommand {
     )
 }
 
-struct WatchClusterCommand: SessionCommand {
+struct WatchClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
         abstract: "Show the status of every machine until interrupted.",
@@ -34,12 +35,12 @@ struct WatchClusterCommand: SessionCommand {
     @Option(help: "Exit with an error after this time, such as 10m.")
     var timeout: DurationArgument?
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
-        let cloud = try? session.cloud(cluster.cluster.spec.cloudProvider)
-        var screen = WatchScreen(console: session.console)
-        let elapsed = session.stopwatch()
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cloud = try? context.world.cloud(named: cluster.cluster.spec.cloudProvider)
+        var screen = WatchScreen(console: context.console)
+        let elapsed = context.world.stopwatch()
         while true {
             let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
             // Machines report an untrusted head themselves.
@@ -49,13 +50,13 @@ struct WatchClusterCommand: SessionCommand {
                 board: board,
                 head: head,
                 launched: try? await cloud?.inventory(of: cluster.name).machines,
-                now: session.now()
+                now: context.world.now
             )
             screen.show(view)
             if once || (untilConverged && view.isConverged) { return }
             let left = timeout.map { $0.duration - elapsed() } ?? .seconds(1)
             guard left > .zero else { throw timedOut(view, of: cluster.name) }
-            try await session.clock.sleep(for: min(.seconds(1), left))
+            try await context.world.clock.sleep(for: min(.seconds(1), left))
         }
     }
 

@@ -1,6 +1,7 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import ClusterAPI
+import Operations
 
 /// What `get drift` shows: machines grouped by drift, and those whose state is unknown.
 struct DriftView: Equatable {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import EtcdManager
 import ClusterAPI
+import EtcdManager
+import Operations
 import StateStore
 
 struct EtcdCommand: ParsableCommand {
@@ -23,9 +24,9 @@ struct EtcdOptions: ParsableArguments {
     var etcdCluster = "main"
 
     /// The etcd cluster in the store, which may run without Kubernetes and then has no cluster spec.
-    func place(in session: Session) async throws -> EtcdPlace {
-        let name = try nameOption.resolve(clusterName, in: session)
-        let repository = try state.repository(in: session)
+    func place(in context: CommandContext) async throws -> EtcdPlace {
+        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try state.repository(in: context)
         let place = EtcdPlace(name, etcdCluster, in: repository.store)
         if try await place.isThere() { return place }
         _ = try await repository.existing(name)
@@ -39,7 +40,7 @@ struct EtcdOptions: ParsableArguments {
     }
 }
 
-struct EtcdBackupsCommand: SessionCommand {
+struct EtcdBackupsCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "backups",
         abstract: "List backups, newest first, and whether a test restore has succeeded."
@@ -47,10 +48,10 @@ struct EtcdBackupsCommand: SessionCommand {
 
     @OptionGroup var options: EtcdOptions
 
-    func run(in session: Session) async throws {
-        let backups = try await options.place(in: session).backups.list()
-        let rows = BackupTable.rows(backups, now: session.now())
-        if !rows.isEmpty { session.console.output(Table(BackupTable.columns, rows: rows, isSorted: false).text + "\n") }
-        session.console.line(BackupSummary(of: backups).text(now: session.now()))
+    func run(in context: CommandContext) async throws {
+        let backups = try await options.place(in: context).backups.list()
+        let rows = BackupTable.rows(backups, now: context.world.now)
+        if !rows.isEmpty { context.console.output(Table(BackupTable.columns, rows: rows, isSorted: false).text + "\n") }
+        context.console.line(BackupSummary(of: backups).text(now: context.world.now))
     }
 }

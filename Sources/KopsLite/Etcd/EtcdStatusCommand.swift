@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import ClusterAPI
 import Core
 import EtcdManager
 import FoundationEssentials
-import ClusterAPI
+import Operations
 import StateStore
 
-struct EtcdStatusCommand: SessionCommand {
+struct EtcdStatusCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
         abstract: "Show etcd's members, the operation under way, and the state of its backups.",
@@ -15,33 +16,33 @@ struct EtcdStatusCommand: SessionCommand {
 
     @OptionGroup var options: EtcdOptions
 
-    func run(in session: Session) async throws {
-        let place = try await options.place(in: session)
+    func run(in context: CommandContext) async throws {
+        let place = try await options.place(in: context)
         let record = try await place.record()
-        let sights = try await place.sights(of: record.members.keys, now: session.now())
+        let sights = try await place.sights(of: record.members.keys, now: context.world.now)
         let rows = sights.map { sight in
             [
                 sight.name, record.members[sight.name]?.state.rawValue ?? "", sight.report?.machine ?? "-",
                 sight.data, sight.runs, sight.seen,
             ]
         }
-        session.console.output(Table(["MEMBER", "STATE", "MACHINE", "DATA", "RUNS", "SEEN"], rows: rows).text + "\n")
+        context.console.output(Table(["MEMBER", "STATE", "MACHINE", "DATA", "RUNS", "SEEN"], rows: rows).text + "\n")
         for sight in sights {
-            if let trouble = sight.trouble { session.console.line("member \(sight.name): \(trouble)") }
+            if let trouble = sight.trouble { context.console.line("member \(sight.name): \(trouble)") }
         }
-        session.console.line("cluster \(record.id), epoch \(record.epoch)")
+        context.console.line("cluster \(record.id), epoch \(record.epoch)")
         if let leader = try await place.registers.readReplaceable(.lease).value {
-            session.console.line(leader.text(try await place.agent(on: leader.machine), now: session.now()))
+            context.console.line(leader.text(try await place.agent(on: leader.machine), now: context.world.now))
         }
-        session.console.line("under way: \(record.operation?.text ?? "nothing")")
+        context.console.line("under way: \(record.operation?.text ?? "nothing")")
         let backups = try await place.backups.list()
-        for line in restores(record, sights, backups, place) { session.console.line(line) }
-        let health = BackupHealth(of: backups, begun: record.begun, now: session.now())
-        session.console.line("backups: \(health.summary.text(now: session.now()))")
-        if let fault = health.fault { session.console.line("backup problem: \(fault)") }
+        for line in restores(record, sights, backups, place) { context.console.line(line) }
+        let health = BackupHealth(of: backups, begun: record.begun, now: context.world.now)
+        context.console.line("backups: \(health.summary.text(now: context.world.now))")
+        if let fault = health.fault { context.console.line("backup problem: \(fault)") }
         if let request = try await place.registers.readReplaceable(.backupRequest).value, request.isOpen {
             let trouble = request.trouble.map { "; last attempt: \($0)" } ?? ""
-            session.console.line("backup request \(request.asked) is pending\(trouble)")
+            context.console.line("backup request \(request.asked) is pending\(trouble)")
         }
     }
 
@@ -80,9 +81,6 @@ struct EtcdStatusCommand: SessionCommand {
 }
 
 extension LeaderLease {
-    /// The machine that holds the lease, without the suffix that identifies one run of protokube.
-    var machine: String { holder.split(separator: "-").dropLast().joined(separator: "-") }
-
     fileprivate func text(_ agent: AgentStatus?, now: Date) -> String {
         // A report counts as stale long after the lease has expired.
         let doubt =

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
+import Operations
 import Yams
 
 /// A kubeconfig, in which only the entries of one cluster are changed.

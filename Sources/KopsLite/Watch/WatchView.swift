@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import Core
 import FoundationEssentials
-import ClusterAPI
+import Operations
 
 /// What `watch` shows: a row for each machine that is declared or has reported.
 struct WatchView: Equatable {

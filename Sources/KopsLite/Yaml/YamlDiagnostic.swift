@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Operations
 import Yams
 
 /// Turns a YAML parser's error into one line.

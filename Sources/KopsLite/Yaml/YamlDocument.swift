@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import Operations
 import Yams
 
 /// One document in a file, with the line numbers of its values.

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import ClusterAPI
 import Core
 import Foundation
-import ClusterAPI
+import Operations
 import StateStore
 import SystemPackage
 
-struct GetAssets: SessionCommand {
+struct GetAssets: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "assets",
         abstract: "Show every file that machines download, or copy them to a mirror."
@@ -27,13 +28,13 @@ struct GetAssets: SessionCommand {
         guard copy == (to != nil) else { throw ValidationError("--copy and --to URL require each other") }
     }
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
-        let lock = try await session.assets(cluster)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let lock = try await AssetLock.resolve(for: cluster, in: context.world)
         if let to {
-            let console = session.console
-            try await session.mirror(lock, try session.openStore(to)) { console.line($0) }
+            let console = context.console
+            try await lock.mirror(to: to, in: context.world) { console.line($0) }
             console.line()
             console.line(Self.use(of: to))
             return
@@ -44,8 +45,8 @@ struct GetAssets: SessionCommand {
                 let roles = entry.roles.isEmpty ? "all" : entry.roles.map(\.rawValue).joined(separator: ",")
                 return [entry.name, entry.size.map(String.init) ?? "-", entry.sha256, roles, entry.sources.first ?? ""]
             }
-            session.console.output(Table(["NAME", "SIZE", "SHA256", "ROLES", "SOURCE"], rows: rows).text)
-        case .json, .yaml: try ObjectPrinter(console: session.console).value(lock, format: output)
+            context.console.output(Table(["NAME", "SIZE", "SHA256", "ROLES", "SOURCE"], rows: rows).text)
+        case .json, .yaml: try ObjectPrinter(console: context.console).value(lock, format: output)
         }
     }
 
@@ -60,7 +61,7 @@ struct GetAssets: SessionCommand {
     }
 }
 
-struct BundleCommand: SessionCommand {
+struct BundleCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "bundle",
         abstract: "Create a directory with everything an offline site needs to run a cluster.",
@@ -79,9 +80,9 @@ struct BundleCommand: SessionCommand {
     @Option(help: "The URL at which machines will find DIR/assets; defaults to file://DIR/assets.")
     var url: String?
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let name = try nameOption.resolve(clusterName, in: session)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
         let cluster = try await repository.resolved(name)
         let directory = try Self.absolute(out)
         let assets = "file://\(directory)/assets"
@@ -90,14 +91,15 @@ struct BundleCommand: SessionCommand {
             let option = SpecPath(url == nil ? "--out" : "--url")
             throw CommandFailure(ClusterCheck.badFileRepository(found, at: option).description)
         }
-        let console = session.console
-        try await session.mirror(try await session.assets(cluster), try session.openStore(assets)) { console.line($0) }
+        let console = context.console
+        let lock = try await AssetLock.resolve(for: cluster, in: context.world)
+        try await lock.mirror(to: assets, in: context.world) { console.line($0) }
         var declared = try await repository.existing(name)
         declared.spec.assets = AssetSource(fileRepository: found)
         declared.spec.assets?.sealed = true
         let objects = [.cluster(declared)] + (try await repository.groups(of: name)).map(APIObject.instanceGroup)
         let text = try YamlText.documents(objects.map(\.document))
-        try await session.openStore("file://\(directory)")
+        try await context.world.store(at: "file://\(directory)")
             .write(Array(text.utf8), to: StoreKey("cluster.yaml"), when: .always)
         console.line("cluster.yaml")
         console.line()

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Core
+import Operations
 import StateStore
 
-struct LogCommand: SessionCommand {
+struct LogCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "log",
         abstract: "Show a cluster's generations, newest first."
@@ -22,9 +23,9 @@ struct LogCommand: SessionCommand {
         guard limit > 0 else { throw ValidationError("--limit must be at least 1, not \(limit)") }
     }
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let name = try nameOption.resolve(clusterName, in: session)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
         _ = try await repository.existing(name)
         // One more than requested, to compare the oldest one shown with.
         let history = try await repository.generations(of: name).history(limit: limit + 1)
@@ -35,7 +36,7 @@ struct LogCommand: SessionCommand {
             )
         }
         let entries = zip(history, history.dropFirst().map(Optional.some) + [nil]).map(GenerationEntry.init)
-        try print(Array(entries.prefix(limit)), session.console)
+        try print(Array(entries.prefix(limit)), context.console)
     }
 
     private func print(_ entries: [GenerationEntry], _ console: Console) throws {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import Operations
 import StateStore
 
-struct RevertCommand: SessionCommand {
+struct RevertCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "revert",
         abstract: "Go back to an earlier generation; without --yes, only show what would change.",
@@ -22,18 +23,12 @@ struct RevertCommand: SessionCommand {
     @OptionGroup var scope: TargetOption
     @OptionGroup var replacement: ReplacementOption
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let name = try nameOption.resolve(nil, in: session)
-        let history = try await repository.generations(of: name).history()
-        // A generation also brings back specs that the store has lost.
-        if history.isEmpty { _ = try await repository.existing(name) }
-        var past = try await PastGeneration(history.generation(generation, of: name))
-        let cluster = try await past.resolved(name, store: repository.store.url)
-        try await past.compare(with: repository, name, since: history)
-        var request = UpdateRequest(repository: repository, cluster: cluster, isConfirmed: yes, past: past)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(nil, in: context)
+        var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
         request.leavesMachines = scope.leavesMachines
         request.isByReplacement = replacement.byReplacement
-        try await session.update(request, session)
+        try await context.update(request, isConfirmed: yes)
     }
 }

@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import Core
+import Operations
 import PKI
 import StateStore
 
@@ -13,7 +14,7 @@ struct ImportCommand: ParsableCommand {
     )
 }
 
-struct ImportKeypairCommand: SessionCommand {
+struct ImportKeypairCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "keypair",
         abstract: "Restore the private keys of keysets from a control-plane machine.",
@@ -37,15 +38,15 @@ struct ImportKeypairCommand: SessionCommand {
         }
     }
 
-    func run(in session: Session) async throws {
+    func run(in context: CommandContext) async throws {
         if let unknown = keysets.first(where: { !KeysetName.controlPlane.contains($0) }) {
             throw CommandFailure(
                 "there is no keyset \(unknown)",
                 remedy: "keysets: \(KeysetName.controlPlane.joined(separator: ", "))"
             )
         }
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.existing(try nameOption.resolve(nil, in: session))
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
         let name = cluster.metadata.name
         let secrets = try await repository.secrets(of: name)
         guard try await !secrets.isForeign() else {
@@ -53,44 +54,19 @@ struct ImportKeypairCommand: SessionCommand {
         }
         let held: MachineKeysets
         if let from {
-            held = try await MachineKeysets(of: from, in: name, on: try session.cloud(cluster.spec.cloudProvider))
+            held = try await MachineKeysets(
+                of: from,
+                in: name,
+                on: try context.world.cloud(named: cluster.spec.cloudProvider)
+            )
         } else {
             let file = input.filename ?? "-"
-            held = try MachineKeysets(bytes: try session.readFile(file), origin: file)
+            held = try MachineKeysets(bytes: try context.readFile(file), origin: file)
         }
-        for keyset in keysets { try await bring(keyset, from: held, to: secrets, session.console) }
-        session.console.line()
-        session.console.line(
+        for keyset in keysets { try await held.restore(keyset, to: secrets, progress: context.console.line) }
+        context.console.line()
+        context.console.line(
             "To publish it, and restore what else is missing, run: kopslite update cluster \(name) --yes"
         )
-    }
-
-    private func bring(
-        _ name: String,
-        from held: MachineKeysets,
-        to secrets: ClusterSecrets,
-        _ console: Console
-    ) async throws {
-        do {
-            _ = try await secrets.keyset(name)
-            return console.line("Unchanged keypair \(name)")
-        } catch let failure as Failure where ["keyset-lost", "keyset-missing"].contains(failure.code) {}
-        let place = try secrets.layout.secret(name, for: .controlPlane)
-        let there = try await secrets.store.read(place).map { WriteCondition.version($0.version) } ?? .absent
-        let usage = KeysetUsage(store: secrets.store, layout: secrets.layout)
-        let keyset = try held.keyset(
-            name,
-            published: try await usage.publicPart(of: name),
-            revision: secrets.revisions[name] ?? 0,
-            of: secrets.layout.clusterName
-        )
-        try await secrets.write(keyset, when: there)
-        for pair in keyset.pairs where pair.privateKey == nil && pair.isDistrusted != true {
-            console.line(
-                "Keypair \(pair.id) of \(name) stays trusted but cannot sign: \(held.origin) does not have its"
-                    + " private key"
-            )
-        }
-        console.line("Imported keypair \(name)/\(keyset.primary)")
     }
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import Foundation
 import ClusterAPI
+import Foundation
+import Operations
 import PKI
 import StateStore
 
-struct CreateKeypairCommand: SessionCommand {
+struct CreateKeypairCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "keypair",
         abstract: "Add a keypair to a keyset. It is trusted, but signs only once it is promoted.",
@@ -27,17 +28,17 @@ struct CreateKeypairCommand: SessionCommand {
         }
     }
 
-    func run(in session: Session) async throws {
-        let work = try await options.open(in: session)
+    func run(in context: CommandContext) async throws {
+        let work = try await options.open(in: context)
         let years = years ?? 10
         if work.isSigning {
-            let key = SigningKey(notAfter: session.now().addingTimeInterval(Double(years) * 365 * 86400))
+            let key = SigningKey(notAfter: context.world.now.addingTimeInterval(Double(years) * 365 * 86400))
             try await work.applyToSigning { $0.append(key) }
-            return work.tell("Created keypair signing/\(key.id)", session.console)
+            return work.tell("Created keypair signing/\(key.id)", context.console)
         }
         let pair = try work.newPair(years: years)
         try await work.apply(.create(pair))
-        work.tell("Created keypair \(work.name)/\(pair.id)", session.console)
+        work.tell("Created keypair \(work.name)/\(pair.id)", context.console)
     }
 }
 
@@ -49,7 +50,7 @@ struct PromoteCommand: ParsableCommand {
     )
 }
 
-struct PromoteKeypairCommand: SessionCommand {
+struct PromoteKeypairCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "keypair",
         abstract: "Make a keypair the one that signs for its keyset."
@@ -59,17 +60,17 @@ struct PromoteKeypairCommand: SessionCommand {
     @Argument(help: "The keypair's ID; defaults to the newest one.")
     var id: String?
 
-    func run(in session: Session) async throws {
-        let work = try await options.open(in: session)
+    func run(in context: CommandContext) async throws {
+        let work = try await options.open(in: context)
         guard !work.isSigning else {
             throw CommandFailure(
                 "signing keys are not promoted: each signs as soon as it is created",
                 remedy: "to retire the old one: kopslite distrust keypair signing ID --name \(work.cluster.name)"
             )
         }
-        try await work.checkPodsTrust(id, session)
+        try await work.checkPodsTrust(id, context.world)
         try await work.apply(.promote(id))
-        work.tell("Promoted keypair \(work.name)", consequence: work.accessEnds, session.console)
+        work.tell("Promoted keypair \(work.name)", consequence: work.accessEnds, context.console)
     }
 }
 
@@ -81,7 +82,7 @@ struct TrustCommand: ParsableCommand {
     )
 }
 
-struct TrustKeypairCommand: SessionCommand {
+struct TrustKeypairCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "keypair",
         abstract: "Trust a distrusted keypair again."
@@ -91,8 +92,8 @@ struct TrustKeypairCommand: SessionCommand {
     @Argument(help: "The keypair's ID.")
     var id: String
 
-    func run(in session: Session) async throws {
-        let work = try await options.open(in: session)
+    func run(in context: CommandContext) async throws {
+        let work = try await options.open(in: context)
         guard !work.isSigning else {
             throw CommandFailure(
                 "a distrusted signing key is deleted and cannot be trusted again",
@@ -100,7 +101,7 @@ struct TrustKeypairCommand: SessionCommand {
             )
         }
         try await work.apply(.trust(id))
-        work.tell("Trusted keypair \(work.name)/\(id)", session.console)
+        work.tell("Trusted keypair \(work.name)/\(id)", context.console)
     }
 }
 
@@ -112,7 +113,7 @@ struct DistrustCommand: ParsableCommand {
     )
 }
 
-struct DistrustKeypairCommand: SessionCommand {
+struct DistrustKeypairCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "keypair",
         abstract: "Revoke a keypair: certificates and tokens it has signed are no longer accepted."
@@ -122,34 +123,19 @@ struct DistrustKeypairCommand: SessionCommand {
     @Argument(help: "The keypair's ID.")
     var id: String
 
-    func run(in session: Session) async throws {
-        let work = try await options.open(in: session)
+    func run(in context: CommandContext) async throws {
+        let work = try await options.open(in: context)
         if work.isSigning {
-            try await work.applyToSigning { keys in
-                guard keys.contains(where: { $0.id == id }) else {
-                    throw CommandFailure(
-                        "there is no signing key \(id)",
-                        remedy: "signing keys: \(keys.map(\.id).joined(separator: ", "))"
-                    )
-                }
-                guard keys.count > 1 else {
-                    throw CommandFailure(
-                        "cannot distrust \(id), the only signing key",
-                        remedy:
-                            "create another one first with kopslite create keypair signing --name \(work.cluster.name)"
-                    )
-                }
-                keys.removeAll { $0.id == id }
-            }
+            try await work.distrustSigningKey(id)
         } else {
-            try await work.checkTokens(of: id, session)
+            try await work.checkTokens(of: id, context.world)
             try await work.apply(.distrust(id))
         }
-        work.tell("Distrusted keypair \(work.name)/\(id)", consequence: work.accessEnds, session.console)
+        work.tell("Distrusted keypair \(work.name)/\(id)", consequence: work.accessEnds, context.console)
     }
 }
 
-struct GetKeypairs: SessionCommand {
+struct GetKeypairs: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "keypairs",
         abstract: "Show the keypairs of every keyset, and which machines have applied the last change.",
@@ -161,9 +147,9 @@ struct GetKeypairs: SessionCommand {
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: session))
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         let secrets = try await repository.secrets(of: cluster.name)
         var rows: [[String]] = []
         for name in KeysetName.controlPlane {
@@ -175,15 +161,11 @@ struct GetKeypairs: SessionCommand {
                 return [name, pair.id, Self.state(of: pair, in: keyset), until ?? "-"]
             }
         }
-        rows += secrets.keyring.signing.map { [KeypairOptions.signing, $0.id, "signs", $0.notAfter] }
-        session.console.output(Table(["KEYSET", "ID", "STATE", "EXPIRES"], rows: rows, isSorted: false).text)
-        let work = KeysetChange(
-            repository: repository,
-            cluster: cluster,
-            name: KeypairOptions.signing,
-            now: session.now()
-        )
-        if let progress = try await work.progress() { session.console.output("\n" + progress.text) }
+        rows += secrets.keyring.signing.map { [KeysetChange.signing, $0.id, "signs", $0.notAfter] }
+        context.console.output(Table(["KEYSET", "ID", "STATE", "EXPIRES"], rows: rows, isSorted: false).text)
+        if let progress = try await FollowProgress(of: cluster, in: repository) {
+            context.console.output("\n" + progress.text)
+        }
     }
 
     private static func state(of pair: Keyset.Pair, in keyset: Keyset) -> String {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Core
+import Operations
 import StateStore
 
 /// Which machines receive a secret.
@@ -18,16 +19,7 @@ enum SecretAudience: String, ExpressibleByArgument, CaseIterable {
     }
 }
 
-extension SecretStore {
-    /// The roles that have a secret.
-    fileprivate func readers(of name: String) async throws -> [SecretReader] {
-        var readers: [SecretReader] = []
-        for reader in SecretAudience.all.readers where try await has(name, for: reader) { readers.append(reader) }
-        return readers
-    }
-}
-
-struct CreateSecretCommand: SessionCommand {
+struct CreateSecretCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "secret",
         abstract: "Create a secret for a cluster's machines.",
@@ -51,15 +43,15 @@ struct CreateSecretCommand: SessionCommand {
     /// More than any secret needs, and small enough to seal in one piece.
     private static let limit = 1 << 20
 
-    func run(in session: Session) async throws {
+    func run(in context: CommandContext) async throws {
         guard DNSName.isLabel(secret) else {
             throw CommandFailure(
                 "\"\(secret)\" is not a valid name for a secret",
                 remedy: "use at most 63 of a-z, 0-9 and dashes"
             )
         }
-        let repository = try state.repository(in: session)
-        let cluster = try nameOption.resolve(nil, in: session)
+        let repository = try state.repository(in: context)
+        let cluster = try nameOption.resolve(nil, in: context)
         _ = try await repository.existing(cluster)
         guard let filename = input.filename else {
             throw CommandFailure(
@@ -67,39 +59,27 @@ struct CreateSecretCommand: SessionCommand {
                 remedy: "pass -f FILE, or -f - for standard input"
             )
         }
-        let bytes = try session.readFile(filename)
+        let bytes = try context.readFile(filename)
         guard bytes.count <= Self.limit, !bytes.isEmpty else {
             throw CommandFailure(
                 "\(filename) has \(bytes.count) bytes",
                 remedy: "a secret must have between 1 byte and 1 MiB"
             )
         }
-        let keyring = try await repository.keyringPlace(of: cluster).existing()
-        let secrets = SecretStore(store: repository.store, layout: ClusterLayout(clusterName: cluster))
-        let name = SecretStore.fileName(secret)
-        let held = try await secrets.readers(of: name)
-        guard held.isEmpty || force else {
-            throw CommandFailure("\(cluster) already has a secret \(secret)", remedy: "replace it with --force")
-        }
-        try await DeletedSecret(secret, of: cluster, in: repository.store).forget()
-        for reader in audience.readers {
-            try await secrets.write(bytes, as: name, for: reader, keyring: keyring, when: force ? .always : .absent)
-        }
-        // Otherwise the other role would keep receiving the old value.
-        let former = held.filter { !audience.readers.contains($0) }
-        for reader in former { try await secrets.remove(name, for: reader) }
-        session.console.line((held.isEmpty ? "Created" : "Replaced") + " secret/\(secret)")
+        let (held, former) = try await FileSecret(secret, of: cluster, in: repository)
+            .write(bytes, for: audience.readers, isForced: force)
+        context.console.line((held.isEmpty ? "Created" : "Replaced") + " secret/\(secret)")
         if !former.isEmpty {
             let who = former.map(\.rawValue).joined(separator: ", ")
-            session.console.line(
+            context.console.line(
                 "\(who) machines no longer receive it; existing copies remain until nodeup runs with --prune"
             )
         }
-        session.console.line("To deploy it, run: kopslite update cluster \(cluster) --yes")
+        context.console.line("To deploy it, run: kopslite update cluster \(cluster) --yes")
     }
 }
 
-struct GetSecrets: SessionCommand {
+struct GetSecrets: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "secrets",
         abstract: "Show the names of secrets and which machines can read them, but not their contents.",
@@ -111,9 +91,9 @@ struct GetSecrets: SessionCommand {
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try nameOption.resolve(clusterName, in: session)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try nameOption.resolve(clusterName, in: context)
         _ = try await repository.existing(cluster)
         let secrets = SecretStore(store: repository.store, layout: ClusterLayout(clusterName: cluster))
         var readers: [String: [String]] = [:]
@@ -127,11 +107,11 @@ struct GetSecrets: SessionCommand {
             )
         }
         let rows = readers.map { [$0.key, $0.value.joined(separator: ",")] }
-        session.console.output(Table(["NAME", "READERS"], rows: rows).text)
+        context.console.output(Table(["NAME", "READERS"], rows: rows).text)
     }
 }
 
-struct DeleteSecretCommand: SessionCommand {
+struct DeleteSecretCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "secret",
         abstract: "Delete a secret; without --yes, only show what would be deleted."
@@ -144,30 +124,20 @@ struct DeleteSecretCommand: SessionCommand {
     @Flag(name: [.short, .long], help: "Delete the secret.")
     var yes = false
 
-    func run(in session: Session) async throws {
-        let repository = try state.repository(in: session)
-        let cluster = try nameOption.resolve(nil, in: session)
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let cluster = try nameOption.resolve(nil, in: context)
         _ = try await repository.existing(cluster)
-        let secrets = SecretStore(store: repository.store, layout: ClusterLayout(clusterName: cluster))
-        let name = SecretStore.fileName(secret)
-        let readers = try await secrets.readers(of: name)
-        let isInUse = await CurrentConfiguration(of: cluster, in: repository)?.secrets.contains(secret) ?? false
-        guard !readers.isEmpty || isInUse else {
-            throw CommandFailure(
-                "\(cluster) has no secret \(secret)",
-                remedy: "list them with kopslite get secrets \(cluster)"
-            )
-        }
+        let file = FileSecret(secret, of: cluster, in: repository)
+        let readers = try await file.existingReaders()
         guard yes else {
-            session.console.line("secret/\(secret)\t\(readers.map(\.rawValue).joined(separator: ","))")
-            session.console.line()
-            return session.console.line("Must specify --yes to delete secret")
+            context.console.line("secret/\(secret)\t\(readers.map(\.rawValue).joined(separator: ","))")
+            context.console.line()
+            return context.console.line("Must specify --yes to delete secret")
         }
-        // Noted first: a secret that merely vanishes counts as lost.
-        try await DeletedSecret(secret, of: cluster, in: repository.store).note()
-        for reader in readers { try await secrets.remove(name, for: reader) }
-        session.console.line("Deleted secret/\(secret)")
-        session.console.line(
+        try await file.delete(for: readers)
+        context.console.line("Deleted secret/\(secret)")
+        context.console.line(
             "To remove it from machines, run: kopslite update cluster \(cluster) --yes; existing copies remain until"
                 + " nodeup runs with --prune"
         )

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+import Operations
+
+/// What a command runs in: the world for its operations, and its own input and output.
+struct CommandContext: Sendable {
+    var world: any World = LiveWorld()
+    var console = Console.standard
+    /// The contents of a file, or of standard input for `-`.
+    var readFile: @Sendable (String) throws -> [UInt8] = InputFile.read
+
+    /// Shows the plan of an update, or applies it if it is confirmed.
+    func update(_ request: UpdateRequest, isConfirmed: Bool) async throws {
+        try await UpdateReport(update: ClusterUpdate(request, in: world), console: console)
+            .run(isConfirmed: isConfirmed)
+    }
+}

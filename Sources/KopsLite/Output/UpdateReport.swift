@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Operations
+
+/// Runs an update and prints its progress as kops does.
+struct UpdateReport {
+    let update: ClusterUpdate
+    let console: Console
+
+    /// Shows the changes, or applies them if confirmed.
+    func run(isConfirmed: Bool) async throws {
+        let plan = try await update.plan()
+        guard !plan.isEmpty else {
+            console.line(plan.text)
+            // Even without changes, machines may need an operator to apply the last ones.
+            guard let progress = try await FollowProgress(of: update.cluster, in: update.repository) else { return }
+            for row in progress.outdated { console.note("warning: \(row.machine) \(progress.explanation(of: row))") }
+            return
+        }
+        guard isConfirmed else {
+            console.line(plan.text)
+            console.line()
+            return console.line("Must specify --yes to apply changes")
+        }
+        let console = console
+        try await update.apply(plan) { console.line($0) }
+        let name = update.cluster.name
+        console.line()
+        let progress = try await FollowProgress(of: update.cluster, in: update.repository)
+        for line in progress?.outlook ?? [] { console.line(line) }
+        guard !update.request.leavesMachines else {
+            console.line("Cluster changes have been published, but no machines were created.")
+            console.line()
+            console.line("Each machine needs:")
+            console.line(
+                " * its boot configuration: kopslite toolbox boot-config \(name) --group GROUP --machine MACHINE"
+                    + " --address ADDRESS"
+            )
+            console.line(" * the key of its role: kopslite toolbox reader-key \(name) --role ROLE")
+            return
+        }
+        console.line("Cluster changes have been applied to the cloud.")
+        console.line()
+        console.line("Suggestions:")
+        console.line(" * watch the machines: kopslite watch cluster \(name)")
+        console.line(" * validate cluster: kopslite validate cluster \(name) --wait 10m")
+        console.line(" * get a kubeconfig: kopslite export kubeconfig \(name) --admin")
+    }
+}

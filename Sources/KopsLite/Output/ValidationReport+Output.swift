@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Operations
+
+extension ValidationReport {
+    /// Prints the report as kops does.
+    func print(for cluster: ResolvedCluster, format: OutputFormat, to console: Console) throws {
+        switch format {
+        case .table: printTable(for: cluster, to: console)
+        case .yaml: console.output(try YamlText.document(value))
+        case .json: console.output(String(decoding: try value.encoded(), as: UTF8.self))
+        }
+    }
+
+    private func printTable(for cluster: ResolvedCluster, to console: Console) {
+        console.line("INSTANCE GROUPS")
+        let groups = cluster.groups.map { group in
+            let spec = group.spec
+            return [
+                group.metadata.name, group.roleName, group.machineType,
+                spec.minSize.map(String.init) ?? "-", spec.maxSize.map(String.init) ?? "-",
+                spec.subnets.joined(separator: ","),
+            ]
+        }
+        console.output(Table(["NAME", "ROLE", "MACHINETYPE", "MIN", "MAX", "SUBNETS"], rows: groups).text)
+        console.line()
+        console.line("NODE STATUS")
+        let rows = nodes.map { [$0.name, $0.role, $0.isReady ? "True" : "False"] }
+        console.output(Table(["NAME", "ROLE", "READY"], rows: rows).text)
+        console.line()
+        if !backups.isEmpty {
+            console.line("ETCD BACKUPS")
+            console.output(Table(["NAME", "BACKUPS"], rows: backups.map { [$0.etcdCluster, $0.text] }).text)
+            console.line()
+        }
+        if !warnings.isEmpty {
+            console.line("WARNINGS")
+            console.output(Self.table(warnings))
+            console.line()
+        }
+        if !leftovers.isEmpty {
+            console.line("LEFTOVERS")
+            console.output(Self.table(leftovers))
+            console.line()
+        }
+        guard !isValid else { return console.line("Your cluster \(cluster.name) is ready") }
+        console.line("VALIDATION ERRORS")
+        console.output(Self.table(problems))
+        console.line()
+        console.line("Validation Failed")
+    }
+
+    private static func table(_ problems: [Problem]) -> String {
+        Table(["KIND", "NAME", "MESSAGE"], rows: problems.map { [$0.kind, $0.name, $0.message] }).text
+    }
+
+    private var value: JSONValue {
+        let nodes = nodes.map { node in
+            JSONValue.object([
+                "name": .string(node.name), "zone": .string(node.zone), "role": .string(node.role),
+                "hostname": .string(node.hostname), "status": node.isReady ? "True" : "False",
+            ])
+        }
+        let backups = backups.map { row in
+            JSONValue.object(["name": .string(row.etcdCluster), "backups": .string(row.text)])
+        }
+        return [
+            "failures": .array(problems.map(\.value)), "warnings": .array(warnings.map(\.value)),
+            "nodes": .array(nodes),
+            "etcd": .array(backups),
+            "leftovers": .array(leftovers.map(\.value)),
+        ]
+    }
+}
+
+extension ValidationReport.Problem {
+    fileprivate var value: JSONValue {
+        ["type": .string(kind), "name": .string(name), "message": .string(message)]
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Operations
+import StateStore
+
+/// Specs from files, which are checked together so that all problems are reported at once.
+struct DeclarationFile {
+    private struct Entry {
+        var object: APIObject
+        var document: YamlDocument
+        var file: String
+    }
+
+    /// The names of the files for messages.
+    let file: String
+    /// The files as command-line options, without the first `-f`.
+    private let source: String
+    private let entries: [Entry]
+
+    /// Reads files; the path `-` means standard input.
+    init(_ paths: [String], in context: CommandContext) throws {
+        var lines: [String] = []
+        var entries: [Entry] = []
+        let files = paths.map { $0 == "-" ? "standard input" : $0 }
+        for (path, file) in zip(paths, files) {
+            guard let text = String(validating: try context.readFile(path), as: UTF8.self) else {
+                throw CommandFailure("\(file): is not a text file", remedy: "save it as UTF-8")
+            }
+            let documents = try YamlDocument.all(in: text, file: file)
+            guard !documents.isEmpty else {
+                throw CommandFailure(
+                    "\(file): contains no objects",
+                    remedy: "add a Cluster and its InstanceGroups"
+                )
+            }
+            for document in documents {
+                do throws(SpecError) {
+                    entries.append(
+                        Entry(object: try APIObject(document: document.value), document: document, file: file)
+                    )
+                } catch {
+                    lines += Self.lines(of: error, document, file: file)
+                }
+            }
+        }
+        guard lines.isEmpty else { throw CommandFailure(reasons: lines) }
+        self.file = files.joined(separator: ", ")
+        source = paths.joined(separator: " -f ")
+        self.entries = entries
+    }
+
+    /// The specs in the files, grouped by cluster in the order of their first object.
+    ///
+    /// - Parameter only: The cluster named on the command line, if any; objects of other clusters are refused.
+    /// - Returns: At least one declaration.
+    /// - Throws: ``CommandFailure`` if an object belongs to no cluster or to another one, or is declared twice.
+    func declarations(only: String?) throws -> [Declaration] {
+        var names: [String] = []
+        var objects: [String: [APIObject]] = [:]
+        for entry in entries {
+            let object = entry.object
+            let label = SpecPath("metadata", "labels").key(ObjectMeta.clusterLabel)
+            guard let name = object.clusterName else {
+                throw failure(entry, SpecProblem(label, "is missing", remedy: "set it to the cluster's name"))
+            }
+            let path: SpecPath = if case .cluster = object { SpecPath("metadata", "name") } else { label }
+            if let only, name != only {
+                throw failure(entry, SpecProblem(path, "is \(name), but the command names \(only)"))
+            }
+            guard DNSName.isClusterName(name) else { throw failure(entry, ClusterCheck.badName(name, at: path)) }
+            if objects[name]?.contains(where: { $0.reference == object.reference }) == true {
+                throw failure(
+                    entry,
+                    SpecProblem(
+                        SpecPath("metadata", "name"),
+                        "\(object.reference) is declared twice",
+                        remedy: "keep one"
+                    )
+                )
+            }
+            if objects[name] == nil { names.append(name) }
+            objects[name, default: []].append(object)
+        }
+        return names.map { name in
+            Declaration(clusterName: name, objects: objects[name] ?? [], source: source, isShared: names.count > 1)
+        }
+    }
+
+    /// Checks specs together with those of the same cluster in the store.
+    func check(_ declaration: Declaration, in repository: ClusterRepository) async throws {
+        let stored = try await repository.cluster(declaration.clusterName)
+        guard let cluster = declaration.cluster ?? stored else {
+            throw CommandFailure(
+                "\(file): there is no cluster \(declaration.clusterName) in \(repository.store.url)",
+                remedy: "add the Cluster to the file"
+            )
+        }
+        // The specs of planned clouds are kept until a version supports them.
+        if CloudCatalog.isPlanned(cluster.spec.cloudProvider) { return }
+        let own = declaration.groups
+        let others = stored == nil ? [] : try await repository.groups(of: declaration.clusterName)
+        let groups = own + others.filter { other in !own.contains { $0.metadata.name == other.metadata.name } }
+        let check = ClusterCheck(cluster: cluster, groups: groups, store: repository.store.url)
+        // A cluster may be created before its groups.
+        let errors = (groups.isEmpty ? check.separate() : check.all()) + declaration.others.compactMap(Self.refusal)
+        guard errors.isEmpty else {
+            let reasons = errors.flatMap { error in lines(of: error, in: declaration.clusterName) }
+            throw CommandFailure(reasons: reasons, details: advice(for: declaration, errors))
+        }
+    }
+
+    private static func refusal(of object: APIObject) -> SpecError? {
+        guard case .sshCredential(let key) = object else { return nil }
+        let problem = SpecProblem(
+            SpecPath("kind"),
+            "machines of the local cloud do not run SSH",
+            remedy: "remove it"
+        )
+        return SpecError(subject: "SSHCredential \(key.metadata.name)", problems: [problem])
+    }
+
+    /// Explains that a control-plane group and the cluster spec that lists its etcd member have to change together.
+    private func advice(for declaration: Declaration, _ errors: [SpecError]) -> [String] {
+        let paths = errors.filter { $0.subject.hasPrefix("Cluster ") }.flatMap(\.problems).map { "\($0.path)" }
+        guard declaration.cluster == nil, paths.contains(where: { $0.hasPrefix("spec.etcdClusters") }) else {
+            return []
+        }
+        let name = declaration.clusterName
+        return [
+            "the Cluster has to change as well, so add it to the same file; show it with kopslite get clusters \(name)"
+                + " -o yaml"
+        ]
+    }
+
+    private func failure(_ entry: Entry, _ problem: SpecProblem) -> CommandFailure {
+        CommandFailure("\(entry.file):\(entry.document.line(of: problem.path)): \(problem)")
+    }
+
+    private func lines(of error: SpecError, in cluster: String) -> [String] {
+        let entry = entries.first { entry in
+            let kind = entry.document.value["kind"]?.string ?? ""
+            return "\(kind) \(entry.object.metadata.name)" == error.subject && entry.object.clusterName == cluster
+        }
+        guard let entry else { return error.problems.map { "\(file): \(error.subject): \($0)" } }
+        return Self.lines(of: error, entry.document, file: entry.file)
+    }
+
+    private static func lines(of error: SpecError, _ document: YamlDocument, file: String) -> [String] {
+        error.problems.map { "\(file):\(document.line(of: $0.path)): \(error.subject): \($0)" }
+    }
+}

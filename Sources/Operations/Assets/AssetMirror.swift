@@ -1,0 +1,81 @@
+package import ClusterAPI
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Foundation
+import HTTP
+import NodeOS
+import StateStore
+import SystemPackage
+
+/// Copies every file in a lock file to a directory or bucket, which then works as a file repository.
+struct AssetMirror {
+    /// Where files are downloaded to first, named by digest; cached files are not downloaded again.
+    let cache: FilePath
+    let http: any HTTPClient
+    /// The destination: a directory or a bucket.
+    let target: any StateStore
+
+    /// Copies missing files, then writes the lock file, whose presence means that the mirror is complete.
+    func copy(_ lock: AssetLock, progress: @escaping @Sendable (String) -> Void) async throws {
+        // Elsewhere a missing directory is an error, but a new mirror starts without one.
+        if let directory = (target as? FileStore)?.directory {
+            try FileManager.default.createDirectory(atPath: directory.string, withIntermediateDirectories: true)
+        }
+        let fetcher = AssetFetcher(cache: cache, http: http)
+        for entry in lock.assets {
+            let key = try StoreKey(entry.path)
+            let mark = try StoreKey(entry.path + ".sha256")
+            let line = Array("\(entry.sha256)\n".utf8)
+            // Written after the file itself, so its presence means that the copy is complete.
+            if try await target.read(mark)?.bytes == line {
+                progress("\(entry.path)\tunchanged")
+                continue
+            }
+            let file = RemoteFile(name: entry.name, sha256: entry.sha256, sources: entry.sources, size: entry.size)
+            let path = try await fetcher.fetch([file])[entry.sha256]
+            guard let path, let bytes = FileManager.default.contents(atPath: path.string) else {
+                throw CommandFailure(
+                    "\(entry.name) was downloaded, but is missing from \(cache)",
+                    remedy: "run the command again"
+                )
+            }
+            try await target.write([UInt8](bytes), to: key, when: .always)
+            try await target.write(line, to: mark, when: .always)
+            progress("\(entry.path)\tcopied, \(bytes.count) bytes")
+        }
+        try await target.write(try Self.repositoryLock(lock), to: StoreKey(AssetLock.objectName), when: .always)
+    }
+
+    /// The lock file in the format of a file repository.
+    static func repositoryLock(_ lock: AssetLock) throws -> [UInt8] {
+        let entries = lock.assets.map { entry in
+            AssetResolver.LockEntry(
+                name: entry.name,
+                path: entry.path,
+                sha256: entry.sha256,
+                size: entry.size,
+                kind: entry.image == nil ? "file" : "image",
+                image: entry.image
+            )
+        }
+        return try ClusterSecrets.encoded(["assets": entries])
+    }
+}
+
+extension AssetLock {
+    /// Every file a cluster's machines download, as its file repository has them now.
+    package static func resolve(for cluster: ResolvedCluster, in world: any World) async throws -> AssetLock {
+        try await AssetInventory(cluster: cluster, http: world.http).lock()
+    }
+
+    /// Copies the files to the store at a URL, reporting each.
+    package func mirror(
+        to url: String,
+        in world: any World,
+        progress: @escaping @Sendable (String) -> Void
+    ) async throws {
+        let cache = world.cacheDirectory.appending("downloads")
+        try await AssetMirror(cache: cache, http: world.http, target: world.store(at: url))
+            .copy(self, progress: progress)
+    }
+}

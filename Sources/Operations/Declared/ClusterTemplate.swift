@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+package import Core
+
+/// The specs that `create cluster` writes.
+///
+/// - Source: kops `upup/pkg/fi/cloudup/new_cluster.go`, with its current names `control-plane-<zone>`, but a single
+///   group `nodes`.
+package struct ClusterTemplate {
+    package var name: String
+    package var cloud: CloudCatalog
+    package var zones: [String]
+    package var nodeCount = 2
+    package var controlPlaneCount = 1
+    package var kubernetesVersion = KubernetesVersion.standard
+    package var containerRuntime: ContainerRuntime?
+    package var fileRepository: String?
+    package var preloadImages: [String] = []
+    /// The machines' network, if the operator chose one.
+    package var chosenNetwork: IPv4CIDR?
+    /// The networks of other clusters in the store, which may share the host's bridges.
+    package var takenNetworks: [IPv4CIDR] = []
+
+    package init(name: String, cloud: CloudCatalog) {
+        self.name = name
+        self.cloud = cloud
+        zones = cloud.zones
+    }
+
+    package var cluster: Cluster {
+        var spec = ClusterSpec()
+        spec.api = APIAccess()
+        spec.authorization = Authorization()
+        spec.assets = fileRepository.map { AssetSource(fileRepository: $0) }
+        spec.cloudProvider = cloud.name
+        spec.containerRuntime = containerRuntime.map(RuntimeName.init)
+        spec.etcdClusters = etcdClusters
+        spec.kubelet = ["anonymousAuth": .bool(false)]
+        spec.kubernetesVersion = kubernetesVersion
+        spec.masterPublicName = "api.\(name)"
+        spec.networkCIDR = chosenNetwork ?? network
+        spec.networking = NetworkingSpec()
+        spec.nonMasqueradeCIDR = IPv4CIDR("100.64.0.0/10")
+        spec.subnets = zones.map(SubnetSpec.init(zone:))
+        spec.topology = TopologySpec()
+        spec.topology?.dns = TopologySpec.DNSTopology()
+        var metadata = ObjectMeta(name: name)
+        if !preloadImages.isEmpty {
+            metadata.annotations[AssetInventory.preloadAnnotation] = preloadImages.joined(separator: ",")
+        }
+        return Cluster(metadata: metadata, spec: spec)
+    }
+
+    package var groups: [InstanceGroup] {
+        controlPlanes.map { group($0.name, .controlPlane, size: 1, subnets: [$0.zone]) }
+            + [group("nodes", .node, size: nodeCount, subnets: zones)]
+    }
+
+    package var objects: [APIObject] { [.cluster(cluster)] + groups.map(APIObject.instanceGroup) }
+
+    /// One group per control-plane machine, because etcd members refer to groups; they are spread over the zones in
+    /// turn, and numbered if there are more groups than zones.
+    private var controlPlanes: [(name: String, zone: String)] {
+        let zones = zones.isEmpty ? ["a"] : zones
+        return (0..<controlPlaneCount).map { index in
+            let zone = zones[index % zones.count]
+            let number = controlPlaneCount > zones.count ? "-\(index / zones.count + 1)" : ""
+            return ("control-plane-\(zone)\(number)", zone)
+        }
+    }
+
+    /// Events have their own etcd cluster even with a single control-plane machine, as in kops: adding it when the
+    /// cluster grows would restart the only API server.
+    private var etcdClusters: [EtcdClusterSpec] {
+        let names = controlPlanes.map(\.name)
+        let members = zip(ClusterSpec.memberNames(of: names), names).map { EtcdMemberSpec(name: $0, instanceGroup: $1) }
+        return EtcdClusterConfig.names.map { EtcdClusterSpec(name: $0, members: members) }
+    }
+
+    private func group(_ group: String, _ role: InstanceRole, size: Int, subnets: [String]) -> InstanceGroup {
+        var spec = InstanceGroupSpec(role: role, size: size, subnets: subnets)
+        spec.nodeLabels = ["kops.k8s.io/instancegroup": group]
+        return InstanceGroup(name: group, cluster: name, spec: spec)
+    }
+
+    /// The first network of the cloud's size that no other cluster in the store uses; the cloud's default if 256 are
+    /// taken.
+    private var network: IPv4CIDR {
+        let first = cloud.networkCIDR
+        let around = IPv4CIDR(containing: first.base, prefix: max(0, first.prefix - 8))
+        let free = (0..<256).lazy.compactMap { around.subnet(addingBits: first.prefix - around.prefix, number: $0) }
+            .first { candidate in !takenNetworks.contains { $0.overlaps(candidate) } }
+        return free ?? first
+    }
+}
+
+extension ClusterRepository {
+    /// The networks of all other clusters.
+    package func networks(besides name: String) async throws -> [IPv4CIDR] {
+        var networks: [IPv4CIDR] = []
+        for other in try await names() where other != name {
+            guard let cluster = try await cluster(other) else { continue }
+            if let network = cluster.completed(with: []).spec.networkCIDR { networks.append(network) }
+        }
+        return networks
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+package import ClusterAPI
+import Core
+import StateStore
+
+/// What it takes to delete instance groups.
+package enum GroupDeletion {
+    /// The cluster has no machines, so only its specs change.
+    case specs(ObjectChanges)
+    /// An update changes the specs and removes the machines.
+    case update(UpdateRequest)
+
+    package static func plan(
+        _ groups: [String],
+        of cluster: Cluster,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws -> GroupDeletion {
+        let name = cluster.metadata.name
+        let before = try await repository.declared(name)
+        let followed = try await existing(name, cluster, in: repository, world)
+        let removal = GroupRemoval(
+            cluster: cluster,
+            groups: try await repository.groups(of: name),
+            names: groups,
+            followed: followed
+        )
+        let rest = try removal.rest()
+        let edit = try edit(of: name, from: before, to: rest.cluster, without: groups)
+        // The head may be lost although there are machines.
+        guard !followed.isEmpty else { return .specs(edit.changes) }
+        let resolved = try ResolvedCluster(rest.cluster, groups: rest.groups, store: repository.store.url)
+        var request = UpdateRequest(repository: repository, cluster: resolved)
+        request.edit = edit
+        return .update(request)
+    }
+
+    /// The groups that machines belong to, whether they have a spec or not.
+    private static func existing(
+        _ name: String,
+        _ cluster: Cluster,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws -> [String] {
+        let published = await CurrentConfiguration(of: name, in: repository)?.nodes.keys.sorted() ?? []
+        let cloud = try? world.cloud(named: cluster.spec.cloudProvider)
+        let launched = try await cloud?.inventory(of: name).machines.map(\.instanceGroup) ?? []
+        return Set(published + launched).sorted()
+    }
+
+    private static func edit(
+        of name: String,
+        from before: [String: StoredObject],
+        to cluster: Cluster,
+        without groups: [String]
+    ) throws -> DeclarationEdit {
+        var declared = before.mapValues(\.bytes)
+        for group in groups { declared["spec/instancegroups/\(group).json"] = nil }
+        let document = APIObject.cluster(cluster).document
+        // Writing the same spec in another form would count as a change.
+        if let old = declared["spec/cluster.json"].flatMap({ try? JSONValue(parsing: $0) }), old != document {
+            declared["spec/cluster.json"] = try document.encoded()
+        }
+        return try DeclarationEdit(of: name, from: before, to: declared, deletedGroups: groups)
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package import StateStore
+
+/// Changes to several objects that are applied together or not at all, and only to objects nobody else has changed.
+package struct ObjectChanges: Sendable {
+    struct Change: Sendable {
+        let key: StoreKey
+        /// The object before the change; `nil` if it did not exist.
+        let before: StoredObject?
+        /// The new bytes; `nil` to delete the object.
+        let after: [UInt8]?
+    }
+
+    /// In the order in which they are applied, without unchanged objects.
+    let changes: [Change]
+
+    init(_ changes: [Change]) { self.changes = changes.filter { $0.before?.bytes != $0.after } }
+
+    /// Applies the changes; if one fails, those already made are rolled back.
+    ///
+    /// - Throws: ``StoreError/conflict(key:expected:found:)`` if somebody else has changed an object;
+    ///   ``CommandFailure`` if a change could not be rolled back.
+    package func apply(in store: any StateStore) async throws {
+        var done: [(change: Change, version: ObjectVersion?)] = []
+        do {
+            for change in changes { done.append((change, try await Self.make(change, in: store))) }
+        } catch {
+            var stuck: [String] = []
+            for (change, version) in done.reversed() {
+                do {
+                    try await Self.takeBack(change, version, in: store)
+                } catch {
+                    stuck.append("\(change.key)")
+                }
+            }
+            guard !stuck.isEmpty else { throw error }
+            throw CommandFailure(
+                reasons: CommandFailure.lines(of: error),
+                details: [
+                    "only \(stuck.reversed().joined(separator: ", ")) was written; run the same command again to finish"
+                ]
+            )
+        }
+    }
+
+    /// Applies one change and returns the object's new version, or `nil` if it was deleted.
+    private static func make(_ change: Change, in store: any StateStore) async throws -> ObjectVersion? {
+        let condition = change.before.map { WriteCondition.version($0.version) } ?? .absent
+        guard let bytes = change.after else {
+            try await store.remove(change.key, when: condition)
+            return nil
+        }
+        return try await store.write(bytes, to: change.key, when: condition)
+    }
+
+    private static func takeBack(_ change: Change, _ version: ObjectVersion?, in store: any StateStore) async throws {
+        let condition = version.map { WriteCondition.version($0) } ?? .absent
+        if let before = change.before {
+            try await store.write(before.bytes, to: change.key, when: condition)
+        } else if version != nil {
+            try await store.remove(change.key, when: condition)
+        }
+    }
+}
+
+/// New specs that replace all of a cluster's specs in the store.
+struct DeclarationEdit: Sendable {
+    /// The new specs by their names in a generation, such as `spec/cluster.json`.
+    let declared: [String: [UInt8]]
+    /// The resulting changes to the store.
+    let changes: ObjectChanges
+    /// The instance groups that somebody has chosen to delete.
+    let deletedGroups: Set<String>
+
+    /// Compares new specs with those read from the store.
+    init(
+        of clusterName: String,
+        from before: [String: StoredObject],
+        to declared: [String: [UInt8]],
+        deletedGroups: [String] = []
+    ) throws {
+        self.declared = declared
+        self.deletedGroups = Set(deletedGroups)
+        changes = ObjectChanges(
+            try Set(before.keys).union(declared.keys).sorted().map { name in
+                .init(key: try StoreKey("\(clusterName)/\(name)"), before: before[name], after: declared[name])
+            }
+        )
+    }
+}

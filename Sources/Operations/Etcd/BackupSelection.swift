@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+package import EtcdManager
+package import FoundationEssentials
+
+/// Chooses the backup to restore: the newest without a known problem, tested or not.
+///
+/// Machines test an untested backup before any member stops.
+package struct BackupSelection {
+    /// Newest first.
+    let backups: [StoredBackup]
+    /// The cluster that the data must belong to; `nil` if it is unknown.
+    let identity: String?
+    /// The etcd release that will serve the data; `nil` if it is unknown.
+    let release: String?
+    /// How much data may be lost without naming a backup, in seconds: one backup interval.
+    let interval: Double
+    /// When etcd last accepted writes: now, if a member is running; `nil` if unknown.
+    let written: Date?
+
+    /// Backups are taken a little later than they are due.
+    private static let slack: Double = 120
+    /// A backup with fewer keys than one in this many probably lacks data.
+    private static let share: Int64 = 10
+
+    package init(
+        backups: [StoredBackup],
+        identity: String?,
+        release: String?,
+        interval: Double = BackupPolicy.standard.interval,
+        written: Date? = nil
+    ) {
+        self.backups = backups.sorted { $0.name > $1.name }
+        self.identity = identity
+        self.release = release
+        self.interval = interval
+        self.written = written
+    }
+
+    /// Why a backup cannot be restored; `nil` if no reason is known.
+    func objection(to backup: StoredBackup) -> CommandFailure? {
+        if let flaw = backup.flaw { return CommandFailure("damaged: [\(flaw.code)] \(flaw)") }
+        if let identity, backup.record?.source.identity != identity {
+            return CommandFailure("it belongs to a cluster other than \(identity)")
+        }
+        guard let release, let record = backup.record else { return nil }
+        do {
+            try record.requireServable(by: release)
+            return nil
+        } catch {
+            return CommandFailure(reasons: CommandFailure.lines(of: error))
+        }
+    }
+
+    /// The newest backup that can be restored.
+    package var newest: StoredBackup? { backups.first { objection(to: $0) == nil } }
+
+    func newer(than backup: StoredBackup) -> [StoredBackup] { backups.filter { $0.name > backup.name } }
+
+    /// Finds a backup by name.
+    ///
+    /// - Throws: ``CommandFailure`` if there is none, or if it cannot be restored.
+    func named(_ name: String, _ commands: OperatorCommands) throws -> StoredBackup {
+        guard let found = backups.first(where: { $0.name.description == name }) else {
+            throw CommandFailure("there is no backup \(name)", remedy: "to list them: \(commands.backups)")
+        }
+        guard let objection = objection(to: found) else { return found }
+        throw CommandFailure(
+            "backup \(name) cannot be restored: \(objection)",
+            remedy: "to restore the newest usable one: \(commands.restore())"
+        )
+    }
+
+    /// The newest backup that can be restored, if that does not lose more data than an operator may expect.
+    ///
+    /// - Throws: ``CommandFailure`` with the commands that restore it all the same.
+    func unnamed(_ commands: OperatorCommands, lost: [String]) throws -> StoredBackup {
+        guard let found = newest else {
+            guard let last = backups.first, let objection = objection(to: last) else {
+                throw CommandFailure("there is no backup of this etcd cluster")
+            }
+            throw CommandFailure(
+                "none of the \(backups.count) backups can be restored; the newest, \(last.name): \(objection)"
+            )
+        }
+        if let last = backups.first, last.name.taken.timeIntervalSince(found.name.taken) > interval + Self.slack {
+            let age = Age.text(last.name.taken.timeIntervalSince(found.name.taken))
+            let reason = objection(to: last).map { " (\($0))" } ?? ""
+            throw CommandFailure(
+                "the newest usable backup, \(found.name), is \(age) older than the newest one, \(last.name)\(reason)",
+                remedy: "to accept losing the changes in between: \(commands.restore(found.name, lost: lost))"
+            )
+        }
+        if let written, written.timeIntervalSince(found.name.taken) > interval + Self.slack {
+            throw CommandFailure(
+                "the newest usable backup, \(found.name), is \(Age.text(written.timeIntervalSince(found.name.taken)))"
+                    + " old, and etcd may have accepted writes since then",
+                remedy: "to accept losing them: \(commands.restore(found.name, lost: lost))"
+            )
+        }
+        if let fuller = fuller(than: found) {
+            let other = objection(to: fuller) == nil ? commands.restore(fuller.name, lost: lost) + ", or " : ""
+            throw CommandFailure(
+                "the newest usable backup \(found.name) has \(found.keys) keys, but \(fuller.name) has \(fuller.keys)",
+                remedy: "choose one: \(other)\(commands.restore(found.name, lost: lost))"
+            )
+        }
+        return found
+    }
+
+    /// A backup with far more keys that is newer or from before the last restore, whose keys clients may not have
+    /// deleted on purpose.
+    private func fuller(than found: StoredBackup) -> StoredBackup? {
+        guard let keys = found.record?.snapshot.keys, let epoch = found.record?.source.epoch else { return nil }
+        return backups.first { other in
+            guard let record = other.record, let count = record.snapshot.keys, count > Self.share * max(keys, 1),
+                identity == nil || record.source.identity == identity
+            else { return false }
+            let isRecent = found.name.taken.timeIntervalSince(other.name.taken) < Retention.wantedAge
+            return other.name > found.name || record.source.epoch < epoch && isRecent
+        }
+    }
+}
+
+extension StoredBackup {
+    var keys: String { record?.snapshot.keys.map { "\($0)" } ?? "an unknown number of" }
+}

@@ -1,0 +1,183 @@
+package import ClusterAPI
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import FoundationEssentials
+import NodeBuilders
+import NodeOS
+import StateStore
+
+/// Which machines have applied the current generation; key rotations wait for it, and `update` and `validate` report
+/// it.
+package struct FollowProgress: Sendable {
+    package struct Row: Sendable {
+        package let machine: String
+        package let role: String
+        /// The generation the machine runs; `nil` if it has not reported one.
+        package let generation: Int?
+        package let state: String
+        package let hasFollowed: Bool
+        /// Why the machine will not apply the generation by itself, and what to do; `nil` if it will.
+        let obstacle: AgentFailure?
+    }
+
+    let cluster: String
+    let head: Int
+    package let rows: [Row]
+
+    /// Compares the machines' reports with the current generation.
+    ///
+    /// `disruptions` has, by machine, what an operator has to do before it can apply the generation.
+    package init(cluster: ResolvedCluster, head: Int, board: StatusBoard, disruptions: [String: AgentFailure] = [:]) {
+        self.cluster = cluster.name
+        self.head = head
+        rows = cluster.machines.map { machine in
+            let report = board.report(of: "nodeup", on: machine.name)
+            // API servers restart one after the other, and protokube reports when its own has.
+            let api =
+                machine.role == .controlPlane ? board.report(of: "protokube", on: machine.name)?.generation ?? 0 : head
+            let isConverged = report.map { $0.phase == .converged && ($0.generation ?? 0) >= head } ?? false
+            return Row(
+                machine: machine.name,
+                role: machine.role.rawValue,
+                generation: report?.generation,
+                state: report?.phase.rawValue ?? "has not reported",
+                hasFollowed: isConverged && api >= head,
+                obstacle: isConverged
+                    ? nil : report.flatMap { Self.obstacle($0, in: cluster.name) } ?? disruptions[machine.name]
+            )
+        }
+    }
+
+    /// Reads the current generation and the reports; `nil` if nothing was published yet.
+    package init?(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws {
+        let head = try await repository.standing(of: cluster.name).place.number
+        guard head > 0 else { return nil }
+        let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
+        self.init(
+            cluster: cluster,
+            head: head,
+            board: board,
+            disruptions: await Self.disruptions(cluster, head, board, in: repository)
+        )
+    }
+
+    /// The machines that will not apply the current generation by themselves, as they will say once they have read it.
+    private static func disruptions(
+        _ cluster: ResolvedCluster,
+        _ head: Int,
+        _ board: StatusBoard,
+        in repository: ClusterRepository
+    ) async -> [String: AgentFailure] {
+        let running = cluster.machines.compactMap { machine in
+            board.report(of: "nodeup", on: machine.name)?.generation.map { (machine, $0) }
+        }.filter { $0.1 < head }
+        guard !running.isEmpty, let history = try? await repository.generations(of: cluster.name).history(limit: 20),
+            let current = history.first
+        else { return [:] }
+        var disruptions: [String: AgentFailure] = [:]
+        for (machine, number) in running {
+            let name = "nodes/\(machine.group).json"
+            guard let generation = history.first(where: { $0.number == number }),
+                let old = try? await NodeConfig(name, in: generation),
+                let new = try? await NodeConfig(name, in: current),
+                let change = DisruptiveChange(from: old, to: new)
+            else { continue }
+            let failure = change.failure(of: machine.name, in: cluster.name, generation: head)
+            disruptions[machine.name] = AgentFailure(
+                code: failure.code,
+                message: failure.message,
+                hint: failure.hint ?? ""
+            )
+        }
+        return disruptions
+    }
+
+    /// The machines that report an older generation.
+    package var outdated: [Row] { rows.filter { row in row.generation.map { $0 < head } ?? false } }
+
+    /// Why a machine runs an older generation, with the command that changes it.
+    ///
+    /// - Parameters:
+    ///   - row: One of ``outdated``.
+    ///   - isOverdue: Whether the machine should have applied the current generation by now.
+    /// - Returns: Words that follow the machine's name.
+    package func explanation(of row: Row, isOverdue: Bool = false) -> String {
+        let command = Self.command(for: row.machine, of: cluster)
+        let reason =
+            if let obstacle = row.obstacle {
+                "[\(obstacle.code)] \(obstacle.message); \(obstacle.hint)"
+            } else if isOverdue {
+                "[generation-not-followed] it should have been applied by now; \(command)"
+            } else {
+                "it will be applied within about a minute; if not: \(command)"
+            }
+        return "runs generation \(row.generation ?? 0), but \(head) is current: \(reason)"
+    }
+
+    /// The machines that have not applied the generation yet.
+    var waiting: [String] { rows.filter { !$0.hasFollowed }.map(\.machine) }
+
+    /// The command that makes a machine apply the current generation at once.
+    static func command(for machine: String, of cluster: String) -> String {
+        "kopslite toolbox exec \(machine) --name \(cluster) -- nodeup apply"
+    }
+
+    private static func obstacle(_ report: AgentStatus, in cluster: String) -> AgentFailure? {
+        if let failure = report.failure, failure.code == DisruptiveChange.code { return failure }
+        guard report.looksForGenerations == nil else { return nil }
+        return AgentFailure(
+            code: "nodeup-older",
+            message: "the version of nodeup on \(report.instance) is too old to look for new generations",
+            hint: command(for: report.instance, of: cluster)
+        )
+    }
+}
+
+extension FollowProgress {
+    /// What will happen on the machines after a generation is published.
+    package var outlook: [String] {
+        let others = rows.count - hindrances.count
+        let machines = others == 1 ? "1 machine applies it" : "\(others) machines apply it"
+        return ["Generation \(head) is published; \(machines) automatically within about a minute."]
+            + hindrances.map { " * \($0)" }
+    }
+
+    /// The machines that need an operator to apply the generation, each with the remedy.
+    var hindrances: [String] {
+        rows.compactMap { row in
+            row.obstacle.map { "\(row.machine) needs attention: [\($0.code)] \($0.message); \($0.hint)" }
+        }
+    }
+
+    /// Waits until every machine has applied the current generation, and returns its number if there is one.
+    ///
+    /// - Throws: ``CommandFailure`` if a machine needs an operator, or if the time is up.
+    package static func wait(
+        for cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        within limit: Duration,
+        _ world: any World,
+        note: (String) -> Void
+    ) async throws -> Int? {
+        let elapsed = world.stopwatch()
+        var said = ""
+        while let progress = try await FollowProgress(of: cluster, in: repository) {
+            let waiting = progress.rows.filter { !$0.hasFollowed }
+            guard !waiting.isEmpty else { return progress.head }
+            let left = limit - elapsed()
+            let hindered = waiting.first { $0.obstacle != nil }
+            guard hindered == nil, left > .zero else {
+                throw CommandFailure(
+                    "generation \(progress.head) has not been applied by \(progress.waiting.joined(separator: ", "))"
+                        + (hindered?.obstacle.map { ": \($0.message)" } ?? " after \(limit.components.seconds) s"),
+                    remedy: hindered?.obstacle?.hint ?? "see kopslite validate cluster \(cluster.name)"
+                )
+            }
+            let line = "waiting: " + waiting.map { "\($0.machine) (\($0.state))" }.joined(separator: ", ")
+            if line != said { note(line) }
+            said = line
+            try await world.clock.sleep(for: min(.seconds(5), left))
+        }
+        return nil
+    }
+}

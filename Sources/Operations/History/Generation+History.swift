@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package import StateStore
+
+extension Generation {
+    /// The objects that differ in another generation; those that it does not have are not read.
+    package func objects(unlike other: Generation) async throws -> [String: [UInt8]] {
+        var objects: [String: [UInt8]] = [:]
+        for (name, digest) in manifest.objects where other.manifest.objects[name] != digest {
+            objects[name] = other.manifest.objects[name] == nil ? [] : try await object(named: name)
+        }
+        return objects
+    }
+}
+
+extension [Generation] {
+    package func generation(_ number: Int, of name: String) throws -> Generation {
+        if let found = first(where: { $0.number == number }) { return found }
+        let known = map { String($0.number) }.joined(separator: ", ")
+        throw CommandFailure(
+            "\(name) has no generation \(number)",
+            remedy: known.isEmpty
+                ? "publish one with kopslite update cluster \(name) --yes" : "choose one of \(known)"
+        )
+    }
+
+    /// The current generation.
+    package func newest(of name: String) throws -> Generation {
+        guard let first else {
+            throw CommandFailure(
+                "\(name) has no generation yet",
+                remedy: "publish one with kopslite update cluster \(name) --yes"
+            )
+        }
+        return first
+    }
+}

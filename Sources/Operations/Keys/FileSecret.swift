@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package import StateStore
+
+/// An operator's secret, which machines receive as a file.
+package struct FileSecret {
+    private let secret: String
+    private let cluster: String
+    private let repository: ClusterRepository
+
+    package init(_ secret: String, of cluster: String, in repository: ClusterRepository) {
+        self.secret = secret
+        self.cluster = cluster
+        self.repository = repository
+    }
+
+    /// Seals the secret to some roles; returns those that had it before, and those among them that have lost it.
+    package func write(
+        _ bytes: [UInt8],
+        for readers: [SecretReader],
+        isForced: Bool
+    ) async throws -> (held: [SecretReader], former: [SecretReader]) {
+        let keyring = try await repository.keyringPlace(of: cluster).existing()
+        let held = try await holders()
+        guard held.isEmpty || isForced else {
+            throw CommandFailure("\(cluster) already has a secret \(secret)", remedy: "replace it with --force")
+        }
+        try await DeletedSecret(secret, of: cluster, in: repository.store).forget()
+        for reader in readers {
+            try await secrets.write(bytes, as: name, for: reader, keyring: keyring, when: isForced ? .always : .absent)
+        }
+        // Otherwise the other role would keep receiving the old value.
+        let former = held.filter { !readers.contains($0) }
+        for reader in former { try await secrets.remove(name, for: reader) }
+        return (held, former)
+    }
+
+    /// The roles that have the secret; throws if none has, and machines do not use it either.
+    package func existingReaders() async throws -> [SecretReader] {
+        let readers = try await holders()
+        let isInUse = await CurrentConfiguration(of: cluster, in: repository)?.secrets.contains(secret) ?? false
+        guard !readers.isEmpty || isInUse else {
+            throw CommandFailure(
+                "\(cluster) has no secret \(secret)",
+                remedy: "list them with kopslite get secrets \(cluster)"
+            )
+        }
+        return readers
+    }
+
+    package func delete(for readers: [SecretReader]) async throws {
+        // Noted first: a secret that merely vanishes counts as lost.
+        try await DeletedSecret(secret, of: cluster, in: repository.store).note()
+        for reader in readers { try await secrets.remove(name, for: reader) }
+    }
+
+    private var name: String { SecretStore.fileName(secret) }
+    private var secrets: SecretStore {
+        SecretStore(store: repository.store, layout: ClusterLayout(clusterName: cluster))
+    }
+
+    private func holders() async throws -> [SecretReader] {
+        var readers: [SecretReader] = []
+        for reader in [SecretReader.controlPlane, .node] where try await secrets.has(name, for: reader) {
+            readers.append(reader)
+        }
+        return readers
+    }
+}

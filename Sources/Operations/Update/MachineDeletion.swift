@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Clouds
+import ClusterAPI
+import StateStore
+
+/// The deletion of one machine, or of what it has left behind, at an operator's request.
+package struct MachineDeletion {
+    /// Whether the cloud still has the machine.
+    package let isThere: Bool
+    /// What the deletion means for etcd.
+    package let duties: [String]
+    private let machine: String
+    private let isDeclared: Bool
+    private let remains: MachineLeftovers
+
+    /// Checks that a machine may be deleted; `nil` if there is no trace of it.
+    package init?(
+        of machine: String,
+        among launched: [CloudInventory.Machine],
+        _ cluster: String,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws {
+        remains = MachineLeftovers(
+            clusterName: cluster,
+            store: repository.store,
+            kubeAPI: { try await world.kubeAPI(of: repository.resolved(cluster), in: repository) },
+            clock: world.clock
+        )
+        self.machine = machine
+        isThere = launched.contains { $0.name == machine }
+        let isKnown = if isThere { true } else { try await remains.exist(of: machine) }
+        guard isKnown else { return nil }
+        // If the spec cannot be read, assume that the machine is declared.
+        isDeclared = (try? await repository.resolved(cluster))?.machines.contains { $0.name == machine } ?? true
+        duties =
+            isThere
+            ? try await Self.duties(of: machine, isDeclared: isDeclared, launched, cluster, in: repository, world) : []
+    }
+
+    /// Deletes the machine, and returns warnings about what is left of it.
+    package func apply(in cloud: any MachineControl) async throws -> [String] {
+        if isThere { try await cloud.deleteMachine(machine, of: remains.clusterName) }
+        // A machine can be deleted while no API server answers.
+        let left = try await remains.remove(of: [machine])
+        // A declared machine is created again with the same name, and takes over its Node.
+        return isDeclared ? [] : left
+    }
+
+    /// What deleting a machine means for etcd, one line for each of its members.
+    ///
+    /// - Throws: ``CommandFailure`` if the other members would have no quorum, or if the machine's members are leaving.
+    private static func duties(
+        of machine: String,
+        isDeclared: Bool,
+        _ launched: [CloudInventory.Machine],
+        _ cluster: String,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws -> [String] {
+        guard launched.first(where: { $0.name == machine })?.role == .controlPlane else { return [] }
+        // Its disk may have the last copy of private keys.
+        try await repository.refuseLostKeysets(of: cluster)
+        let board = try await StatusBoard.read(of: cluster, in: repository.store)
+        let facts = MachineHealth(launched: launched, board: board, now: world.now)
+        // Others have left a record, but no machine runs them any more.
+        let running = await CurrentConfiguration(of: cluster, in: repository)?.etcdClusters ?? EtcdClusterConfig.names
+        var duties: [String] = []
+        for name in running {
+            guard let sight = try await EtcdClusterState(of: EtcdPlace(cluster, name, in: repository.store), facts),
+                let member = sight.members.first(where: { $0.machine == machine })
+            else { continue }
+            guard isDeclared else {
+                throw CommandFailure(
+                    "machine \(machine) is no longer declared, but still runs member \(member.name) of etcd \(name)",
+                    remedy: "to remove the member, then the machine: kopslite update cluster \(cluster) --yes"
+                )
+            }
+            if let objection = sight.objection(toLosing: machine) { throw objection }
+            duties.append(
+                sight.voters.count > 1
+                    ? "etcd \(name) runs without member \(member.name) until the machine is back"
+                    : "etcd \(name) has no other member and is down until update cluster --yes creates the machine"
+                        + " again"
+            )
+        }
+        return duties
+    }
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+package import ClusterAPI
+import Core
+import Foundation
+import StateStore
+
+/// Turns a cluster's instance groups into machines for its cloud.
+struct MachineRenderer {
+    let cluster: ResolvedCluster
+    /// The URL of the store, for the machines.
+    let store: String
+    /// The keys for the machines' secrets; `nil` before they are created.
+    let keyring: Keyring?
+    let credentials: MachineCredentials
+    let nodeup: AssetLock.Entry?
+
+    func all() throws -> [DesiredMachine] { try cluster.machines.map(machine) }
+
+    private func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
+        guard let nodeup else {
+            throw Failure(.permanent, code: "asset-unknown", "the file repository has no nodeup", hint: "make release")
+        }
+        let template = try UserData.template(
+            store: store,
+            clusterName: cluster.name,
+            instanceGroup: machine.group,
+            trust: keyring?.trust ?? [],
+            nodeup: nodeup.asset
+        )
+        return DesiredMachine(
+            name: machine.name,
+            instanceGroup: machine.group,
+            role: machine.role,
+            zone: machine.zone,
+            userData: template,
+            confidential: try confidential(machine),
+            labels: cluster.cloudLabels(of: machine.group)
+        )
+    }
+
+    private func confidential(_ machine: ResolvedMachine) throws -> [ConfidentialFile] {
+        var files: [ConfidentialFile] = []
+        if let key = try keyring?.key(of: SecretReader(machine.role)) {
+            files.append(ConfidentialFile(path: ReaderKey.path, bytes: try key.encoded()))
+        }
+        if let bytes = try credentials.bytes(for: machine) {
+            files.append(ConfidentialFile(path: MachineCredentials.path, bytes: bytes))
+        }
+        return files
+    }
+}
+
+extension SecretReader {
+    /// The reader for machines of a role.
+    package init(_ role: InstanceRole) {
+        switch role {
+        case .controlPlane: self = .controlPlane
+        case .node: self = .node
+        }
+    }
+}

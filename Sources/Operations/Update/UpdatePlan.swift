@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Clouds
+import ClusterAPI
+import Foundation
+import StateStore
+
+/// The changes that an update would make, and everything that is needed to make them.
+public struct UpdatePlan {
+    /// What would be created, modified or deleted.
+    public let changes: [ResourceChange]
+    /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
+    let missing: [String]
+    /// Every download.
+    let lock: AssetLock
+    /// What the next generation replaces; if somebody else has replaced it since, nothing is published.
+    let standing: GenerationHealth
+    /// The objects for nodes and the resources in the cloud, as far as they do not depend on missing keys.
+    let desired: (objects: [String: [UInt8]], cloud: DesiredCloud)
+    let removal: MachineRemoval
+
+    /// Whether the cluster already matches its specs.
+    public var isEmpty: Bool { changes.isEmpty }
+
+    /// The report, in the same three parts as in kops.
+    public var text: String {
+        guard !isEmpty else { return "No changes need to be applied" }
+        let parts: [([ResourceChange.Action], String)] = [
+            ([.create], "Will create resources:"), ([.modify, .start], "Will modify resources:"),
+            ([.delete], "Will delete items:"),
+        ]
+        let sections = parts.compactMap { actions, title -> String? in
+            let lines = changes.filter { actions.contains($0.action) }.sorted().flatMap { change in
+                ["  \(change.resource)"] + change.details.map { "    \($0)" }
+            }
+            return lines.isEmpty ? nil : ([title] + lines).joined(separator: "\n")
+        }
+        let steps = removal.order.enumerated().map { "  \($0 + 1). \($1)" }
+        return (sections + (steps.isEmpty ? [] : [(["In this order:"] + steps).joined(separator: "\n")]))
+            .joined(separator: "\n\n")
+    }
+
+    /// One line per added (`+`), removed (`-`) or changed (`~`) object, the latter followed by the lines that differ.
+    package static func difference(from old: [String: [UInt8]], to new: [String: [UInt8]]) -> [String] {
+        Set(old.keys).union(new.keys).sorted().flatMap { name -> [String] in
+            guard let after = new[name] else { return ["- \(name)"] }
+            guard let before = old[name] else { return ["+ \(name)"] }
+            guard before != after else { return [] }
+            let lines = difference(
+                from: String(decoding: before, as: UTF8.self),
+                to: String(decoding: after, as: UTF8.self)
+            )
+            return ["~ \(name)"] + lines.map { "    \($0)" }
+        }
+    }
+
+    /// The lines that differ between two texts, without context; removed lines (`-`) come before added ones (`+`).
+    package static func difference(from old: String, to new: String) -> [String] {
+        let before = old.split(separator: "\n", omittingEmptySubsequences: false)
+        let after = new.split(separator: "\n", omittingEmptySubsequences: false)
+        return after.difference(from: before).sorted { offset(of: $0) < offset(of: $1) }.map { change in
+            switch change {
+            case .insert(_, let line, _): "+ \(line.trimmingCharacters(in: .whitespaces))"
+            case .remove(_, let line, _): "- \(line.trimmingCharacters(in: .whitespaces))"
+            }
+        }
+    }
+
+    private static func offset(of change: CollectionDifference<Substring>.Change) -> (Int, Int) {
+        switch change {
+        case .remove(let offset, _, _): (offset, 0)
+        case .insert(let offset, _, _): (offset, 1)
+        }
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
+import StateStore
+
+/// An update of a cluster.
+public struct UpdateRequest: Sendable {
+    /// Where the specs are.
+    var repository: ClusterRepository
+    /// The completed and validated specs.
+    var cluster: ResolvedCluster
+    /// Whether to publish the changes without managing machines.
+    public var leavesMachines = false
+    /// The generation to revert to; `nil` for none.
+    var past: PastGeneration?
+    /// New specs that replace those in the store; `nil` for none.
+    var edit: DeclarationEdit?
+    /// Whether machines that cannot apply the change in place will be replaced.
+    public var isByReplacement = false
+
+    /// Requests that a cluster match the specs that ``ClusterRepository/resolved(_:)`` has returned.
+    public init(repository: ClusterRepository, cluster: ResolvedCluster) {
+        self.repository = repository
+        self.cluster = cluster
+    }
+
+    /// Requests that a cluster go back to an earlier generation.
+    public init(reverting name: String, to generation: Int, in repository: ClusterRepository) async throws {
+        let history = try await repository.generations(of: name).history()
+        // A generation also brings back specs that the store has lost.
+        if history.isEmpty { _ = try await repository.existing(name) }
+        var past = try await PastGeneration(history.generation(generation, of: name))
+        let cluster = try await past.resolved(name, store: repository.store.url)
+        try await past.compare(with: repository, name, since: history)
+        self.init(repository: repository, cluster: cluster)
+        self.past = past
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import EtcdManager
+import FoundationEssentials
+import StateStore
+
+/// Everything `validate` needs to know, read once.
+struct ClusterObservation: Sendable {
+    /// When it was read, for the age of reports.
+    let taken: Date
+    /// The machines in the cloud.
+    var machines: [CloudInventory.Machine] = []
+    /// Why the cloud could not be asked; `nil` if it could.
+    var cloudFailure: String?
+    /// The nodes from the API server; `nil` if it could not be asked.
+    var nodes: [JSONValue]?
+    var pods: [JSONValue] = []
+    /// When each node last renewed its Lease, by its own clock.
+    var renewals: [String: Date] = [:]
+    /// Why the API server could not be asked.
+    var apiFailure: String?
+    /// The machines' reports.
+    var board = StatusBoard()
+    /// The etcd clusters that have been started.
+    var etcdClusters: [EtcdClusterState] = []
+    /// The backups of etcd clusters that have been started.
+    var backups: [Backups] = []
+    /// What the store has lost, one line each.
+    var storeFaults: [String] = []
+    /// The current generation and when it was published; `nil` if there is none.
+    var generation: (number: Int, since: Date)?
+
+    init(taken: Date) { self.taken = taken }
+
+    /// The state of one etcd cluster's backups.
+    struct Backups: Sendable, Equatable {
+        /// `main` or `events`.
+        var etcdCluster: String
+        var health: BackupHealth
+        /// A summary in one line.
+        var text: String
+    }
+
+    /// Asks the store, the cloud and the API server; failures become part of the observation.
+    static func take(
+        of cluster: ResolvedCluster,
+        repository: ClusterRepository,
+        world: any World
+    ) async throws -> ClusterObservation {
+        var result = ClusterObservation(taken: world.now)
+        result.board = try await StatusBoard.read(of: cluster.name, in: repository.store)
+        for etcd in cluster.etcdClusters {
+            let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)
+            if let backups = try await Backups(of: place, now: world.now) { result.backups.append(backups) }
+        }
+        result.storeFaults = try await StoreFaults.find(of: cluster.name, in: repository).map(line)
+        // If the generation cannot be read, the reason is among the store's faults.
+        if let manifest = try? await repository.generations(of: cluster.name).current().manifest {
+            let since = try? Date(manifest.created, strategy: .iso8601)
+            result.generation = (manifest.generation, since ?? result.taken)
+        }
+        do {
+            result.machines = try await world.cloud(named: cluster.cluster.spec.cloudProvider).inventory(
+                of: cluster.name
+            )
+            .machines
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            result.cloudFailure = line(of: error)
+        }
+        let facts = MachineHealth(launched: result.machines, board: result.board, now: result.taken)
+        for etcd in cluster.etcdClusters {
+            // If the record cannot be read, the reason is among the store's faults.
+            let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)
+            if let sight = try? await EtcdClusterState(of: place, facts) { result.etcdClusters.append(sight) }
+        }
+        do {
+            let api = try await world.kubeAPI(of: cluster, in: repository)
+            result.nodes = try await api.get("/api/v1/nodes")["items"]?.array ?? []
+            result.pods = try await api.get("/api/v1/pods")["items"]?.array ?? []
+            let leases = try await api.get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")
+            result.renewals = renewals(in: leases["items"]?.array ?? [])
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            result.nodes = nil
+            result.apiFailure = line(of: error)
+        }
+        return result
+    }
+
+    private static func renewals(in leases: [JSONValue]) -> [String: Date] {
+        leases.reduce(into: [:]) { renewals, lease in
+            // A MicroTime, of which whole seconds are enough.
+            guard let name = lease["metadata"]?["name"]?.string, let time = lease["spec"]?["renewTime"]?.string else {
+                return
+            }
+            renewals[name] = try? Date(time.prefix(19) + "Z", strategy: .iso8601)
+        }
+    }
+
+    private static func line(of error: any Error) -> String {
+        CommandFailure.lines(of: error).joined(separator: "; ")
+    }
+}
+
+extension ClusterObservation.Backups {
+    /// Reads the list of backups; `nil` if the etcd cluster has not been started.
+    init?(of place: EtcdPlace, now: Date) async throws {
+        guard let record = try await place.registers.read(.record)?.value else { return nil }
+        etcdCluster = place.etcdCluster
+        health = BackupHealth(of: try await place.backups.list(), begun: record.begun, now: now)
+        text = health.summary.text(now: now)
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import StateStore
+
+/// An error that ends a command.
+public struct CommandFailure: Error, CustomStringConvertible {
+    /// What failed and how to fix it, one line per reason.
+    public let reasons: [String]
+    /// Further lines to read or run as they are: a difference, commands, the next steps.
+    public let details: [String]
+    /// The exit code; 2 only if a check has failed, such as `validate` or `get drift`.
+    package let exitCode: Int32
+
+    package init(_ message: String, remedy: String? = nil, exitCode: Int32 = 1) {
+        self.init(reasons: [message + (remedy.map { "; \($0)" } ?? "")], exitCode: exitCode)
+    }
+
+    package init(reasons: [String], details: [String] = [], exitCode: Int32 = 1) {
+        self.reasons = reasons
+        self.details = details
+        self.exitCode = exitCode
+    }
+
+    package var lines: [String] { reasons + details }
+
+    /// The reasons and the details, one per line.
+    public var description: String { lines.joined(separator: "\n") }
+
+    /// The lines to print for any error, with each cause once.
+    package static func lines(of error: any Error) -> [String] {
+        switch error {
+        case let failure as CommandFailure: failure.lines
+        case let failure as Failure: [failure.chain + (failure.hint.map { "; \($0)" } ?? "")]
+        case is InvalidCluster, is SpecError: "\(error)".split(separator: "\n").map(String.init)
+        case let error as StoreError: [error.description + (error.hint.map { "; \($0)" } ?? "")]
+        case let error as KeyringError: ["\(error); \(error.hint)"]
+        case let error as GenerationError: [error.description + (error.hint.map { "; \($0)" } ?? "")]
+        default: ["\(error)".split(separator: "\n").joined(separator: " ")]
+        }
+    }
+}

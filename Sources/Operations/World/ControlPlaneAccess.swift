@@ -1,0 +1,108 @@
+public import ClusterAPI
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Foundation
+import HTTP
+import KubeAPI
+import PKI
+import StateStore
+
+/// Access to a cluster's API server with a new certificate from its CA, at its published address.
+struct ControlPlaneAccess {
+    let repository: ClusterRepository
+    let cluster: ResolvedCluster
+    let now: Date
+
+    /// A client whose certificate is valid for an hour.
+    func client(_ http: any HTTPClient) async throws -> any KubeReading {
+        let credentials = try await credentials(lifetime: .seconds(3600))
+        let identity = TLSIdentity(
+            authorities: credentials.authorities,
+            certificate: credentials.certificate,
+            privateKey: credentials.privateKey
+        )
+        return LiveKubeAPI(
+            clients: try await endpoints().map { place in
+                KubeClient(
+                    endpoint: "https://\(cluster.network.apiHost):\(place.port)",
+                    address: place.address,
+                    identity: identity,
+                    http: http
+                )
+            }
+        )
+    }
+
+    /// Credentials for a kubeconfig; the certificate expires after the given time, or with the CA if that is earlier.
+    ///
+    /// - Throws: ``Failure`` `keyset-missing` before the first update, `no-api-endpoint` before a control-plane machine
+    ///   has published its address.
+    func credentials(lifetime: Duration) async throws -> AdminCredentials {
+        let keyset = try await repository.secrets(of: cluster.name).keyset(KeysetName.kubernetes).keyset
+        let address = try await endpoints()[0]
+        let issued = try CertificateIssuer(keyset: keyset).issue(
+            CertificateProfile(
+                commonName: "kopslite-admin",
+                organizations: ["system:masters"],
+                usages: [.client],
+                lifetime: lifetime
+            ),
+            now: now
+        )
+        return AdminCredentials(
+            server: "https://\(address.address):\(address.port)",
+            serverName: cluster.network.apiHost,
+            authorities: keyset.bundle,
+            certificate: issued.certificate,
+            privateKey: issued.privateKey
+        )
+    }
+
+    /// The addresses of API servers, at least one; the shared address comes first if there are several servers.
+    ///
+    /// Only an address in the current generation counts, since machines do not know of unpublished ones.
+    private func endpoints() async throws -> [EndpointRecord] {
+        let layout = ClusterLayout(clusterName: cluster.name)
+        let records = try await APIEndpoints(store: repository.store, layout: layout).records()
+            .sorted { $0.key < $1.key }.map(\.value)
+        guard var shared = records.first else {
+            throw Failure(
+                .waiting,
+                code: "no-api-endpoint",
+                "no control-plane machine of \(cluster.name) has published its address yet",
+                hint: "watch the machines with kopslite watch cluster \(cluster.name)"
+            )
+        }
+        guard let address = await CurrentConfiguration(of: cluster.name, in: repository)?.apiAddress else {
+            return records
+        }
+        shared.address = address
+        return [shared] + records
+    }
+}
+
+/// Uses the first API server that answers, because the shared address may be moving to another machine.
+private struct LiveKubeAPI: KubeReading {
+    let clients: [KubeClient]
+
+    func get(_ path: String) async throws -> JSONValue { try await first { try await $0.get(path) } ?? .null }
+    func delete(_ path: String) async throws { _ = try await first { try await $0.delete(path) } }
+
+    private func first<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
+        for client in clients.dropLast() {
+            do { return try await body(client) } catch is FetchError {}
+        }
+        return try await body(clients[clients.count - 1])
+    }
+}
+
+extension World {
+    /// Issues a certificate with the cluster's CA, for the address that the control plane has published.
+    public func adminCredentials(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        lifetime: Duration
+    ) async throws -> AdminCredentials {
+        try await ControlPlaneAccess(repository: repository, cluster: cluster, now: now).credentials(lifetime: lifetime)
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Clouds
+public import ClusterAPI
+public import Foundation
+public import HTTP
+import ObjectStores
+public import StateStore
+import SystemPackage
+
+/// The real clock, network, stores and clouds.
+public struct LiveWorld: World {
+    /// The continuous clock.
+    public let clock: any Clock<Duration> = ContinuousClock()
+    /// The environment of the process.
+    public let environment = ProcessInfo.processInfo.environment
+    /// A client that all operations share.
+    public let http: any HTTPClient = CurlClient()
+
+    /// Creates the world of this process.
+    public init() {}
+
+    /// The system's time.
+    public var now: Date { Date() }
+
+    /// `user@host`, with the user from the environment.
+    public var author: String {
+        let user = environment["SUDO_USER"] ?? environment["USER"] ?? environment["LOGNAME"] ?? NSUserName()
+        return "\(user)@\(ProcessInfo.processInfo.hostName)"
+    }
+
+    /// Opens a directory or bucket; a credentials file hides the operator's own credentials.
+    public func store(at url: String, credentialsFile: String?) throws -> any StateStore {
+        guard let credentialsFile else { return try openStore(url) }
+        var environment = environment.filter { !$0.key.hasPrefix("AWS_") || $0.key.hasPrefix("AWS_ENDPOINT_URL") }
+        environment["KOPSLITE_CREDENTIALS"] = credentialsFile
+        return try openStore(url, context: StoreContext(http: StoreContext.live.http, environment: environment))
+    }
+
+    /// One of the supported clouds.
+    public func cloud(named name: String) throws -> any Cloud {
+        guard name == "local" else { throw CommandFailure("the cloud \(name) is not supported", remedy: "use local") }
+        return LocalCloud(cache: cacheDirectory.appending("machines"))
+    }
+
+    /// A client for the addresses that the control plane has published.
+    public func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubeReading {
+        try await ControlPlaneAccess(repository: repository, cluster: cluster, now: now).client(http)
+    }
+}

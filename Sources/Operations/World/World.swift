@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Clouds
+public import ClusterAPI
+public import Core
+public import Foundation
+public import HTTP
+public import StateStore
+import SystemPackage
+
+/// Everything outside the process that operations use; ``LiveWorld`` is the real one.
+public protocol World: Sendable {
+    /// The clock for waiting.
+    var clock: any Clock<Duration> { get }
+    /// The current time.
+    var now: Date { get }
+    /// The environment variables.
+    var environment: [String: String] { get }
+    /// Who is recorded as the author of generations, as `user@host`.
+    var author: String { get }
+    /// The client for file repositories.
+    var http: any HTTPClient { get }
+
+    /// Opens the store at a URL with a machine's credentials file, or with the operator's credentials for `nil`.
+    func store(at url: String, credentialsFile: String?) throws -> any StateStore
+    /// The cloud with the given name.
+    func cloud(named name: String) throws -> any Cloud
+    /// A cluster's API server, accessed as an administrator.
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubeReading
+    /// A new administrator's certificate for a cluster's API server.
+    func adminCredentials(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        lifetime: Duration
+    ) async throws -> AdminCredentials
+}
+
+extension World {
+    /// Opens the store at a URL with the operator's credentials.
+    public func store(at url: String) throws -> any StateStore { try store(at: url, credentialsFile: nil) }
+
+    /// The directory for downloads and the local cloud's base images.
+    var cacheDirectory: FilePath { FilePath(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite") }
+}
+
+/// The API server's operations that commands need.
+public protocol KubeReading: Sendable {
+    /// The object or list at a path, such as `/api/v1/nodes`.
+    func get(_ path: String) async throws -> JSONValue
+    /// Deletes an object; a missing one is not an error.
+    func delete(_ path: String) async throws
+}
+
+/// The credentials in a kubeconfig.
+public struct AdminCredentials: Sendable, CustomStringConvertible {
+    /// The API server's URL, such as `https://api.demo.example.com`.
+    public var server: String
+    /// The name to verify if the URL contains an IP address.
+    public var serverName: String?
+    /// The trusted CA certificates, PEM.
+    public var authorities: String
+    /// The client certificate, PEM.
+    public var certificate: String
+    /// Its private key, PEM.
+    public var privateKey: String
+
+    /// Excludes the private key.
+    public var description: String { "<credentials for \(server)>" }
+}
