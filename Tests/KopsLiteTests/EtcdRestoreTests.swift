@@ -152,6 +152,34 @@ import Testing
         )
     }
 
+    @Test("after a refused restore, status says what the next backup lacks, and its command keeps --lost")
+    func emptyAlternative() async throws {
+        let (bench, place) = try await Machines.begun()
+        let empty = try await Machines.upload(place, .scheduled, age: 900, revision: 1, keys: 0, isTried: true)
+        let full = try await Machines.upload(place, .scheduled, age: 240, revision: 9000, keys: 8383)
+        try await bench.obey("etcd restore demo.example.com --lost a --yes")
+        let reason = AgentFailure(code: "backup-differs", message: "it differs")
+        _ = try await place.registers.change(.record) {
+            $0?.refusal = RestoreRefusal(command: "1", backup: full.description, reason: reason)
+        }
+        let status = await bench.run("etcd status demo.example.com").output
+        #expect(status.contains("\(empty) has 0 keys, but \(full) has 8383"), "\(status)")
+        let hint = try #require(Remedy.commands(in: status).first)
+        try await bench.obey(hint + " --yes")
+        let command = try await place.registers.read(.command)?.value
+        #expect(command?.restore == empty.description && command?.lost == ["a"])
+    }
+
+    @Test("deleting a machine does not hide that its member took writes long after the last backup")
+    func deletedMachine() async throws {
+        let (bench, place) = try await Machines.begun()
+        try await Machines.upload(place, .scheduled, age: 4000, isTried: true)
+        try await report(bench, place, ["a": 10])
+        try await bench.obey("delete instance control-plane-local-a-1 --name demo.example.com --yes")
+        let result = await bench.run("etcd restore demo.example.com --lost a --yes")
+        #expect(result.code == 1 && result.notes.contains("may have accepted writes since then"), "\(result.text)")
+    }
+
     @Test("--yes starts the restore, and a later command changes it as long as no member is running")
     func commanded() async throws {
         let (bench, place, names) = try await begun()

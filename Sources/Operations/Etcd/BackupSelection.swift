@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-package import EtcdManager
-package import FoundationEssentials
+import EtcdManager
+import FoundationEssentials
 
 /// Chooses the backup to restore: the newest without a known problem, tested or not.
 ///
 /// Machines test an untested backup before any member stops.
-package struct BackupSelection {
+struct BackupSelection {
     /// Newest first.
     let backups: [StoredBackup]
     /// The cluster that the data must belong to; `nil` if it is unknown.
@@ -17,29 +17,26 @@ package struct BackupSelection {
     let interval: Double
     /// When etcd last accepted writes: now, if a member is running; `nil` if unknown.
     let written: Date?
+    /// A backup that the machines have refused to restore.
+    var refused: String?
 
     /// Backups are taken a little later than they are due.
     private static let slack: Double = 120
     /// A backup with fewer keys than one in this many probably lacks data.
     private static let share: Int64 = 10
 
-    package init(
-        backups: [StoredBackup],
-        identity: String?,
-        release: String?,
-        interval: Double = BackupPolicy.standard.interval,
-        written: Date? = nil
-    ) {
+    init(backups: [StoredBackup], identity: String?, release: String?, members: [MemberStatus]) {
         self.backups = backups.sorted { $0.name > $1.name }
         self.identity = identity
         self.release = release
-        self.interval = interval
-        self.written = written
+        interval = members.compactMap { $0.report?.backupInterval }.max() ?? BackupPolicy.standard.interval
+        written = members.compactMap(\.lastServed).max()
     }
 
     /// Why a backup cannot be restored; `nil` if no reason is known.
     func objection(to backup: StoredBackup) -> CommandFailure? {
         if let flaw = backup.flaw { return CommandFailure("damaged: [\(flaw.code)] \(flaw)") }
+        if backup.name.description == refused { return CommandFailure("its restore was refused") }
         if let identity, backup.record?.source.identity != identity {
             return CommandFailure("it belongs to a cluster other than \(identity)")
         }
@@ -53,7 +50,7 @@ package struct BackupSelection {
     }
 
     /// The newest backup that can be restored.
-    package var newest: StoredBackup? { backups.first { objection(to: $0) == nil } }
+    var newest: StoredBackup? { backups.first { objection(to: $0) == nil } }
 
     func newer(than backup: StoredBackup) -> [StoredBackup] { backups.filter { $0.name > backup.name } }
 

@@ -28,8 +28,7 @@ package struct EtcdRestore {
             backups: backups,
             identity: record?.id,
             release: try await release(record, in: repository),
-            interval: sights.compactMap { $0.report?.backupInterval }.max() ?? BackupPolicy.standard.interval,
-            written: sights.compactMap(\.lastServed).max()
+            members: sights
         )
         let chosen =
             try backup.map { try choice.named($0, place.commands) } ?? choice.unnamed(place.commands, lost: lost)
@@ -43,6 +42,25 @@ package struct EtcdRestore {
             recordVersion: held.version,
             isNewest: backup == nil
         )
+    }
+
+    /// What an operator can do after the machines have refused a restore; it says so if that loses more data than usual.
+    package func alternative(to refused: String) async throws -> String {
+        let record = try await place.record()
+        var choice = BackupSelection(
+            backups: try await place.backups.list(),
+            identity: record.id,
+            release: record.release,
+            members: try await place.sights(of: record.members.keys, now: world.now)
+        )
+        choice.refused = refused
+        let lost = try await place.registers.readReplaceable(.command).value?.lost ?? []
+        do {
+            let next = try choice.unnamed(place.commands, lost: lost)
+            return "to restore another one: \(place.commands.restore(next.name, lost: lost))"
+        } catch let objection as CommandFailure {
+            return objection.description
+        }
     }
 
     /// Starts the restore, which the machines then carry out.

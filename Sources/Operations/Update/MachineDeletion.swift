@@ -25,7 +25,8 @@ package struct MachineDeletion {
             clusterName: cluster,
             store: repository.store,
             kubeAPI: { try await world.kubeAPI(of: repository.resolved(cluster), in: repository) },
-            clock: world.clock
+            clock: world.clock,
+            now: world.now
         )
         self.machine = machine
         isThere = launched.contains { $0.name == machine }

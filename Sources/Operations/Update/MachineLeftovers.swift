@@ -2,6 +2,7 @@
 import Core
 import EtcdManager
 import ClusterAPI
+import FoundationEssentials
 import StateStore
 
 /// What a deleted machine leaves behind: its reports, the address of its API server, its etcd member's report and its
@@ -11,6 +12,7 @@ struct MachineLeftovers: Sendable {
     let store: any StateStore
     let kubeAPI: @Sendable () async throws -> any KubeReading
     let clock: any Clock<Duration>
+    let now: Date
 
     private var layout: ClusterLayout { ClusterLayout(clusterName: clusterName) }
 
@@ -57,9 +59,10 @@ struct MachineLeftovers: Sendable {
 
     /// Deletes the machine's reports, which would otherwise be taken for those of its successor.
     private func forget(_ machine: String) async throws {
+        // First, since the machine's status tells when its members last served.
+        for name in EtcdClusterConfig.names { try await forget(machine, in: EtcdPlace(clusterName, name, in: store)) }
         for key in try await store.list(layout.statuses(on: machine)) { try await store.remove(key, when: .always) }
         try await APIEndpoints(store: store, layout: layout).remove(machine)
-        for name in EtcdClusterConfig.names { try await forget(machine, in: EtcdPlace(clusterName, name, in: store)) }
     }
 
     /// The report of a current member is marked as not running; that of a former member is deleted.
@@ -76,6 +79,11 @@ struct MachineLeftovers: Sendable {
                 continue
             }
             var report = held.value
+            if report.isRunning {
+                // A restore needs this to tell how much an older backup gives up.
+                let lastServed = try await place.sights(of: [name], now: now).first?.lastServed
+                report.ended = (lastServed ?? now).formatted(.iso8601)
+            }
             report.isRunning = false
             if report != held.value {
                 try await place.registers.write(report, to: .report(of: name), replacing: held.version)
