@@ -152,6 +152,16 @@ struct CreateTests {
         #expect(await bench.store.count == before)
     }
 
+    @Test("the printed command clears what an interrupted create of another shape has left")
+    func leftovers() async throws {
+        let bench = Bench()
+        await bench.store.failAfter(writes: 1)
+        #expect(await bench.run("create cluster demo.example.com").code == 1)
+        await bench.store.failAfter(writes: .max)
+        let followed = try await bench.obey("create cluster demo.example.com --zones local-b")
+        #expect(followed == ["delete cluster demo.example.com --yes"])
+    }
+
     @Test("running an interrupted create again finishes it", arguments: [0, 1, 2])
     func interrupted(writes: Int) async throws {
         let bench = Bench()

@@ -64,6 +64,31 @@ import Testing
         #expect(!last.bundle.contains(first.bundle))
     }
 
+    @Test("a step out of order names the steps that come first")
+    func outOfOrder() async throws {
+        let bench = try await Bench.withGeneration()
+        let repository = ClusterRepository(store: bench.store)
+        let secrets = try await repository.secrets(of: "demo.example.com")
+        let first = try await secrets.keyset("front-proxy-ca").keyset.primary
+        var steps: [String] = []
+        /// Takes a step, after the one that its refusal names, and lets the machines apply it.
+        func take(_ line: String, depth: Int = 0) async throws {
+            let result = await bench.run(line)
+            if result.code != 0 {
+                let hint = try #require(depth < 3 ? Remedy.commands(in: result.notes).first : nil, "\(result.text)")
+                try await take(hint, depth: depth + 1)
+                try await run(bench, line)
+            }
+            steps.append(String(line.prefix { $0 != " " }))
+            try await run(bench, "update cluster demo.example.com --yes")
+            try await follow(repository.generations(of: "demo.example.com").history().count, bench)
+        }
+        try await follow(1, bench)
+        try await take("distrust keypair front-proxy-ca \(first) \(Self.name)")
+        try await take("promote keypair front-proxy-ca \(first) \(Self.name)")
+        #expect(steps == ["create", "promote", "distrust", "trust", "promote"])
+    }
+
     @Test("control-plane machines know a new service account key before it signs")
     func serviceAccounts() async throws {
         let bench = try await Bench.withGeneration()

@@ -68,6 +68,18 @@ import Testing
         #expect(plan.code == 0 && plan.output.contains("In this order:"), "\(plan.text)")
     }
 
+    @Test("an undeclared machine that still has a member is deleted by the printed command")
+    func undeclaredMember() async throws {
+        var scene = try await EtcdScene()
+        try await scene.shrink()
+        let places = EtcdClusterConfig.names.map(scene.place)
+        scene.bench.clock = TestClock { _ in for place in places { try? await EtcdScene.leave(place) } }
+        let refused = await scene.bench.run("delete instance control-plane-local-b-1 --name demo.example.com --yes")
+        #expect(refused.code == 1 && refused.notes.contains("still runs member b"), "\(refused.text)")
+        for hint in Remedy.commands(in: refused.notes) { try await scene.bench.obey(hint) }
+        #expect(await scene.bench.cloud.machines.count == 2)
+    }
+
     @Test("a timeout deletes nothing, and running the command again continues")
     func resumes() async throws {
         var scene = try await EtcdScene()
