@@ -198,8 +198,8 @@ final class Transcript: Sendable {
 
     func console(isTerminal: Bool = false) -> Console {
         Console(
-            output: { words in self.text.withLock { $0.output += words } },
-            diagnostics: { words in self.text.withLock { $0.notes += words } },
+            rawOutput: { words in self.text.withLock { $0.output += words } },
+            rawError: { words in self.text.withLock { $0.notes += words } },
             isTerminal: isTerminal
         )
     }

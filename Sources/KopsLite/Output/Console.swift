@@ -2,23 +2,38 @@
 import Foundation
 
 /// A command's output.
+///
+/// Much of it quotes what machines have reported, so control characters are replaced before they reach a terminal.
 struct Console: Sendable {
-    /// Writes results to standard output.
-    var output: @Sendable (String) -> Void
-    /// Writes everything else to standard error.
-    var diagnostics: @Sendable (String) -> Void
+    /// Writes to standard output, control characters included.
+    var rawOutput: @Sendable (String) -> Void
+    /// Writes to standard error, control characters included.
+    var rawError: @Sendable (String) -> Void
     /// Whether standard output is a terminal, on which lines can be redrawn.
     var isTerminal: Bool
 
+    /// Prints a result to standard output.
+    func output(_ text: String) { rawOutput(Self.printable(text)) }
     /// Prints a line to standard output.
     func line(_ text: String = "") { output(text + "\n") }
     /// Prints a line to standard error.
-    func note(_ text: String) { diagnostics(text + "\n") }
+    func note(_ text: String) { rawError(Self.printable(text) + "\n") }
+
+    private static func printable(_ text: String) -> String {
+        let scalars = text.unicodeScalars.map { scalar -> Unicode.Scalar in
+            switch scalar {
+            case "\t", "\n": scalar
+            case ..<" ", "\u{7F}"..."\u{9F}": "\u{FFFD}"
+            default: scalar
+            }
+        }
+        return String(String.UnicodeScalarView(scalars))
+    }
 
     /// The streams of the process.
     static let standard = Console(
-        output: { FileHandle.standardOutput.write(Data($0.utf8)) },
-        diagnostics: { FileHandle.standardError.write(Data($0.utf8)) },
+        rawOutput: { FileHandle.standardOutput.write(Data($0.utf8)) },
+        rawError: { FileHandle.standardError.write(Data($0.utf8)) },
         isTerminal: isatty(STDOUT_FILENO) == 1
     )
 }

@@ -16,7 +16,8 @@ struct WatchScreen {
     private func draw(_ view: WatchView) {
         // Moves up to the first line of the last table and clears the rest of the screen: console_codes(4).
         let back = last.map { "\u{1B}[\($0.rows.count + 1)A\u{1B}[J" } ?? ""
-        console.output(back + view.table)
+        console.rawOutput(back)
+        console.output(view.table)
     }
 
     /// Prints the heading once, then every row that has changed.
