@@ -84,8 +84,7 @@ let package = Package(
                 .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
                 .embedInCode("Builders/nodeup-follow.service"), .embedInCode("Builders/nodeup-follow.timer"),
                 .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
-            ]
-        ),
+            ] ),
         library("KubeAPI", ["Core", "HTTP"]),
         library("Addons", ["Core", "HTTP", "KubeAPI"]),
         library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
@@ -105,21 +104,16 @@ let package = Package(
         tests("NodeOS", ["CSystemd", "Core", subprocess, system]),
         tests("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system], resources: [.copy("Golden")]),
         tests("NodeBuilders", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
-            resources: [.copy("Golden")]
-        ),
-        tests("Nodeup", ["ClusterAPI", "Convergence", "Core", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore", argumentParser, system]
-        ),
+            resources: [.copy("Golden")] ),
+        tests("Nodeup", ["ClusterAPI", "Convergence", "Core", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore", argumentParser, system] ),
         tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
         tests("Addons", ["Core"]),
         tests("EtcdManager", ["ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess, system],
-            resources: [.copy("Golden")]
-        ),
+            resources: [.copy("Golden")] ),
         tests("Clouds", ["CloudObjects", "ClusterAPI", "Core", "NodeOS", "Platform", system]),
-        tests("Protokube", ["Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "StateStore", argumentParser, log, system]
-        ),
+        tests("Protokube", ["Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "StateStore", argumentParser, log, system] ),
         tests("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Operations", "PKI", "StateStore", argumentParser, system],
-            resources: [.copy("Golden")]
-        ),
+            resources: [.copy("Golden")] ),
     ],
     swiftLanguageModes: [.v6]
 )

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-@_exported public import CloudObjects
+public import CloudObjects
 public import ClusterAPI
 public import FoundationEssentials
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import FoundationEssentials
-import ClusterAPI
 public import SystemPackage
 
 /// Lists everything below a directory of this machine, including temporary files, to compare it before and after.

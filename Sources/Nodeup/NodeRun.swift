@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Convergence
 import Core
-import HTTP
 import FoundationEssentials
 import Glibc
-import ClusterAPI
+import HTTP
 import NodeBuilders
 import NodeOS
 import NodeTasks

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import HTTP
 public import FoundationEssentials
+public import HTTP
 
 /// The dependencies of a store that is accessed over the network.
 public struct StoreContext: Sendable {

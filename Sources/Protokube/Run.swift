@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
-import EtcdManager
-import HTTP
-import FoundationEssentials
 import ClusterAPI
+import EtcdManager
+import FoundationEssentials
+import HTTP
 import Logging
 import NodeBuilders
 import NodeOS

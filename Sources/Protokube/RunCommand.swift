@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import HTTP
 import ClusterAPI
+import HTTP
 import Logging
 import NodeBuilders
 import NodeOS

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Foundation
-import ClusterAPI
 import Testing
 
 /// Compares a text with a file next to the tests; `UPDATE_GOLDEN=1` rewrites the file, but the test still fails.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import EtcdManager
-import HTTP
 import FoundationEssentials
 import Glibc
+import HTTP
 import NodeOS
 import PKI
 import SystemPackage

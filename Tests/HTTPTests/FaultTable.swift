@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import HTTP
 import Glibc
+import HTTP
 import NodeOS
 import NodeTesting
 import Subprocess

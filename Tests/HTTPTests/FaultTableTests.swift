@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import HTTP
 import FoundationEssentials
 import Glibc
+import HTTP
 import NodeOS
 import NodeTesting
 import PKI

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 import Glibc
+import HTTP
 import NodeTesting
 import SystemPackage
 import Testing

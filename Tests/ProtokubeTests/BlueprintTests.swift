@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import EtcdManager
 import ClusterAPI
+import EtcdManager
 import Logging
 import NodeBuilders
 import NodeOS

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import EtcdManager
 import FoundationEssentials
-import ClusterAPI
 import Logging
 import NodeBuilders
 import NodeOS

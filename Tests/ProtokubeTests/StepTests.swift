@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import ClusterAPI
 import Core
 import EtcdManager
 import FoundationEssentials
-import ClusterAPI
 import NodeBuilders
 import NodeTesting
 import StateStore

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Glibc
-import ClusterAPI
 import SystemPackage
 
 /// Write access to a cluster on this host; every operation can be repeated after a crash.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 import FoundationEssentials
+import HTTP
 
 extension EtcdGateway {
     /// Sets a key, which is deleted when `lease` ends; 0 means no lease.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import HTTP
 import FoundationEssentials
+public import HTTP
 
 /// etcd's JSON API over HTTPS, which every member serves next to gRPC.
 ///

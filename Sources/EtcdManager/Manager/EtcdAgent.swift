@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import FoundationEssentials
 public import ClusterAPI
+public import FoundationEssentials
 import NodeOS
 
 /// One machine's part in running an etcd cluster: it keeps its own member, and leads the cluster while it holds the

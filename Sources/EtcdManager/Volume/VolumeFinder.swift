@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
 import Core
 import FoundationEssentials
-public import ClusterAPI
 public import NodeOS
 public import SystemPackage
 

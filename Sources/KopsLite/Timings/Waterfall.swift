@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Foundation
 import ClusterAPI
+import Foundation
 
 /// A chart of a cluster's start, with a bar for each machine, agent and span on a common scale.
 struct Waterfall {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import FoundationEssentials
 import ClusterAPI
+import FoundationEssentials
 import NodeBuilders
 import NodeOS
 import ObjectStores

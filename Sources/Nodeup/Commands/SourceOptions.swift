@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import Glibc
 import ClusterAPI
+import Glibc
 import NodeOS
 import NodeTasks
 import SystemPackage

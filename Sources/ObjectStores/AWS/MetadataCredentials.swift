@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 import FoundationEssentials
+import HTTP
 
 /// The credentials document of the metadata services for containers and machines.
 private struct MetadataDocument: Decodable {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Crypto
 import FoundationEssentials
-import ClusterAPI
 
 /// Signs requests with AWS Signature Version 4.
 ///

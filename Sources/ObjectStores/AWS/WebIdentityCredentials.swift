@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 import FoundationEssentials
+import HTTP
 
 /// A role assumed with a signed token, as for EKS service accounts and in CI systems.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CryptoExtras
-import HTTP
 import FoundationEssentials
+import HTTP
 import StateStore
 
 /// Access tokens for Google's services, from the first source that provides one; cached until shortly before they

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 import FoundationEssentials
+import HTTP
 public import StateStore
 
 /// A read-only store on a web server, such as the directory of a bundle or a public bucket.

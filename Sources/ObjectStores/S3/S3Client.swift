@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
-import HTTP
-import FoundationEssentials
 import ClusterAPI
+import Core
+import FoundationEssentials
+import HTTP
 import StateStore
 import Synchronization
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 import FoundationEssentials
+import HTTP
 import StateStore
 
 /// Turns an unsuccessful response into a transient failure, or into a refusal that names the missing permission or

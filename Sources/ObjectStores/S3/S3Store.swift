@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 import FoundationEssentials
+import HTTP
 public import StateStore
 
 /// A store in an S3 bucket, or on a compatible service.

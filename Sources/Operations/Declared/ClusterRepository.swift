@@ -1,5 +1,5 @@
-public import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
 import Core
 import Foundation
 public import StateStore

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudObjects
 import Clouds
-import Foundation
 import ClusterAPI
+import Foundation
 import StateStore
 
 /// The specs and files of an earlier generation to revert to.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
-import HTTP
-import Foundation
 import ClusterAPI
+import Core
+import Foundation
+import HTTP
 import NodeBuilders
 
 /// Every file that a cluster's machines download, as found in its file repository.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
-import HTTP
-import Foundation
 import ClusterAPI
+import Core
+import Foundation
+import HTTP
 
 /// Finds a release's files in a file repository, and pins their digests when a generation is created.
 ///

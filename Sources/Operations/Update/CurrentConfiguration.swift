@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Foundation
-import ClusterAPI
 import StateStore
 
 /// The configuration that machines currently have, by instance group.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import EtcdManager
 import ClusterAPI
+import EtcdManager
 
 /// The state of an etcd cluster as seen from outside: its members, their machines, and which of them are running.
 struct EtcdClusterState: Sendable {

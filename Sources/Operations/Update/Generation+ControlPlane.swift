@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Foundation
 import ClusterAPI
+import Foundation
 import StateStore
 
 extension Generation {

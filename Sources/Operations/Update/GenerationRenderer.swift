@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Foundation
-import ClusterAPI
 import NodeBuilders
 
 /// Turns a cluster's completed specs into the objects of a generation.

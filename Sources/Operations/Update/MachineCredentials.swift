@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Foundation
 import ClusterAPI
+import Foundation
 
 /// Credentials for the store, for machines whose cloud provides none.
 ///

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import EtcdManager
 import FoundationEssentials
-import ClusterAPI
 
 /// The state of machines according to their cloud and their last reports.
 struct MachineHealth: Sendable {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudObjects
 import Clouds
-import EtcdManager
 import ClusterAPI
+import EtcdManager
 import StateStore
 
 /// Machines that are no longer declared, and the etcd members that leave before the machines are deleted.

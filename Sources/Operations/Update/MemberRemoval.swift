@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import EtcdManager
 import ClusterAPI
+import EtcdManager
 
 /// Members that leave an etcd cluster, one at a time, so that it keeps its quorum.
 struct MemberRemoval: Sendable, Equatable {

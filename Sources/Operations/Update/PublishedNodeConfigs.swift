@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Foundation
 import ClusterAPI
+import Foundation
 import StateStore
 
 /// The configurations of machines in any generation that the store still has, without verification.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Clouds
+public import CloudObjects
+import Clouds
 import ClusterAPI
 import Foundation
 import StateStore

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Foundation
-import ClusterAPI
 import Platform
 
 /// The user-data of an instance group's machines, from `cloud-init/user-data.sh`.

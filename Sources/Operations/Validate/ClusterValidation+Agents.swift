@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import Core
 import FoundationEssentials
-import ClusterAPI
 
 extension ClusterValidation {
     /// Agents that have failed, are retrying or have stopped reporting, and unreadable reports.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import FoundationEssentials
 import ClusterAPI
+import FoundationEssentials
 
 extension ClusterValidation {
     /// How long machines may take to apply a generation, in seconds: up to a minute to notice it, and one run of

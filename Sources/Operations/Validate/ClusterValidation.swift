@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import Core
 import EtcdManager
-import ClusterAPI
 
 /// Decides whether a cluster works, based on an observation.
 ///

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+import ClusterAPI
 import Core
 import FoundationEssentials
-import ClusterAPI
 
 /// Separates existing machines from deleted ones, whose reports and Nodes would otherwise count as failures for ever.
 struct MachineRoster: Sendable {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import HTTP
 import FoundationEssentials
+import HTTP
 import KubeAPI
 
 /// A Lease in this machine's API server.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import EtcdManager
-import ClusterAPI
 import NodeOS
 import SystemPackage
 

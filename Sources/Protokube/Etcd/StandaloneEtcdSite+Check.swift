@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import EtcdManager
 import ClusterAPI
+import EtcdManager
 
 /// Checks a machine's file against the data on its volume and against the other members.
 extension StandaloneEtcdSite {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import ClusterAPI
 import Core
 import FoundationEssentials
-import ClusterAPI
 import NodeBuilders
 import NodeOS
 import StateStore

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import FoundationEssentials
-import ClusterAPI
 
 /// The change that gives a registered node the labels and taints of its instance group.
 ///

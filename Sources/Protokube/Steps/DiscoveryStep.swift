@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import FoundationEssentials
 import ClusterAPI
+import FoundationEssentials
 import NodeBuilders
 import NodeOS
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import EtcdManager
 import ClusterAPI
+import EtcdManager
 
 /// The steps of one etcd cluster.
 struct EtcdSteps {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
 import Crypto
 public import FoundationEssentials
-public import ClusterAPI
 
 /// The signed pointer to a cluster's current generation, and its only mutable object.
 ///

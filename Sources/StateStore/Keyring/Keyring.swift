@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import FoundationEssentials
 public import ClusterAPI
+public import FoundationEssentials
 
 /// The operators' keys: they sign generations and open secrets.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import HTTP
 import FoundationEssentials
+import HTTP
 import NodeOS
 import StateStore
 import SystemPackage

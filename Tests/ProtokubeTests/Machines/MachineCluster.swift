@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import EtcdManager
-import HTTP
 import FoundationEssentials
 import Glibc
-import ClusterAPI
+import HTTP
 import NodeOS
 import StateStore
 import Synchronization

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Crypto
-import ClusterAPI
 import NodeOS
 public import StateStore
 public import SystemPackage
