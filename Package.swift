@@ -76,44 +76,108 @@ let package = Package(
         library("CloudObjects", ["Convergence", "Core"]),
         library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
         library("Platform", ["ClusterAPI", "Core", "NodeOS", system]),
-        library("Clouds", ["CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", subprocess, system]),
+        library(
+            "Clouds",
+            ["CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", subprocess, system]
+        ),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
-        library("NodeBuilders", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
+        library(
+            "NodeBuilders",
+            ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [
                 .embedInCode("Builders/ControlPlane/protokube.service"),
                 .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
                 .embedInCode("Builders/nodeup-follow.service"), .embedInCode("Builders/nodeup-follow.timer"),
                 .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
-            ] ),
+            ]
+        ),
         library("KubeAPI", ["Core", "HTTP"]),
         library("Addons", ["Core", "HTTP", "KubeAPI"]),
         library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
-        library("Operations", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system],
-            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]),
-        library("NodeTesting", ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system]),
+        library(
+            "Operations",
+            [
+                "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
+                "ObjectStores", "PKI", "Platform", "StateStore", system,
+            ],
+            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]
+        ),
+        library(
+            "NodeTesting",
+            ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system]
+        ),
         library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"]),
         program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser]),
-        program("Nodeup", ["ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system]),
-        program("Protokube", ["Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "Platform", "StateStore", argumentParser, log, system]),
-        program("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI", "StateStore", argumentParser, system, yams]),
+        program(
+            "Nodeup",
+            [
+                "ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores",
+                "PKI", "Platform", "StateStore", argumentParser, system,
+            ]
+        ),
+        program(
+            "Protokube",
+            [
+                "Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
+                "NodeTasks", "ObjectStores", "Platform", "StateStore", argumentParser, log, system,
+            ]
+        ),
+        program(
+            "KopsLite",
+            [
+                "Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI", "StateStore", argumentParser,
+                system, yams,
+            ]
+        ),
         tests("ClusterAPI", ["Core"], resources: [.copy("Golden")]),
         tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
         tests("PKI", [subprocess, system]),
         tests("StateStore", ["ClusterAPI", "Core", subprocess, system]),
         tests("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", subprocess, system]),
         tests("NodeOS", ["CSystemd", "Core", subprocess, system]),
-        tests("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system], resources: [.copy("Golden")]),
-        tests("NodeBuilders", ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
-            resources: [.copy("Golden")] ),
-        tests("Nodeup", ["ClusterAPI", "Convergence", "Core", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore", argumentParser, system] ),
+        tests(
+            "NodeTasks",
+            ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system],
+            resources: [.copy("Golden")]
+        ),
+        tests(
+            "NodeBuilders",
+            ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
+            resources: [.copy("Golden")]
+        ),
+        tests(
+            "Nodeup",
+            [
+                "ClusterAPI", "Convergence", "Core", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore",
+                argumentParser, system,
+            ]
+        ),
         tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
         tests("Addons", ["Core"]),
-        tests("EtcdManager", ["ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess, system],
-            resources: [.copy("Golden")] ),
+        tests(
+            "EtcdManager",
+            [
+                "ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess,
+                system,
+            ],
+            resources: [.copy("Golden")]
+        ),
         tests("Clouds", ["CloudObjects", "ClusterAPI", "Core", "NodeOS", "Platform", system]),
-        tests("Protokube", ["Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "StateStore", argumentParser, log, system] ),
-        tests("KopsLite", ["Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Operations", "PKI", "StateStore", argumentParser, system],
-            resources: [.copy("Golden")] ),
+        tests(
+            "Protokube",
+            [
+                "Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
+                "StateStore", argumentParser, log, system,
+            ]
+        ),
+        tests(
+            "KopsLite",
+            [
+                "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Operations", "PKI",
+                "StateStore", argumentParser, system,
+            ],
+            resources: [.copy("Golden")]
+        ),
     ],
     swiftLanguageModes: [.v6]
 )
