@@ -99,8 +99,9 @@ import Testing
         let command = OperatorCommand(id: "1", restore: "b", lost: [])
         try await place.registers.write(command, to: .command, replacing: nil)
         bench.clock = TestClock { [place] number in if number % 6 == 0 { await Self.answer(place) } }
-        async let one = bench.run("etcd backup demo.example.com")
-        async let other = bench.run("etcd backup demo.example.com")
+        let shared = bench
+        async let one = shared.run("etcd backup demo.example.com")
+        async let other = shared.run("etcd backup demo.example.com")
         let results = await [one, other]
         #expect(results.map(\.code) == [0, 0], "\(results.map(\.text))")
         #expect(try await place.registers.read(.command)?.value == command)
