@@ -50,9 +50,10 @@ extension EtcdGateway {
     ) async throws -> Int64 {
         var range = range
         range.limit = size
-        // A large page takes time; an unreachable member is still noticed by the stall timeout.
+        // A large page takes time, and etcd sends nothing until it has encoded all of it.
         var patient = timeouts
         patient.total = max(timeouts.total, .seconds(60))
+        patient.stall = patient.total
         while true {
             let page: EtcdPage
             do {
