@@ -11,7 +11,8 @@ struct MetalPlatform: MachinePlatform {
                 .permanent,
                 code: "boot-config-damaged",
                 "the boot configuration of a machine without a cloud needs both instance and address",
-                hint: "create it with `kopslite toolbox boot-config`"
+                hint: "create it with `kopslite toolbox boot-config \(boot.clusterName) --group \(boot.instanceGroup)"
+                    + " --machine MACHINE --address ADDRESS`"
             )
         }
         return MachineIdentity(name: name, address: address)

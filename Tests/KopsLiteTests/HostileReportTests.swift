@@ -11,7 +11,8 @@ import Testing
         try await bench.report(.sample("nodes-1", .failed, failure: failure))
         for line in ["watch cluster demo.example.com --once", "validate cluster demo.example.com"] {
             let text = await bench.run(line).text
-            #expect(text.contains("\u{FFFD}]0;owned\u{FFFD}\u{FFFD}2J") && !text.utf8.contains(0x1B), "\(text)")
+            #expect(text.contains("]0;owned"), "\(text)")
+            #expect(Set(text.unicodeScalars).isDisjoint(with: ["\u{1B}", "\u{7}", "\u{9B}"]), "\(text)")
         }
     }
 
