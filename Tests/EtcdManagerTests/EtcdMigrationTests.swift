@@ -148,7 +148,9 @@ struct EtcdMigrationTests {
                 try await scene.expectUntouched()
             }
             let after = try await scene.cluster.gateway.v2Snapshot(at: scene.cluster.endpoint("a"))
-            #expect(after.index == before.index && after.entries.count == 300)
+            // The store's own index also moves when the members agree on their version.
+            #expect(after.entries.mapValues(\.modifiedIndex) == before.entries.mapValues(\.modifiedIndex))
+            #expect(after.entries.count == 300)
         }
     }
 
