@@ -39,6 +39,27 @@ import Testing
         }
     }
 
+    @Test func blanksHideNeitherAnAccountNorAMember() throws {
+        var table = AccountTable(
+            passwd: AccountFile(" ops:x:999:4::/h:/bin/sh\n".bytes),
+            group: AccountFile("wheel:x:4:root, ops\n".bytes)
+        )
+        #expect(table.user(named: "ops")?.groups == ["wheel"] && table.identifiers.contains(999))
+        try table.set(UserEntry(name: "ops"), groups: [])
+        #expect(table.group.bytes == "wheel:x:4:root\n".bytes)
+        table.remove(user: "ops")
+        #expect(table.passwd.bytes.isEmpty)
+    }
+
+    @Test func aNewAccountInheritsNoPassword() throws {
+        var table = AccountTable(passwd: AccountFile([]), group: AccountFile([]))
+        table.shadow = AccountFile("app:$6$old:1::::::\n".bytes)
+        table.gshadow = AccountFile("app:$6$old:eve:\n".bytes)
+        try table.set(UserEntry(name: "app"), groups: nil)
+        #expect(table.shadow?.bytes == "app:!:::::::\n".bytes)
+        #expect(table.gshadow?.bytes == "app:!::\n".bytes)
+    }
+
     @Test func onlyTheLineThatIsMeantChanges() async throws {
         try await withAccounts { node in
             try await node.setUser(UserEntry(name: "etcd", uid: 700), groups: ["adm"])

@@ -48,6 +48,7 @@ struct AccountFile: Sendable, Equatable {
     }
 
     private static func fields(_ line: ByteString) -> [ByteString] {
+        let line = line.unindented
         guard let first = line.bytes.first, first > UInt8(ascii: " "), !"#+-:".utf8.contains(first) else { return [] }
         return line.split(separator: ":")
     }
@@ -56,9 +57,13 @@ struct AccountFile: Sendable, Equatable {
 extension ByteString {
     var number: UInt32? { text.flatMap { UInt32($0) } }
 
+    /// Without the leading blanks, which glibc skips before a line and before each member of a group.
+    var unindented: ByteString { ByteString(bytes: bytes.drop { $0 == 0x20 || $0 == 0x09 }) }
+
     /// Whether the first field, or the whole line, is this name.
     fileprivate func isRecord(named name: ByteString) -> Bool {
-        bytes.starts(with: name.bytes)
+        let bytes = unindented.bytes
+        return bytes.starts(with: name.bytes)
             && (bytes.count == name.bytes.count || bytes[name.bytes.count] == UInt8(ascii: ":"))
     }
 }

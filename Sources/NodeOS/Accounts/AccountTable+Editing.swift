@@ -40,8 +40,8 @@ extension AccountTable {
         if let home = user.home { record.setField(5, to: home) }
         if let shell = user.shell { record.setField(6, to: shell) }
         passwd.set(record)
-        // An account without a password, which nobody can log in to; the other fields keep their defaults.
-        if shadow?.record(named: name) == nil { shadow?.set([name, "!", "", "", "", "", "", "", ""]) }
+        // An account without a password, which nobody can log in to, even if a former one of that name left its line.
+        if known == nil || shadow?.record(named: name) == nil { shadow?.set([name, "!", "", "", "", "", "", "", ""]) }
         guard let wanted = groups.map({ Set($0.map { ByteString($0) }) }) else { return }
         updateMembers { $0.setMember(name, wanted.contains($0[0])) }
     }
@@ -103,7 +103,7 @@ extension AccountTable {
         var record = old ?? [name, "x", "", ""]
         if record.field(2).number != gid { record.setField(2, to: "\(gid)") }
         group.set(record)
-        if old == nil, gshadow?.record(named: name) == nil { gshadow?.set([name, "!", "", ""]) }
+        if old == nil { gshadow?.set([name, "!", "", ""]) }
     }
 
     private func primaryUser(of gid: UInt32) -> ByteString? {

@@ -54,7 +54,7 @@ struct AccountTable: Sendable, Equatable {
 
 extension [ByteString] {
     /// The users listed by a line of group(5) or gshadow(5).
-    var members: [ByteString] { field(3).split(separator: ",").filter { !$0.isEmpty } }
+    var members: [ByteString] { field(3).split(separator: ",").map(\.unindented).filter { !$0.isEmpty } }
 
     /// Adds a user to the members, or to the administrators in field 2 of gshadow(5), or removes it.
     mutating func setMember(_ user: ByteString, _ belongs: Bool, in index: Int = 3) {
@@ -62,7 +62,7 @@ extension [ByteString] {
         // A carriage return from a DOS editor would become part of the last member's name.
         let isWhole = !text.hasSuffix("\r")
         let plain = isWhole ? text : ByteString(bytes: text.bytes.dropLast())
-        let members = plain.split(separator: ",").filter { !$0.isEmpty }
+        let members = plain.split(separator: ",").map(\.unindented).filter { !$0.isEmpty }
         let isLast = !isWhole && members.last == user
         guard members.contains(user) != belongs || isLast else { return }
         let new = members.filter { $0 != user } + (belongs ? [user] : [])
