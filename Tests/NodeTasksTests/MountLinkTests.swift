@@ -50,7 +50,8 @@ struct MountLinkTests {
         let (file, path) = (base.appending("file"), base.appending("shown-file"))
         for byte: UInt8 in 1...2 {
             try await node.write([byte], to: file, attributes: FileAttributes())
-            try await converge(BindMountTask(file, path: path), on: node)
+            try await converge(BindMountTask(file, path: path, options: byte == 1 ? ["ro"] : []), on: node)
+            #expect(try await flags(path, on: node).contains("ro"), "flags that are not declared stay")
             #expect(try await node.mounts(on: path).map(\.isDeleted) == [false])
         }
         try await converge(BindMountTask(file, path: path, ensure: .absent), on: node)

@@ -43,6 +43,23 @@ struct PastTests {
         #expect(try await node.status(of: "/srv/key")?.uid == 7)
     }
 
+    @Test func aUsersSetUserIDBitDoesNotPassToRoot() async throws {
+        var machine = FakeMachine()
+        machine.put("x", at: "/srv/su", mode: 0o4755)
+        machine.files["/srv/su"]?.uid = 7
+        #expect(try await refusal(FileTask("/srv/su", contents: "x", owner: "0"), machine)?.code == "set-id-file")
+        #expect(try await refusal(FileTask("/srv/su", contents: "x", mode: 0o755, owner: "0"), machine) == nil)
+    }
+
+    @Test func anEmptyExtractionReplacesNothing() async throws {
+        let tar = "bin/t\tone\n"
+        let task = { (strip: Int) in ArchiveTask("/etc/t", sha256: digest(tar), path: "/etc/a", stripComponents: strip) }
+        let node = try await converge([task(0)]) { $0.put(tar, at: "/etc/t") }
+        let report = try await NodeTaskGraph([task(3)]).converge(on: node, reader: node)
+        #expect(report.rootFailures.first?.failure?.code == "archive-empty")
+        #expect(try await NodeTaskGraph([task(0)]).plan(on: node).isEmpty)
+    }
+
     /// As with chmod(1), a numeric mode sets these bits on a directory, but clears them only with five digits.
     @Test(arguments: [("0755", 0o2755), ("755", 0o2755), ("4755", 0o6755), ("00755", 0o755), ("0750", 0o2750)])
     func aDirectoryKeepsItsSetGroupID(mode: String, wanted: UInt16) async throws {

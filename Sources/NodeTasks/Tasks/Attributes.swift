@@ -86,6 +86,19 @@ public struct FoundAttributes: Sendable, Equatable {
         if let group = wanted.group { wantedGID = try await Attributes.gid(group, on: node) }
     }
 
+    /// Throws if a set-ID bit that an ordinary user may have set would pass to another account without being declared.
+    func refuseNewPrivileges(by wanted: Attributes, for path: FilePath) throws {
+        let changesUser = mode & 0o4000 != 0 && wanted.owner != nil && wantedUID != uid
+        let changesGroup = mode & 0o2000 != 0 && wanted.group != nil && wantedGID != gid
+        guard wanted.mode == nil, uid != 0, changesUser || changesGroup else { return }
+        throw Failure(
+            .permanent,
+            code: "set-id-file",
+            "cannot change the ownership of \(path): with mode \(mode.octal) it would run with other privileges",
+            hint: "declare its mode, with or without the set-user-ID and set-group-ID bits"
+        )
+    }
+
     /// The differences from what is declared; a name without an account counts as one.
     func changes(to wanted: Attributes) -> [Change] {
         var changes: [Change] = []

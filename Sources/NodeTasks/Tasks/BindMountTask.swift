@@ -138,7 +138,10 @@ public struct BindMountTask: DeclaredTask {
                 hint: "unmount it, or declare another path"
             )
         }
-        if found.mount.isDeleted { return [.replace(entry("bind", options))] }
+        if found.mount.isDeleted {
+            let kept = MountFlags(shown: found.mount.options).words.filter { $0 != "rw" }
+            return [.replace(entry("bind", kept + options))]
+        }
         return Remount(found.mount, declared: options).map { [.remount($0)] } ?? []
     }
 

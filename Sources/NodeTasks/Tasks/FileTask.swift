@@ -202,6 +202,7 @@ public struct FileTask: DeclaredTask {
             let changes = attributes.changes(defaultMode: Self.defaultMode)
             return [.write(content, attributes, [contentChange(from: found)] + changes)]
         }
+        try found.attributes.refuseNewPrivileges(by: attributes, for: path)
         let others = found.attributes.changes(to: attributes)
         if digest != sha256 {
             return [.write(content, attributes, [contentChange(from: found)] + others)]
