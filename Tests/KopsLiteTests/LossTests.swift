@@ -63,6 +63,20 @@ import Testing
         }
     }
 
+    @Test("a spec that is lost with its generation comes back from an older one, as advised")
+    func specAndGeneration() async throws {
+        var (bench, machine) = try await Bench.withMachine()
+        let spec = try StoreKey("\(Self.name)/spec/cluster.json")
+        await bench.store.remove(spec, when: .always)
+        await bench.store.remove(try StoreKey("\(Self.name)/generations/2/manifest.json"), when: .always)
+        let notes = await bench.run(Self.update).notes
+        #expect(Remedy.commands(in: notes).isEmpty && notes.contains("generations/N/objects/spec"), "\(notes)")
+        let older = try await bench.store.read(StoreKey("\(Self.name)/generations/1/objects/spec/cluster.json"))
+        try await bench.store.write(older?.bytes ?? [], to: spec, when: .absent)
+        try await bench.obey(Self.update)
+        try await expectSound(bench, &machine, "spec and generation")
+    }
+
     /// What somebody puts back as it was before the authority was replaced.
     enum OlderKeys: CaseIterable {
         case privatePart

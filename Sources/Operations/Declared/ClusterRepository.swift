@@ -49,7 +49,7 @@ public struct ClusterRepository: Sendable {
         guard let number = try await headNumber(of: name) else { return try await refuseLostCluster(name) }
         throw CommandFailure(
             "the spec of \(name) is missing from \(store.url), but its machines still run generation \(number)",
-            remedy: Self.bringingBack(number, of: name)
+            remedy: await bringingBack(number, of: name)
         )
     }
 
@@ -99,13 +99,18 @@ public struct ClusterRepository: Sendable {
         throw CommandFailure(
             "the spec of instance group \(lost.dropLast(".json".count)) of \(name) is missing from \(store.url), but"
                 + " its machines still use it",
-            remedy: Self.bringingBack(current.number, of: name)
+            remedy: await bringingBack(current.number, of: name)
                 + "; delete the group afterwards if you no longer need it"
         )
     }
 
-    private static func bringingBack(_ number: Int, of name: String) -> String {
-        "restore it with kopslite revert \(number) --name \(name) --yes"
+    /// Going back needs the generation's copy of the specs; without it, `revert` and `update` would refer to each other.
+    private func bringingBack(_ number: Int, of name: String) async -> String {
+        guard (try? await PastGeneration(generations(of: name).current())) != nil else {
+            return "generation \(number) is damaged too, so restore \(store.url)/\(name)/spec from a backup of the"
+                + " store, or review and copy what an older generation has in generations/N/objects/spec"
+        }
+        return "restore it with kopslite revert \(number) --name \(name) --yes"
     }
 
     package func noClusters() -> CommandFailure {
@@ -196,7 +201,7 @@ public struct ClusterRepository: Sendable {
         }
         throw CommandFailure(
             "\(store.url)/\(key) is damaged: it is not JSON",
-            remedy: Self.bringingBack(number, of: name)
+            remedy: await bringingBack(number, of: name)
         )
     }
 

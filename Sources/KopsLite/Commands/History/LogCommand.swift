@@ -31,7 +31,7 @@ struct LogCommand: ContextCommand {
         let history = try await repository.generations(of: name).history(limit: limit + 1)
         guard !history.isEmpty else {
             throw CommandFailure(
-                "\(name) has no generation yet",
+                "\(name) has no generation yet, or the store has lost its head",
                 remedy: "publish one with kopslite update cluster \(name) --yes"
             )
         }
