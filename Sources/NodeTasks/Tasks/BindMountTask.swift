@@ -139,7 +139,7 @@ public struct BindMountTask: DeclaredTask {
             )
         }
         if found.mount.isDeleted {
-            let kept = MountFlags(shown: found.mount.options).words.filter { $0 != "rw" }
+            let kept = MountFlags(shown: found.mount.options).words.filter { $0 == "ro" || $0.hasPrefix("no") }
             return [.replace(entry("bind", kept + options))]
         }
         return Remount(found.mount, declared: options).map { [.remount($0)] } ?? []
