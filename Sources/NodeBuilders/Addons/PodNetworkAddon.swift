@@ -41,8 +41,9 @@ struct PodNetworkAddon {
 
     private var pod: [String: JSONValue] {
         let capabilities: JSONValue = ["drop": ["ALL"], "add": ["NET_ADMIN", "NET_RAW"]]
+        // Each probe starts runc, which is expensive, and slow on a busy node.
         let ready: JSONValue = [
-            "exec": ["command": ["test", "-e", "/run/ready"]], "periodSeconds": 1, "failureThreshold": 1,
+            "exec": ["command": ["test", "-e", "/run/ready"]], "periodSeconds": 10, "timeoutSeconds": 5,
         ]
         let container: JSONValue = [
             "name": .string(Self.name),
