@@ -53,7 +53,8 @@ struct PastTests {
 
     @Test func anEmptyExtractionReplacesNothing() async throws {
         let tar = "bin/t\tone\n"
-        let task = { (strip: Int) in ArchiveTask("/etc/t", sha256: digest(tar), path: "/etc/a", stripComponents: strip) }
+        let task = { (strip: Int) in ArchiveTask("/etc/t", sha256: digest(tar), path: "/etc/a", stripComponents: strip)
+        }
         let node = try await converge([task(0)]) { $0.put(tar, at: "/etc/t") }
         let report = try await NodeTaskGraph([task(3)]).converge(on: node, reader: node)
         #expect(report.rootFailures.first?.failure?.code == "archive-empty")
