@@ -19,7 +19,9 @@ import Testing
 
     @Test(arguments: ["10.0.0.1 evil", "10.0.0.1\n10.6.6.6", "10.0.0.1\tevil", "#"])
     func anAddressAddsNoNameAndNoLine(address: String) {
-        let failure = #expect(throws: Failure.self) { try HostsBlockTask("a", entries: [address: ["api"]]).plan(from: nil) }
+        let failure = #expect(throws: Failure.self) {
+            try HostsBlockTask("a", entries: [address: ["api"]]).plan(from: nil)
+        }
         #expect(failure?.code == "bad-hosts-entry")
     }
 

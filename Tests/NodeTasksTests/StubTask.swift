@@ -75,5 +75,7 @@ struct StubTask: ConvergentTask {
 typealias StubGraph = TaskGraph<Ledger, Ledger>
 
 extension TaskGraph where Reader == Ledger, Writer == Ledger {
-    init(stubs: [StubTask]) throws { try self.init(declared: stubs.map { $0 as any ConvergentTask<Ledger, Ledger> }, claims: stubs.map(\.claims)) }
+    init(stubs: [StubTask]) throws {
+        try self.init(declared: stubs.map { $0 as any ConvergentTask<Ledger, Ledger> }, claims: stubs.map(\.claims))
+    }
 }

@@ -31,7 +31,15 @@ public struct TaskRecord: Sendable {
     /// Why the object was left as it is, although its list no longer has it; `nil` for all others.
     public let note: String?
 
-    package init(id: TaskID, outcome: Outcome, changes: [Change], attempts: Int, start: Date, end: Date, note: String? = nil) {
+    package init(
+        id: TaskID,
+        outcome: Outcome,
+        changes: [Change],
+        attempts: Int,
+        start: Date,
+        end: Date,
+        note: String? = nil
+    ) {
         (self.id, self.outcome, self.changes, self.attempts) = (id, outcome, changes, attempts)
         (self.start, self.end, self.note) = (start, end, note)
     }

@@ -70,7 +70,9 @@ public struct HostsBlockTask: DeclaredTask {
             .map { ByteString(([$0.key] + $0.value).joined(separator: " ")) }
         self.ensure = ensure
         let words: [String] = entries.flatMap { [$0.key] + $0.value }
-        badWord = words.filter { $0.utf8.contains { $0 <= 0x20 || $0 == UInt8(ascii: "#") } }.min().map { ByteString($0) }
+        badWord = words.filter { $0.utf8.contains { $0 <= 0x20 || $0 == UInt8(ascii: "#") } }.min().map {
+            ByteString($0)
+        }
     }
 
     /// Decodes the task from a tasks file.

@@ -16,7 +16,6 @@ public struct GCSStore: StateStore {
     private let credentials: GCSTokens
     private let retries: Retries
 
-
     /// Creates a store without accessing it.
     ///
     /// - Throws: ``StoreError/badURL(_:reason:)``.

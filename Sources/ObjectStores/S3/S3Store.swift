@@ -15,7 +15,6 @@ public struct S3Store: StateStore {
     private let client: S3Client
     private let retries: Retries
 
-
     /// Creates a store without accessing it.
     ///
     /// - Throws: ``StoreError/badURL(_:reason:)``.
@@ -173,7 +172,8 @@ public struct S3Store: StateStore {
             StoreRefusal(
                 code: "object-too-large",
                 url: location.shown,
-                reason: "\(call.key) is larger than \(StoredObject.sizeLimit >> 20) MiB, which is too large for a state store",
+                reason:
+                    "\(call.key) is larger than \(StoredObject.sizeLimit >> 20) MiB, which is too large for a state store",
                 hint: "check who wrote it, then remove it"
             )
         )

@@ -188,7 +188,13 @@ extension ClusterUpdate {
             try await cloud.apply(desired, approved: plan.changes) { progress($0.description) }
         }
         guard !removal.machines.isEmpty else { return }
-        let remains = MachineLeftovers(clusterName: cluster.name, store: store, kubeAPI: kubeAPI, clock: clock, now: now)
+        let remains = MachineLeftovers(
+            clusterName: cluster.name,
+            store: store,
+            kubeAPI: kubeAPI,
+            clock: clock,
+            now: now
+        )
         for line in try await remains.remove(of: removal.machines, tries: 15) { progress(line) }
     }
 
