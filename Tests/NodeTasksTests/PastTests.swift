@@ -58,7 +58,7 @@ struct PastTests {
         let node = try await converge([task(0)]) { $0.put(tar, at: "/etc/t") }
         let report = try await NodeTaskGraph([task(3)]).converge(on: node, reader: node)
         #expect(report.rootFailures.first?.failure?.code == "archive-empty")
-        #expect(try await NodeTaskGraph([task(0)]).plan(on: node).isEmpty)
+        #expect(try await node.read("/etc/a/bin/t") == Array("one".utf8))
     }
 
     /// As with chmod(1), a numeric mode sets these bits on a directory, but clears them only with five digits.

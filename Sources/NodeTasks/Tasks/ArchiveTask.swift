@@ -151,17 +151,17 @@ public struct ArchiveTask: DeclaredTask {
         try await node.makeDirectory(temporary, attributes: FileAttributes(mode: 0o755))
         do {
             try await node.extract(source, into: temporary, stripComponents: stripComponents)
-            if stripComponents > 0, try await node.list(temporary).isEmpty {
-                throw conflict(
-                    "archive-empty",
-                    "cannot extract \(path): stripComponents \(stripComponents) leaves nothing of \(source)",
-                    hint: "strip fewer components; `tar -tf \(source)` lists its paths"
-                )
-            }
         } catch {
             // On a full disk, leftovers would keep it full.
             try? await node.remove(temporary)
             throw error
+        }
+        if stripComponents > 0, try await node.list(temporary).isEmpty {
+            throw conflict(
+                "archive-empty",
+                "cannot extract \(path): stripComponents \(stripComponents) leaves nothing of \(source)",
+                hint: "strip fewer components; `tar -tf \(source)` lists its paths"
+            )
         }
         try await node.rename(temporary, to: directory.appending(version))
     }
