@@ -62,9 +62,10 @@ struct SystemdManager: Sendable {
         _ attempt: String
     ) throws(Failure) {
         let unit = try BusTarget.unit(name)
-        // The unit may be gone from systemd's memory already.
-        let checked: UInt64? = try? bus.number("ConditionTimestampMonotonic", "t", of: unit, attempt: attempt)
+        // systemd may forget a unit that has ended at any moment, and both are then 0. Only a time that is read after
+        // the result shows that the result is real.
         let isMet: Int32? = try? bus.number("ConditionResult", "b", of: unit, attempt: attempt)
+        let checked: UInt64? = try? bus.number("ConditionTimestampMonotonic", "t", of: unit, attempt: attempt)
         guard let checked, checked != 0, isMet == 0 else { return }
         throw Failure(
             .permanent,
