@@ -34,9 +34,6 @@ extension TaskGraph where Reader == any NodeReader, Writer == any NodeWriter {
         try self.init(declared: tasks.map { Self.item($0) }, claims: tasks.map(\.claims))
     }
 
-    /// The tasks, each after everything it depends on.
-    public var nodeTasks: [any NodeTask] { tasks.compactMap { $0 as? any NodeTask } }
-
     /// The same tasks, ordered with regard to the symbolic links on a machine.
     ///
     /// - Throws: ``Failure``, as the initializer does, for conflicts that only the links reveal.

@@ -36,7 +36,7 @@ struct EtcdStatusCommand: ContextCommand {
         }
         context.console.line("under way: \(record.operation?.text ?? "nothing")")
         let backups = try await place.backups.list()
-        for line in try await restores(record, sights, place, context.world) { context.console.line(line) }
+        for line in try await restores(record, sights, backups, place, context.world) { context.console.line(line) }
         let health = BackupHealth(of: backups, begun: record.begun, now: context.world.now)
         context.console.line("backups: \(health.summary.text(now: context.world.now))")
         if let fault = health.fault { context.console.line("backup problem: \(fault)") }
@@ -50,13 +50,15 @@ struct EtcdStatusCommand: ContextCommand {
     private func restores(
         _ record: ClusterRecord,
         _ sights: [MemberStatus],
+        _ backups: [StoredBackup],
         _ place: EtcdPlace,
         _ world: any World
     ) async throws -> [String] {
         var lines: [String] = []
         if let refusal = record.refusal {
             let hint = refusal.reason.hint.isEmpty ? "" : "; \(refusal.reason.hint)"
-            let next = try await EtcdRestore(of: place, in: world).alternative(to: refusal.backup)
+            let next = try await EtcdRestore(of: place, in: world)
+                .alternative(to: refusal.backup, among: backups, record: record, members: sights)
             lines.append(
                 "the restore of \(refusal.backup) was refused before any member was stopped: [\(refusal.reason.code)]"
                     + " \(refusal.reason.message)\(hint); \(next)"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import EtcdManager
+package import EtcdManager
 import FoundationEssentials
 import StateStore
 
@@ -45,14 +45,13 @@ package struct EtcdRestore {
     }
 
     /// What an operator can do after the machines have refused a restore; it says so if that loses more data than usual.
-    package func alternative(to refused: String) async throws -> String {
-        let record = try await place.record()
-        var choice = BackupSelection(
-            backups: try await place.backups.list(),
-            identity: record.id,
-            release: record.release,
-            members: try await place.sights(of: record.members.keys, now: world.now)
-        )
+    package func alternative(
+        to refused: String,
+        among backups: [StoredBackup],
+        record: ClusterRecord,
+        members: [MemberStatus]
+    ) async throws -> String {
+        var choice = BackupSelection(backups: backups, identity: record.id, release: record.release, members: members)
         choice.refused = refused
         let lost = try await place.registers.readReplaceable(.command).value?.lost ?? []
         do {
