@@ -18,6 +18,8 @@ public struct MountEntry: Sendable, Equatable {
     /// Whether what is mounted has been deleted since, or replaced by another file of its name; `root` says where it
     /// was.
     public var isDeleted: Bool
+    /// How mounts below it spread; a mount still to be made has that among its options.
+    public var propagation: MountPropagation
 
     /// Creates a mount entry.
     public init(
@@ -27,7 +29,8 @@ public struct MountEntry: Sendable, Equatable {
         options: [String] = [],
         root: FilePath = "/",
         deviceNumbers: String = "",
-        isDeleted: Bool = false
+        isDeleted: Bool = false,
+        propagation: MountPropagation = .private
     ) {
         self.source = source
         self.path = path
@@ -36,6 +39,7 @@ public struct MountEntry: Sendable, Equatable {
         self.root = root
         self.deviceNumbers = deviceNumbers
         self.isDeleted = isDeleted
+        self.propagation = propagation
     }
 }
 

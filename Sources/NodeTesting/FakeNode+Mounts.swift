@@ -23,13 +23,19 @@ extension FakeNode {
             } else {
                 try mountDevice(mount)
             }
+            if let propagation = mount.options.compactMap(MountPropagation.init(option:)).last,
+                let last = machine.mounts.lastIndex(where: { $0.path == mount.path })
+            {
+                machine.mounts[last].propagation = propagation
+            }
         }
     }
 
     /// The options as the kernel reports them: flags first, then those of the file system.
     private func shown(_ flags: MountFlags, _ options: [String]) -> [String] {
         let others = ["remount", "bind", "rbind", "defaults"]
-        return flags.words + options.filter { !MountFlags.isFlag($0) && !others.contains($0) }
+        return flags.words
+            + options.filter { !MountFlags.isFlag($0) && !others.contains($0) && MountPropagation(option: $0) == nil }
     }
 
     private func remount(_ mount: MountEntry) throws {

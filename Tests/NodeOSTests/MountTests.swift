@@ -32,7 +32,8 @@ import Testing
                     path: "/with blank\\",
                     filesystem: "tmpfs",
                     options: ["rw", "nosuid", "size=1k"],
-                    deviceNumbers: "0:20"
+                    deviceNumbers: "0:20",
+                    propagation: .shared
                 ),
                 MountEntry(
                     source: "/dev/vda",

@@ -39,6 +39,29 @@ import Testing
         }
     }
 
+    @Test func systemAccountsGetTheNumbersThatTheMachineReserves() async throws {
+        try await withAccounts { node in
+            let text = "#SYS_UID_MAX 9\nUID_MIN\t500\r\nSYS_GID_MAX 300\n"
+            try await node.write(text.bytes, to: "/etc/login.defs", attributes: FileAttributes())
+            try await node.setUser(UserEntry(name: "web"), groups: nil)
+            try await node.setGroup("logs", gid: nil)
+            #expect(try await node.user(named: "web")?.uid == 499)
+            #expect(try await node.group(named: "logs")?.gid == 300)
+        }
+    }
+
+    @Test func aUserWithANewNumberKeepsTheHome() async throws {
+        try await withAccounts { node in
+            try await node.makeDirectory("/home/ops", attributes: FileAttributes(uid: 1000))
+            try await node.write([], to: "/home/ops/own", attributes: FileAttributes(uid: 1000))
+            try await node.write([], to: "/home/ops/other", attributes: FileAttributes(uid: 34))
+            try await node.setUser(UserEntry(name: "ops", uid: 2000), groups: nil)
+            #expect(try await node.status(of: "/home/ops")?.uid == 2000)
+            #expect(try await node.status(of: "/home/ops/own")?.uid == 2000)
+            #expect(try await node.status(of: "/home/ops/other")?.uid == 34)
+        }
+    }
+
     @Test func blanksHideNeitherAnAccountNorAMember() throws {
         var table = AccountTable(
             passwd: AccountFile(" ops:x:999:4::/h:/bin/sh\n".bytes),

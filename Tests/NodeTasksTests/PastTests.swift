@@ -24,6 +24,29 @@ struct PastTests {
         try await NodeTaskGraph([task]).plan(on: FakeNode(machine)).failures.first?.failure
     }
 
+    @Test func whatWasPrivateBehindALinkStaysPrivate() async throws {
+        let node = try await converge([SymlinkTask("/etc/key", target: "/srv/key")]) {
+            $0.put("one", at: "/srv/key", mode: 0o4600)
+            $0.files["/srv/key"]?.uid = 7
+        }
+        try await FileTask("/etc/key", contents: "two").converge(on: node)
+        let status = try await node.status(of: "/etc/key")
+        #expect(status?.kind == .regular && status?.mode == 0o600 && status?.uid == 7)
+    }
+
+    @Test func anExistingMountGetsTheDeclaredPropagation() async throws {
+        let node = try await converge([MountTask(device: "tmpfs", path: "/m", filesystem: "tmpfs")]) { _ in }
+        let shared = MountTask(device: "tmpfs", path: "/m", filesystem: "tmpfs", options: ["rshared"])
+        try await shared.converge(on: node)
+        #expect(try await node.mounts(on: "/m").map(\.propagation) == [.shared])
+        #expect(try await NodeTaskGraph([shared]).plan(on: node).isEmpty)
+    }
+
+    @Test func aBindMountMayNotHideItsSource() {
+        let text = #"{"tasks": [{"bindMount": {"source": "/srv/a/b", "path": "/srv/a"}}]}"#
+        #expect(throws: Failure.self) { try TasksFile.parse([UInt8](text.utf8), name: "t") }
+    }
+
     @Test func whatIsNotDeclaredStays() async throws {
         let text = #"""
             {"tasks": [{"directory": {"path": "/srv/tmp"}}, {"file": {"path": "/srv/key", "contents": "two"}},

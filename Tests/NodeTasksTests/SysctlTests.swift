@@ -42,6 +42,32 @@ struct SysctlTests {
         #expect(try await node.list("/etc/sysctl.d") == ["~kopslite~~~-net.ipv4.conf.v0:100.rp_filter.conf"])
     }
 
+    @Test(
+        "settings that would undo each other are refused",
+        arguments: [
+            ("net.ipv4.ip_forward", "net.ipv4.conf.all.forwarding", "0", "1"),
+            ("net.ipv4.conf.all.forwarding", "net.ipv4.ip_forward", "0", "0x1"),
+            ("vm.dirty_ratio", "vm.dirty_bytes", "8192", "0"),
+        ]
+    )
+    func rivals(_ first: String, _ second: String, _ against: String, _ along: String) throws {
+        func graph(_ value: String) throws -> NodeTaskGraph {
+            try NodeTaskGraph([SysctlTask(SysctlKey(first), value: "1"), SysctlTask(SysctlKey(second), value: value)])
+        }
+        #expect(throws: (any Error).self) { try graph(against) }
+        _ = try graph(along)
+    }
+
+    @Test("a file that contradicts by a pattern is named, and a link that leads in circles is skipped")
+    func patterns() async throws {
+        var machine = FakeMachine()
+        machine.put("net.ipv4.conf.*.rp_filter = 2\n", at: "/etc/sysctl.d/50-default.conf")
+        let node = FakeNode(machine)
+        try await SymlinkTask("/etc/sysctl.d/60-loop.conf", target: "60-loop.conf").converge(on: node)
+        let note = try await SysctlFiles.note(on: "0", of: "net.ipv4.conf.eth0.rp_filter", on: node)
+        #expect(note == "/etc/sysctl.d/50-default.conf says 2; this setting overrides it")
+    }
+
     /// `ip_forward` resets what is set for interfaces, and a value for all of them replaces that of each.
     @Test("settings that change others come first, live and at boot")
     func order() async throws {

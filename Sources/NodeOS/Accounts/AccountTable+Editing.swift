@@ -3,9 +3,6 @@ import Core
 
 /// What useradd(8) and its relatives do, for a root directory in which they cannot run.
 extension AccountTable {
-    /// Numbers for system accounts (login.defs(5)), handed out from the top as useradd does.
-    private static let systemRange: ClosedRange<UInt32> = 100...999
-
     /// Creates or changes a user; `groups`, if given, becomes the complete list of supplementary groups.
     mutating func set(_ user: UserEntry, groups: [String]?) throws(Failure) {
         for name in groups ?? [] where group(named: name) == nil {
@@ -18,7 +15,7 @@ extension AccountTable {
         }
         let name = ByteString(user.name)
         let known = self.user(named: user.name)
-        let uid = try number(user.uid ?? known?.uid)
+        let uid = try number(user.uid ?? known?.uid, in: defaults.systemUsers)
         // An account that shares its uid, such as toor, may keep it.
         if uid != known?.uid, let other = passwd.records.first(where: { $0.field(2).number == uid && $0[0] != name }) {
             throw Failure(
@@ -50,7 +47,7 @@ extension AccountTable {
     mutating func set(group name: String, gid: UInt32?) throws(Failure) {
         let key = ByteString(name)
         let old = self.group(named: name)?.gid
-        let number = try number(gid ?? old)
+        let number = try number(gid ?? old, in: defaults.systemGroups)
         if number != old, let other = group.records.first(where: { $0.field(2).number == number && $0[0] != key }) {
             throw Failure(
                 .permanent,
@@ -113,23 +110,20 @@ extension AccountTable {
     private mutating func ownGroup(of name: String, preferring number: UInt32) throws(Failure) -> UInt32 {
         if let own = group(named: name) { return own.gid }
         let isFree = !group.records.contains { $0.field(2).number == number }
-        let gid = isFree ? number : try freeIdentifier()
+        let gid = try self.number(isFree ? number : nil, in: defaults.systemGroups)
         put(ByteString(name), gid: gid)
         return gid
     }
 
-    private func number(_ wanted: UInt32?) throws(Failure) -> UInt32 {
+    /// The wanted number, or the highest free one, as useradd hands them out.
+    private func number(_ wanted: UInt32?, in range: ClosedRange<UInt32>) throws(Failure) -> UInt32 {
         if let wanted { return wanted }
-        return try freeIdentifier()
-    }
-
-    private func freeIdentifier() throws(Failure) -> UInt32 {
         let taken = identifiers
-        guard let free = Self.systemRange.reversed().first(where: { !taken.contains($0) }) else {
+        guard let free = range.reversed().first(where: { !taken.contains($0) }) else {
             throw Failure(
                 .permanent,
                 code: "no-free-identifier",
-                "no free uid or gid is left between 100 and 999",
+                "no free uid or gid is left between \(range.lowerBound) and \(range.upperBound)",
                 hint: "declare a uid or gid outside of that range"
             )
         }

@@ -8,6 +8,7 @@ struct AccountTable: Sendable, Equatable {
     var shadow: AccountFile?
     /// As `shadow`, for groups.
     var gshadow: AccountFile?
+    var defaults = LoginDefaults([])
 
     /// A user and the groups that list it; like glibc, skips lines whose uid or gid is not a number.
     func user(named name: String) -> UserEntry? {

@@ -47,7 +47,12 @@ struct Accounts: Sendable {
         try check(user)
         try await turnstile.pass {
             guard files.isMachine else {
-                return try edit { (table) throws(Failure) in try table.set(user, groups: groups) }
+                return try edit { (table) throws(Failure) in
+                    let old = table.user(named: user.name)?.uid
+                    try table.set(user, groups: groups)
+                    guard let old, let new = user.uid, let home = table.user(named: user.name)?.home else { return }
+                    try files.transferHome(FilePath(home), from: old, to: new)
+                }
             }
             let table = try table()
             let groups = try await own(groups, of: user.name, in: table)
@@ -174,6 +179,7 @@ struct Accounts: Sendable {
         var before = try table()
         before.shadow = try file("/etc/shadow")
         before.gshadow = try file("/etc/gshadow")
+        before.defaults = LoginDefaults((try? files.read("/etc/login.defs")) ?? [])
         var table = before
         try change(&table)
         if try files.status(of: "/etc") == nil { try files.makeDirectory("/etc", FileAttributes()) }

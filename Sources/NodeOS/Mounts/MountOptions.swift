@@ -10,10 +10,10 @@ struct MountOptions: Equatable {
     /// The file system's own options, joined by commas.
     let data: String
 
-    /// Sorts the options; flags are left to ``MountFlags``, and options meant only for fstab(5) are dropped.
+    /// Sorts the options; flags are left to ``MountFlags``, and options meant only for mount(8) are dropped.
     init(_ options: [String]) {
         action = options.reduce(0) { $0 | (Self.actions[$1] ?? 0) }
-        propagation = options.reduce(0) { $0 | (Self.spreading[$1] ?? 0) }
+        propagation = options.compactMap { Self.spreading[$0] }.last ?? 0
         data = options.filter(Self.isData).joined(separator: ",")
     }
 
@@ -31,15 +31,16 @@ struct MountOptions: Equatable {
         "shared": shared, "rshared": shared | recursive,
         "private": alone, "rprivate": alone | recursive,
         "slave": slave, "rslave": slave | recursive,
-        "unbindable": UInt(MS_UNBINDABLE),
+        "unbindable": UInt(MS_UNBINDABLE), "runbindable": UInt(MS_UNBINDABLE) | recursive,
     ]
 
     private static func isData(_ option: String) -> Bool {
-        actions[option] == nil && spreading[option] == nil && !MountFlags.isFlag(option) && !isForFstab(option)
+        actions[option] == nil && spreading[option] == nil && !MountFlags.isFlag(option) && !isForMountCommand(option)
     }
 
-    private static func isForFstab(_ option: String) -> Bool {
+    private static func isForMountCommand(_ option: String) -> Bool {
         ["defaults", "auto", "noauto", "nofail", "_netdev", "user", "nouser", "norelatime"].contains(option)
+            || ["silent", "loud", "noiversion"].contains(option)
             || option.lowercased().hasPrefix("x-") || option.hasPrefix("comment=")
     }
 }

@@ -99,7 +99,8 @@ extension MountTable.Line {
                 options: [first] + options.filter { $0 != "rw" && $0 != "ro" },
                 root: FilePath(ByteString(bytes: names[3].bytes.dropLast(isDeleted ? mark.utf8.count : 0))),
                 deviceNumbers: String(fields[2]),
-                isDeleted: isDeleted
+                isDeleted: isDeleted,
+                propagation: MountPropagation(fields: fields[6..<dash])
             ),
             flags: MountFlags(shown: own),
             filesystemFlags: MountFlags(shown: filesystems)

@@ -220,6 +220,20 @@ func conflict(
 }
 
 extension Attributes {
+    /// The permissions and ownership of the file that a link leads to; `nil` if there is none, or everybody may read it.
+    init?(ofPrivateFileBehind link: FilePath, on node: any NodeReader) async throws {
+        guard let file = try await node.status(of: node.destination(of: link)), file.kind == .regular,
+            !ContentSummary.isPublic(file.mode)
+        else { return nil }
+        self.init(mode: file.mode & 0o770, owner: "\(file.uid)", group: "\(file.gid)")
+    }
+
+    /// Takes what is not declared from other attributes, unless a mode is declared.
+    func completed(by other: Attributes?) -> Attributes {
+        guard let other, mode == nil else { return self }
+        return Attributes(mode: other.mode, owner: owner ?? other.owner, group: group ?? other.group)
+    }
+
     init(_ fields: Fields) throws {
         self.init(
             mode: try fields.mode("mode"),

@@ -84,6 +84,9 @@ public struct BindMountTask: DeclaredTask {
             ensure: ensure
         )
         guard path != "/" else { throw fields.refuse("path", "must not be the root directory") }
+        guard source == path || !source.starts(with: path) || ensure == .absent else {
+            throw fields.refuse("source", "must not be below the path, where the mount would hide it")
+        }
     }
 
     /// The fields that identify the object for removal.

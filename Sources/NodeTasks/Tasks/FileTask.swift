@@ -10,7 +10,7 @@ public import SystemPackage
 /// - Shape: `file` {`path`, `contents` or `source` and `sha256`, `mode` (`0644` for a new one), `owner`, `group`,
 ///   `secret`, `ensure`}.
 /// - An existing file keeps everything that is not declared, including its access control list and extended attributes.
-/// - A symbolic link at the path is replaced; a directory is a conflict.
+/// - A symbolic link at the path is replaced, by a private file if it led to one; a directory is a conflict.
 public struct FileTask: DeclaredTask {
     /// The source of the contents.
     public enum Content: Sendable, Equatable, CustomStringConvertible {
@@ -33,6 +33,8 @@ public struct FileTask: DeclaredTask {
         /// `nil` unless it is a regular file.
         var content: ContentSummary?
         var attributes: FoundAttributes
+        /// The attributes of the private file that a link leads to.
+        var inherited: Attributes?
     }
 
     /// Effects on a file.
@@ -166,7 +168,8 @@ public struct FileTask: DeclaredTask {
         return Found(
             kind: status.kind,
             content: try await content(status, on: node),
-            attributes: try await FoundAttributes(status, wanted: attributes, on: node)
+            attributes: try await FoundAttributes(status, wanted: attributes, on: node),
+            inherited: status.kind == .symlink ? try await Attributes(ofPrivateFileBehind: path, on: node) : nil
         )
     }
 
@@ -199,6 +202,7 @@ public struct FileTask: DeclaredTask {
         }
         guard ensure == .present else { return found == nil ? [] : [.remove] }
         guard let found, let digest = found.content?.sha256 else {
+            let attributes = attributes.completed(by: found?.inherited)
             let changes = attributes.changes(defaultMode: Self.defaultMode)
             return [.write(content, attributes, [contentChange(from: found)] + changes)]
         }

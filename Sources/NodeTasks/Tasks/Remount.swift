@@ -2,26 +2,30 @@
 import Convergence
 import NodeOS
 
-/// Changes the flags of an existing mount; flags that are not declared stay.
+/// Changes the flags and propagation of an existing mount; flags that are not declared stay.
 ///
 /// Other options belong to the file system, which may report them differently or not at all, so they are applied only
 /// when mounting.
 public struct Remount: Sendable, Equatable {
-    /// The declared flags.
+    /// The declared flags, and the propagation if that changes.
     let options: [String]
-    private let from: MountFlags
-    private let to: MountFlags
+    private let from: [String]
+    private let to: [String]
 
-    /// `nil` if the mount already has all declared flags.
+    /// `nil` if the mount is already as declared.
     init?(_ found: MountEntry, declared: [String]) {
-        from = MountFlags(shown: found.options)
-        to = from.applying(declared)
-        options = declared.filter(MountFlags.isFlag)
+        let flags = MountFlags(shown: found.options)
+        let propagation = declared.filter { MountPropagation(option: $0) != nil }.suffix(1).filter { option in
+            MountPropagation(option: option).map(found.propagation.satisfies) == false
+        }
+        from = flags.words + propagation.map { _ in found.propagation.rawValue }
+        to = flags.applying(declared).words + propagation
+        options = declared.filter(MountFlags.isFlag) + propagation
         if from == to { return nil }
     }
 
     /// All flags before and after, as the first line in a plan.
     var change: Change {
-        Change("options", from: .text(from.words.joined(separator: ",")), to: .text(to.words.joined(separator: ",")))
+        Change("options", from: .text(from.joined(separator: ",")), to: .text(to.joined(separator: ",")))
     }
 }

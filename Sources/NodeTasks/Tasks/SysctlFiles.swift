@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Glibc
 import NodeOS
 import SystemPackage
 
@@ -38,23 +39,28 @@ enum SysctlFiles {
         if !later.isEmpty {
             return later.joined(separator: ", ") + "; it is read later at boot and wins, so remove the setting there"
         }
-        let earlier = try await contradictions(to: value, of: key, in: files.earlier, on: node)
+        let earlier = try await contradictions(to: value, of: key, in: files.earlier, on: node, byPattern: true)
         return earlier.isEmpty ? nil : earlier.joined(separator: ", ") + "; this setting overrides it"
     }
 
     /// The files that set another value than the declared one, such as `/etc/sysctl.conf says 0`.
+    ///
+    /// A pattern such as `net.ipv4.conf.*.rp_filter` never wins over the key itself.
     private static func contradictions(
         to value: String,
         of key: SysctlKey,
         in paths: [FilePath],
-        on node: any NodeReader
+        on node: any NodeReader,
+        byPattern: Bool = false
     ) async throws -> [String] {
         var seen: Set<FilePath> = []
         var found: [String] = []
         for path in paths {
-            let path = try await node.resolve(path)
+            // systemd skips a link that leads nowhere, or in circles.
+            guard let path = try? await node.resolve(path) else { continue }
             guard seen.insert(path).inserted, let text = try await node.text(of: path),
-                let said = Self.value(of: key, in: text), SysctlValue(said, of: key) != SysctlValue(value, of: key)
+                let said = Self.value(of: key, in: text, byPattern: byPattern),
+                SysctlValue(said, of: key) != SysctlValue(value, of: key)
             else { continue }
             found.append("\(ByteString(path)) says \(said)")
         }
@@ -91,7 +97,7 @@ enum SysctlFiles {
     }
 
     /// The value that a file sets last for a key.
-    private static func value(of key: SysctlKey, in text: String) -> String? {
+    private static func value(of key: SysctlKey, in text: String, byPattern: Bool) -> String? {
         var value: String?
         for line in text.split(whereSeparator: \.isNewline) {
             guard let equals = line.firstIndex(of: "="), let first = line.first, first != "#", first != ";" else {
@@ -99,7 +105,8 @@ enum SysctlFiles {
             }
             // A leading `-` only makes failures non-fatal.
             let name = line[..<equals].split(whereSeparator: \.isWhitespace).joined().drop { $0 == "-" }
-            guard SysctlKey(String(name)) == key else { continue }
+            let named = SysctlKey(String(name))
+            guard named == key || byPattern && fnmatch(named.description, key.description, 0) == 0 else { continue }
             value = line[line.index(after: equals)...].split(whereSeparator: \.isWhitespace).joined(separator: " ")
         }
         return value

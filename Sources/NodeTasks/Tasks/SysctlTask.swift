@@ -111,10 +111,27 @@ public struct SysctlTask: DeclaredTask {
     public var claims: Claims {
         ensure == .present
             ? Claims(
-                owns: [.name("sysctl:\(key)"), .path(file.path)],
+                owns: [.name("sysctl:\(key)"), .path(file.path)] + (contested.map { [.name($0)] } ?? []),
                 uses: key.influences.map { .name("sysctl:\($0)") }
             )
             : Claims(owns: [.name("sysctl:\(key)")], clears: [file.path])
+    }
+
+    /// What this setting and another one would take from each other for ever, if both were declared.
+    ///
+    /// - Source: the kernel's `admin-guide/sysctl/vm` and `networking/ip-sysctl`.
+    private var contested: ByteString? {
+        let isOn = SysctlValue(value) != SysctlValue("0")
+        return switch key.description {
+        // Setting either of two sets the other to 0.
+        case "vm.dirty_bytes", "vm.dirty_ratio": isOn ? "the limit of dirty memory" : nil
+        case "vm.dirty_background_bytes", "vm.dirty_background_ratio": isOn ? "the threshold of writeback" : nil
+        case "vm.overcommit_kbytes", "vm.overcommit_ratio": isOn ? "the limit of overcommitted memory" : nil
+        // Two names of one setting, which clash only if their values differ.
+        case "net.ipv4.ip_forward": "IPv4 forwarding (\(isOn ? "on and off" : "off and on"))"
+        case "net.ipv4.conf.all.forwarding": "IPv4 forwarding (\(isOn ? "off and on" : "on and off"))"
+        default: nil
+        }
     }
 
     /// Reads the current state.
