@@ -71,6 +71,15 @@ import Testing
         #expect(await scene.bench.run(Self.update).output == "No changes need to be applied\n")
     }
 
+    @Test("a group can be deleted without touching machines")
+    func groupOnlyInStore() async throws {
+        let scene = try await EtcdScene()
+        let groups = "control-plane-local-b control-plane-local-c"
+        let result = await scene.bench.run("delete ig \(groups) --name \(EtcdScene.cluster) --target store --yes")
+        #expect(result.output.contains("publish generation"), "\(result.text)")
+        #expect(await machines(scene.bench) == 4)
+    }
+
     @Test("a machine that does not report may have the quorum's last member")
     func silentMember() async throws {
         let scene = try await EtcdScene()

@@ -77,6 +77,15 @@ import Testing
         try await expectSound(bench, &machine, "spec and generation")
     }
 
+    @Test("lists say what the store has lost")
+    func lists() async throws {
+        let (bench, _) = try await Bench.withMachine()
+        await bench.store.remove(try StoreKey("\(Self.name)/generations/1/manifest.json"), when: .always)
+        #expect(await bench.run("log \(Self.name)").notes.contains("the generation before 2 is lost"))
+        await bench.store.remove(try StoreKey("\(Self.name)/spec/cluster.json"), when: .always)
+        #expect(try await bench.obey("get clusters") == ["revert 2 --name \(Self.name) --yes"])
+    }
+
     /// What somebody puts back as it was before the authority was replaced.
     enum OlderKeys: CaseIterable {
         case privatePart

@@ -23,13 +23,16 @@ struct DeleteInstanceGroupCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Delete the instance groups.")
     var yes = false
+    @OptionGroup var scope: TargetOption
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
         switch try await GroupDeletion.plan(groups, of: cluster, in: repository, context.world) {
         case .specs(let changes): try await undeclare(changes, in: repository, context.console)
-        case .update(let request): try await context.update(request, isConfirmed: yes)
+        case .update(var request):
+            request.leavesMachines = scope.leavesMachines
+            try await context.update(request, isConfirmed: yes)
         }
     }
 

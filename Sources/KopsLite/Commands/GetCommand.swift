@@ -35,7 +35,13 @@ struct GetClusters: ContextCommand {
         let all = try await repository.names()
         guard !all.isEmpty else { throw repository.noClusters() }
         var clusters: [Cluster] = []
-        for name in names.isEmpty ? all : names { clusters.append(try await repository.existing(name)) }
+        for name in names.isEmpty ? all : names {
+            do {
+                clusters.append(try await repository.existing(name))
+            } catch let failure as CommandFailure where names.isEmpty && all.count > 1 {
+                for line in CommandFailure.lines(of: failure) { context.console.note("warning: \(line)") }
+            }
+        }
         let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
             return try printer.documents(clusters.map(APIObject.cluster), format: output)

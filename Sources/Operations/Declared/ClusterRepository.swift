@@ -17,11 +17,11 @@ public struct ClusterRepository: Sendable {
         self.keyringFile = keyringFile
     }
 
-    /// The names of all clusters, sorted; a cluster exists once its own object does.
+    /// The names of all clusters, sorted; a cluster exists once its own object does, and as long as its head does.
     public func names() async throws -> [String] {
-        try await store.list(StoreKey(parts: [])).compactMap { key in
-            key.parts.count == 3 && Array(key.parts[1...]) == ["spec", "cluster.json"] ? key.parts[0] : nil
-        }.sorted()
+        let signs = [["spec", "cluster.json"], ["head"]]
+        let keys = try await store.list(StoreKey(parts: [])).filter { signs.contains(Array($0.parts.dropFirst())) }
+        return Set(keys.map { $0.parts[0] }).sorted()
     }
 
     /// A cluster's spec as it was written; `nil` if there is none.

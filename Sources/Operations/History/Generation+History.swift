@@ -27,7 +27,7 @@ extension [Generation] {
     package func newest(of name: String) throws -> Generation {
         guard let first else {
             throw CommandFailure(
-                "\(name) has no generation yet",
+                "\(name) has no generation yet, or the store has lost its head",
                 remedy: "publish one with kopslite update cluster \(name) --yes"
             )
         }

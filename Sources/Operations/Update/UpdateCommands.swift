@@ -20,7 +20,7 @@ struct UpdateCommands: Sendable, Equatable {
     var resume: String {
         if let past { return revert(to: past) }
         guard !deletedGroups.isEmpty else { return update }
-        return "kopslite delete instancegroup \(deletedGroups.joined(separator: " ")) --name \(clusterName) --yes"
+        return "kopslite delete instancegroup \(deletedGroups.joined(separator: " ")) --name \(clusterName)\(target) --yes"
     }
 
     /// Publishes a change that machines cannot apply in place, and leaves existing machines as they are.

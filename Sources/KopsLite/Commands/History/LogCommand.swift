@@ -29,14 +29,12 @@ struct LogCommand: ContextCommand {
         _ = try await repository.existing(name)
         // One more than requested, to compare the oldest one shown with.
         let history = try await repository.generations(of: name).history(limit: limit + 1)
-        guard !history.isEmpty else {
-            throw CommandFailure(
-                "\(name) has no generation yet, or the store has lost its head",
-                remedy: "publish one with kopslite update cluster \(name) --yes"
-            )
-        }
+        _ = try history.newest(of: name)
         let entries = zip(history, history.dropFirst().map(Optional.some) + [nil]).map(GenerationEntry.init)
         try print(Array(entries.prefix(limit)), context.console)
+        if history.count <= limit, let oldest = history.last, oldest.manifest.parent != nil {
+            context.console.note("warning: the manifest of the generation before \(oldest.number) is lost or altered")
+        }
     }
 
     private func print(_ entries: [GenerationEntry], _ console: Console) throws {
