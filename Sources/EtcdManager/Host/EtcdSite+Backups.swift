@@ -113,7 +113,8 @@ extension EtcdSite {
             .waiting,
             code: "etcd-record-missing",
             "the store has no record of etcd \(etcdCluster)",
-            hint: "the leader writes it before etcd first starts; see what that is waiting for: \(commands.status)"
+            hint: "the leader writes it before etcd first starts; see what that is waiting for: kopslite watch cluster"
+ + " \(clusterName); without Kubernetes, see the log of protokube"
         )
     }
 

@@ -39,9 +39,10 @@ package struct FileSecret {
         let readers = try await holders()
         let isInUse = await CurrentConfiguration(of: cluster, in: repository)?.secrets.contains(secret) ?? false
         guard !readers.isEmpty || isInUse else {
+            let others = try await secrets.files(for: .controlPlane) + secrets.files(for: .node)
             throw CommandFailure(
                 "\(cluster) has no secret \(secret)",
-                remedy: "list them with kopslite get secrets \(cluster)"
+                remedy: others.isEmpty ? nil : "list them with kopslite get secrets \(cluster)"
             )
         }
         return readers

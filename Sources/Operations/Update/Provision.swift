@@ -88,7 +88,8 @@ struct Provision {
     private func token(of reader: SecretReader, _ mine: ClusterSecrets) async throws -> BootstrapToken? {
         do {
             let found = try await sealed.read(Self.bootstrapToken, of: reader, with: mine.keyring.key(of: .admin))
-            return found.flatMap { try? JSONDecoder().decode(BootstrapToken.self, from: Data($0.bytes)) }
+            let token = found.flatMap { try? JSONDecoder().decode(BootstrapToken.self, from: Data($0.bytes)) }
+            return token?.token.wholeMatch(of: /[a-z0-9]{6}\.[a-z0-9]{16}/) == nil ? nil : token
         } catch StoreError.corrupt {
             return nil
         } catch is KeyringError {

@@ -32,7 +32,7 @@ struct UpdateCommands: Sendable, Equatable {
     /// - Returns: Words that may continue a sentence.
     func undo(current: Int?) -> String {
         if past != nil { return "choose another generation: kopslite log \(clusterName)" }
-        guard let current else { return "undo the change with kopslite replace -f FILE, with the previous spec" }
+        guard let current else { return "undo the change with kopslite replace --force -f FILE, with the previous spec" }
         return "undo the change with \(revert(to: current))"
     }
 

@@ -83,7 +83,7 @@ public enum KeyringError: Error, Sendable, Equatable, CustomStringConvertible {
         case .missing:
             "pass the file it is kept in with --keyring FILE or KOPSLITE_KEYRING, or restore it from a copy: machines"
                 + " do not have it, and without it nothing new can be published"
-        case .unmade(let cluster): "create it with kopslite update cluster \(cluster) --yes"
+        case .unmade(let cluster): "create it, without creating machines: kopslite update cluster \(cluster) --target store --yes"
         case .damaged: "restore it from a copy; without it nothing can be published that machines accept"
         case .foreign: "pass this cluster's keyring with --keyring FILE or KOPSLITE_KEYRING"
         case .unopened: "write the secret again, or use the key it was sealed to"
