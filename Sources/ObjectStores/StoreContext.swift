@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
 public import HTTP
+import StateStore
 
 /// The dependencies of a store that is accessed over the network.
 public struct StoreContext: Sendable {
@@ -12,6 +14,8 @@ public struct StoreContext: Sendable {
     public var now: @Sendable () -> Date
     /// The clock for delays between attempts.
     public var clock: any Clock<Duration>
+    /// Whether a bucket on another machine may be reached without TLS; machines use the URL that an operator chose.
+    public var allowsPlainHTTP = true
 
     /// Creates a context from its parts.
     public init(
@@ -28,6 +32,21 @@ public struct StoreContext: Sendable {
 
     /// The context of this process; all stores share its connections.
     public static let live = StoreContext(http: CurlClient(), environment: ProcessInfo.processInfo.environment)
+
+    /// Refuses an endpoint without TLS, unless it is on this machine or allowed.
+    func requireTLS(of endpoint: String?, in url: String) throws(StoreError) {
+        guard !allowsPlainHTTP, let endpoint, !endpoint.hasPrefix("https://") else { return }
+        var host = endpoint.dropFirst("http://".count)
+        if let colon = host.lastIndex(of: ":"), UInt16(host[colon...].dropFirst()) != nil { host = host[..<colon] }
+        if ["localhost", "[::1]"].contains(host) || host.hasPrefix("127.") && IPv4Address(String(host)) != nil {
+            return
+        }
+        throw .badURL(
+            url,
+            reason: "uses \(endpoint), where anybody on the network can read and change the state; use https, or"
+                + " export KOPSLITE_ALLOW_HTTP=1"
+        )
+    }
 
     /// The first of the variables that is set and not empty.
     func variable(_ names: String...) -> String? {

@@ -17,6 +17,7 @@ struct GCSLocation: Sendable, Equatable {
             return text.hasSuffix("/") ? String(text.dropLast()) : text
         }
         guard !bucket.contains(":") else { throw .badURL(url, reason: "does not contain a valid bucket name") }
+        try context.requireTLS(of: endpoint, in: url)
     }
 
     var url: String {

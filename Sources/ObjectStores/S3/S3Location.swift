@@ -53,6 +53,7 @@ struct S3Location: Sendable, Equatable {
         kmsKey = parts.query["kms-key"]
         acl = parts.query["acl"] ?? context.variable("KOPS_STATE_S3_ACL")
         requesterPays = try Self.value(parts.query["requester"], "requester", of: ["yes", "no"], url) == "yes"
+        try context.requireTLS(of: endpoint, in: url)
     }
 
     /// The complete URL, including options from the environment.

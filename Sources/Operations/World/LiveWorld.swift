@@ -30,10 +30,15 @@ public struct LiveWorld: World {
 
     /// Opens a directory or bucket; a credentials file hides the operator's own credentials.
     public func store(at url: String, credentialsFile: String?) throws -> any StateStore {
-        guard let credentialsFile else { return try openStore(url) }
-        var environment = environment.filter { !$0.key.hasPrefix("AWS_") || $0.key.hasPrefix("AWS_ENDPOINT_URL") }
-        environment["KOPSLITE_CREDENTIALS"] = credentialsFile
-        return try openStore(url, context: StoreContext(http: StoreContext.live.http, environment: environment))
+        var context = StoreContext.live
+        context.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
+        if let credentialsFile {
+            context.environment = environment.filter {
+                !$0.key.hasPrefix("AWS_") || $0.key.hasPrefix("AWS_ENDPOINT_URL")
+            }
+            context.environment["KOPSLITE_CREDENTIALS"] = credentialsFile
+        }
+        return try openStore(url, context: context)
     }
 
     /// One of the supported clouds.

@@ -200,6 +200,19 @@ import Testing
         #expect(error.map { "\($0)".contains("hunter2") } == false, "the password is not in the message")
     }
 
+    @Test(arguments: [
+        ("https://example.com", true), ("http://127.0.0.1:9000", true), ("http://localhost", true),
+        ("http://10.0.0.1:9000", false), ("http://127.0.0.1.example.com", false),
+    ])
+    func plainHTTPStaysOnThisMachine(_ endpoint: String, _ isAllowed: Bool) {
+        var context = StoreContext.live
+        context.allowsPlainHTTP = false
+        for scheme in ["s3", "gs"] {
+            let store = try? openStore("\(scheme)://bucket?endpoint=\(endpoint)", context: context)
+            #expect((store != nil) == isAllowed)
+        }
+    }
+
     @Test(arguments: Seeded.seeds(30)) func noDocumentTrapsTheReader(_ seed: UInt64) throws {
         var random = Seeded(seed)
         let good = Array(
