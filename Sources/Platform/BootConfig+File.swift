@@ -36,5 +36,6 @@ extension BootConfig {
             address: identity.address,
             trust: boot.trust
         )
+        minimumGeneration = boot.minimumGeneration
     }
 }

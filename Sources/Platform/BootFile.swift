@@ -14,6 +14,7 @@ public struct BootFile: Codable, Sendable, Equatable {
     var clusterName: String
     var instanceGroup: String
     var trust: [TrustedKey]
+    var minimumGeneration: Int?
     /// `nil` means metal, which reads the next two fields.
     var platform: PlatformName?
     var instance: String?
@@ -25,13 +26,15 @@ public struct BootFile: Codable, Sendable, Equatable {
         clusterName: String,
         instanceGroup: String,
         platform: PlatformName,
-        trust: [TrustedKey]
+        trust: [TrustedKey],
+        minimumGeneration: Int? = nil
     ) {
         self.store = store
         self.clusterName = clusterName
         self.instanceGroup = instanceGroup
         self.platform = platform
         self.trust = trust
+        self.minimumGeneration = minimumGeneration
     }
 
     func machinePlatform(on node: any NodeReader) -> any MachinePlatform {

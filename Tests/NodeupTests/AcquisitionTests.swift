@@ -18,7 +18,7 @@ import Testing
     struct Scene: Sendable {
         let store = MemoryStore()
         let keyring: Keyring
-        let boot: BootConfig
+        var boot: BootConfig
         let layout: ClusterLayout
         let fixture: Fixture
 
@@ -226,6 +226,14 @@ import Testing
         let sealed = try await scene.acquire().inputs
         try await scene.store.write(head.bytes, to: try scene.layout.head(), when: .always)
         #expect(await code { try await scene.acquire(sealed) } == "generation-older")
+    }
+
+    @Test func aNewMachineFollowsNothingFromBeforeItsLaunch() async throws {
+        var scene = try await Scene()
+        scene.boot.minimumGeneration = 2
+        #expect(await code { try await scene.acquire() } == "generation-older")
+        try await scene.publish(scene.fixture.inputs.config)
+        #expect(try await scene.acquire().inputs.followed.number == 2)
     }
 
     @Test func anExpiredKeyIsRefused() async throws {

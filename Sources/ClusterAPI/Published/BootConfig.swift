@@ -16,6 +16,8 @@ public struct BootConfig: Codable, Sendable, Equatable {
     public var address: String
     /// The keys trusted to sign the first head; each generation names those for the next.
     public var trust: [TrustedKey]
+    /// The generation that was current when the machine was launched; it follows no older one.
+    public var minimumGeneration: Int?
 
     /// Where user-data writes the file.
     public static let path = "/etc/kopslite/boot.json"

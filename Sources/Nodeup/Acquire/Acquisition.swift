@@ -68,6 +68,9 @@ struct Acquisition {
         let trust = HeadTrust(followed?.trust ?? boot.trust, now: now)
         let generation = try await GenerationReader(store: store, layout: layout, trust: trust)
             .current(after: followed)
+        if let minimum = boot.minimumGeneration, generation.number < minimum {
+            throw GenerationError.older(cluster: boot.clusterName, found: generation.number, required: minimum)
+        }
         let config: NodeConfig = try await decode(generation.object(named: "nodes/\(boot.instanceGroup).json"))
         guard config.clusterName == boot.clusterName, config.instanceGroup == boot.instanceGroup else {
             throw Failure(
