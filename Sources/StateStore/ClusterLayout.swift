@@ -63,6 +63,8 @@ public struct ClusterLayout: Sendable, Equatable {
                 + name.split(separator: "/").map(String.init)
         )
     }
+    /// The public parts of all keysets.
+    public func keysets() throws(StoreError) -> StoreKey { try key("pki") }
     /// A keyset's public certificates.
     public func keyset(_ name: String) throws(StoreError) -> StoreKey { try key("pki", name + ".json") }
     /// The keys trusted to sign heads, for operators without the keyring.
@@ -90,6 +92,8 @@ public struct ClusterLayout: Sendable, Equatable {
     public func drift(on instance: String) throws(StoreError) -> StoreKey { try status(of: "drift", on: instance) }
     /// The addresses of the API servers: one object, so that workers need not list.
     public func endpoints() throws(StoreError) -> StoreKey { try key("discovery", "api.json") }
+    /// Everything of all etcd clusters.
+    public func etcd() throws(StoreError) -> StoreKey { try key("etcd") }
     /// An object that the machines of an etcd cluster share, such as `identity.json` or `reports/a.json`.
     public func etcdRegister(_ etcdCluster: String, _ path: String) throws(StoreError) -> StoreKey {
         try StoreKey(parts: [clusterName, "etcd", etcdCluster] + path.split(separator: "/").map(String.init))

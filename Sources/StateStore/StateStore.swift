@@ -67,6 +67,16 @@ public struct StoredObject: Sendable, Equatable {
     public let bytes: [UInt8]
     /// The version of these bytes.
     public let version: ObjectVersion
+    /// Whether an ``AuthenticatedStore`` has withheld the bytes.
+    public private(set) var isRejected = false
+
+    /// Why an object was rejected, for messages.
+    public static let rejection = "it was not written with this cluster's keyring"
+
+    init(rejected version: ObjectVersion) {
+        self.init(bytes: [], version: version)
+        isRejected = true
+    }
 
     /// Creates an object from its parts.
     public init(bytes: [UInt8], version: ObjectVersion) {

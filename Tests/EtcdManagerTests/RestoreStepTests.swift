@@ -41,6 +41,22 @@ import Testing
         return try #require(step.record(after: record, token: 1))
     }
 
+    @Test func anAbandonedCommandIsNotCarriedOutAgain() throws {
+        var (restore, abandon) = (Self.first, OperatorCommand(id: "2", restore: nil))
+        (restore.number, abandon.number) = (1, 2)
+        let record = try Self.after(Self.after(Self.record(), restore), abandon)
+        #expect(record.operation == nil && Self.next(record, restore) != .beginRestore(restore))
+    }
+
+    @Test func aCommandForEarlierDataIsNotCarriedOutAgain() {
+        var record = Self.record()
+        var command = Self.first
+        command.epoch = record.epoch
+        #expect(Self.next(record, command) == .beginRestore(command))
+        record.epoch += 1
+        #expect(Self.next(record, command) != .beginRestore(command))
+    }
+
     /// One machine is gone and will never stop, but the first command does not say so.
     @Test func whoWasForgottenCanBeStatedLostLater() throws {
         var record = try Self.after(Self.record(), Self.first)

@@ -16,7 +16,7 @@ import Testing
     /// A cluster whose etcd was started some seconds ago.
     static func begun(ago age: Double = 600) async throws -> (bench: Bench, place: EtcdPlace) {
         let bench = try await Bench.withCluster()
-        let place = EtcdPlace(Self.cluster, "main", in: bench.store)
+        let place = EtcdPlace(Self.cluster, "main", in: bench.authenticated)
         let begun = Self.now.addingTimeInterval(-age).formatted(.iso8601)
         let record = ClusterRecord(
             clusterName: Self.cluster,

@@ -35,7 +35,7 @@ struct EtcdScene {
         }
     }
 
-    func place(_ etcdCluster: String) -> EtcdPlace { EtcdPlace(Self.cluster, etcdCluster, in: bench.store) }
+    func place(_ etcdCluster: String) -> EtcdPlace { EtcdPlace(Self.cluster, etcdCluster, in: bench.authenticated) }
 
     private func begin(_ place: EtcdPlace) async throws {
         var record = ClusterRecord(

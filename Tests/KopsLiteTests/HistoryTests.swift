@@ -17,7 +17,7 @@ import Testing
         let generation = try await reader.current()
         #expect(generation.manifest.author == "test@host")
         #expect(
-            try await generation.object(named: "spec/cluster.json") == bench.store.read(layout.cluster())?.bytes
+            try await generation.object(named: "spec/cluster.json") == bench.authenticated.read(layout.cluster())?.bytes
         )
         let lock = try await JSONDecoder().decode(
             AssetLock.self,

@@ -70,9 +70,10 @@ import Testing
         await bench.store.remove(spec, when: .always)
         await bench.store.remove(try StoreKey("\(Self.name)/generations/2/manifest.json"), when: .always)
         let notes = await bench.run(Self.update).notes
-        #expect(Remedy.commands(in: notes).isEmpty && notes.contains("generations/N/objects/spec"), "\(notes)")
+        #expect(notes.contains("generations/N/objects/spec"), "\(notes)")
         let older = try await bench.store.read(StoreKey("\(Self.name)/generations/1/objects/spec/cluster.json"))
-        try await bench.store.write(older?.bytes ?? [], to: spec, when: .absent)
+        bench.files["FILE"] = String(decoding: older?.bytes ?? [], as: UTF8.self)
+        try await bench.succeed(PrintedHint.command("replace", in: notes))
         try await bench.obey(Self.update)
         try await expectSound(bench, &machine, "spec and generation")
     }
@@ -242,8 +243,8 @@ import Testing
             try await bench.obey(hint)
         }
         #expect(await !bench.run("validate cluster \(Self.name)").output.contains("Store"))
-        // Without the list of trusted keys nothing can be verified, which must be reported too.
-        await bench.store.remove(try layout.trust(), when: .always)
+        // Without any trusted keys nothing can be verified, which must be reported too.
+        for key in [try layout.trust(), try layout.keyring()] { await bench.store.remove(key, when: .always) }
         #expect(await bench.run("validate cluster \(Self.name)").output.contains("Store"))
     }
 

@@ -97,7 +97,7 @@ private let create =
                 try await $0.succeed("create -f FILE", update)
                 try await $0.lose("head", "spec/instancegroups/extra.json")
             },
-            .remedy(update, says: "with the previous spec", run: "replace -f") {
+            .remedy(update, says: "with the previous spec", run: "replace --force") {
                 let previous = try await $0.succeed("\(create) --dry-run -o yaml")
                 $0.files["FILE"] = previous
                 try await $0.edit("all", "nonMasqueradeCIDR: 100.64.0.0/10", "nonMasqueradeCIDR: 10.128.0.0/10")
@@ -167,7 +167,7 @@ private let create =
                 $0.files["FILE"] = "{\"keysets\": {}}"
                 try await $0.lose(sealed)
             },
-            .remedy("log \(cluster)", says: "not a list of keys", run: "update") {
+            .remedy("log \(cluster) --keyring /nonexistent", says: "not a list of keys", run: "update") {
                 try await $0.store.write([0x7B], to: StoreKey("\(cluster)/pki/signing.json"), when: .always)
             },
         ]

@@ -36,6 +36,8 @@ actor TestCloud: MachineControl {
     private(set) var looks = 0
     /// Whether the cloud creates and deletes machines as requested.
     private let isReal: Bool
+    /// The user-data of the machine that was launched last.
+    private(set) var userData = ""
     private(set) var deleted: [String] = []
     /// The output of commands, by machine and command line.
     private let outputs: [String: [UInt8]]
@@ -101,6 +103,7 @@ actor TestCloud: MachineControl {
             log.append(change.description)
             machines.removeAll { $0.name == change.name }
             guard let wanted = desired.machines.first(where: { $0.name == change.name }) else { continue }
+            userData = wanted.userData
             machines.append(
                 CloudInventory.Machine(
                     name: wanted.name,
@@ -245,6 +248,9 @@ struct Bench: World {
         let code = await Runner(context: context).run(arguments)
         return Result(code: code, output: transcript.output, notes: transcript.notes)
     }
+
+    /// The store as somebody with the keyring uses it.
+    var authenticated: any StateStore { ClusterRepository(store: store).store }
 
     var http: any HTTPClient { fileRepository }
 

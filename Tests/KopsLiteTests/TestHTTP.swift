@@ -7,6 +7,8 @@ struct RepositoryHTTP: HTTPClient {
     static let url = "http://10.0.0.1/files"
     /// The URLs that were asked for.
     var requests = Bench.Recorder()
+    /// The name of a file that somebody has replaced, along with its digest.
+    var replaced: String?
 
     func send(_ request: HTTPRequest) throws -> HTTPResponse {
         requests.add(request.url)
@@ -14,7 +16,8 @@ struct RepositoryHTTP: HTTPClient {
             return HTTPResponse(status: 404)
         }
         // Any digest will do, as long as it differs for each path.
-        let digest = ObjectVersion.digest(of: Array(request.url.utf8)).text
+        let isReplaced = replaced.map { request.url.hasSuffix("/\($0).sha256") } ?? false
+        let digest = ObjectVersion.digest(of: isReplaced ? [] : Array(request.url.utf8)).text
         return HTTPResponse(status: 200, body: request.decompresses ? Array("\(digest)\n".utf8) : [0x1F, 0x8B, 8, 0])
     }
 }

@@ -114,7 +114,7 @@ extension EtcdSite {
             code: "etcd-record-missing",
             "the store has no record of etcd \(etcdCluster)",
             hint: "the leader writes it before etcd first starts; see what that is waiting for: kopslite watch cluster"
- + " \(clusterName); without Kubernetes, see the log of protokube"
+                + " \(clusterName); without Kubernetes, see the log of protokube"
         )
     }
 

@@ -14,9 +14,10 @@ extension LeaderStep {
             if case .restore(let before)? = record.operation { restore.served = before.served }
             record.operation = .restore(restore)
             record.refusal = nil
+            record.commandNumber = command.number
         case .refuseRestore(let command, let reason):
             guard let backup = command.restore else { return nil }
-            record.lastCommand = command.id
+            (record.lastCommand, record.commandNumber) = (command.id, command.number)
             record.refusal = RestoreRefusal(command: command.id, backup: backup, reason: reason)
             // A record that was rebuilt for a restore has nothing to fall back on, so it waits for another command.
             if case .restore(var restore)? = record.operation, restore.isTried == false {
@@ -24,7 +25,7 @@ extension LeaderStep {
                 record.operation = .restore(restore)
             }
         case .abandonRestore(let command):
-            record.lastCommand = command.id
+            (record.lastCommand, record.commandNumber) = (command.id, command.number)
             if case .restore(let restore)? = record.operation, restore.founder == nil, restore.served == record.epoch,
                 !record.isRebuilt
             {

@@ -69,9 +69,14 @@ public enum LeaderStep: Sendable, Equatable {
 
     private static func next(_ command: OperatorCommand, _ record: ClusterRecord) -> LeaderStep? {
         guard command.id != record.lastCommand, command.id != record.refusal?.command else { return nil }
+        if let number = command.number, let last = record.commandNumber, number < last { return nil }
         if case .restore(let restore)? = record.operation {
             let serves = restore.founder.map { record.members[$0]?.state == .voter } ?? false
-            guard command.id != restore.command, !serves else { return nil }
+            guard command.id != restore.command, !serves, command.epoch ?? .max >= restore.served ?? 0 else {
+                return nil
+            }
+        } else if let epoch = command.epoch, epoch < record.epoch {
+            return nil
         }
         return command.restore == nil ? .abandonRestore(command) : .beginRestore(command)
     }

@@ -30,6 +30,8 @@ public struct ClusterRecord: Codable, Sendable, Equatable {
     public var operation: Operation?
     /// The last operator command that was carried out or refused.
     public var lastCommand: String?
+    /// The number of the last command that was taken up.
+    public var commandNumber: Int?
     /// The last refused restore, unless another one was started since.
     public var refusal: RestoreRefusal?
 

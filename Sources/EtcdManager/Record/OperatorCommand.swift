@@ -14,6 +14,10 @@ public struct OperatorCommand: Codable, Sendable, Equatable {
     public var lost: [String]
     /// Whether the operator wants the newest data there is, rather than this very backup.
     public var isNewest: Bool?
+    /// The epoch of the data that the operator meant to replace, so that the command cannot be replayed later.
+    public var epoch: Int?
+    /// Counts commands, so that one that was abandoned or replaced cannot be replayed either.
+    public var number: Int?
 
     /// Creates a command.
     public init(id: String, restore: String?, lost: [String] = [], isNewest: Bool? = nil) {

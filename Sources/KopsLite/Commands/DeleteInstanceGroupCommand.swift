@@ -24,6 +24,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
     @Flag(name: [.short, .long], help: "Delete the instance groups.")
     var yes = false
     @OptionGroup var scope: TargetOption
+    @OptionGroup var digests: DigestOption
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
@@ -32,6 +33,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
         case .specs(let changes): try await undeclare(changes, in: repository, context.console)
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
+            request.acceptsNewDigests = digests.acceptNewDigests
             try await context.update(request, isConfirmed: yes)
         }
     }

@@ -89,6 +89,11 @@ struct ReplacementOption: ParsableArguments {
     var byReplacement = false
 }
 
+struct DigestOption: ParsableArguments {
+    @Flag(help: "Publish files even if their digests have changed in the file repository.")
+    var acceptNewDigests = false
+}
+
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
     case table
     case yaml

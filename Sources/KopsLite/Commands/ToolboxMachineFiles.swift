@@ -56,7 +56,7 @@ struct ToolboxBootConfig: ContextCommand {
         let name = try nameOption.resolve(clusterName, in: context)
         let cluster = try await repository.resolved(name)
         try check(in: cluster)
-        let boot = BootConfig(
+        var boot = BootConfig(
             store: repository.store.url,
             clusterName: name,
             instanceGroup: group,
@@ -64,6 +64,7 @@ struct ToolboxBootConfig: ContextCommand {
             address: address,
             trust: try await repository.keyringPlace(of: name).existing().trust
         )
+        boot.minimumGeneration = try await repository.generations(of: name).head()?.head.generation
         try ObjectPrinter(console: context.console).value(boot, format: .json)
     }
 

@@ -26,6 +26,7 @@ struct UpdateClusterCommand: ContextCommand {
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
     var wait: DurationArgument?
     @OptionGroup var replacement: ReplacementOption
+    @OptionGroup var digests: DigestOption
 
     func validate() throws {
         if wait != nil, !yes { throw ValidationError("--wait requires --yes") }
@@ -37,6 +38,7 @@ struct UpdateClusterCommand: ContextCommand {
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.isByReplacement = replacement.byReplacement
+        request.acceptsNewDigests = digests.acceptNewDigests
         try await context.update(request, isConfirmed: yes)
         guard let wait else { return }
         let head = try await FollowProgress.wait(for: cluster, in: repository, within: wait.duration, context.world) {

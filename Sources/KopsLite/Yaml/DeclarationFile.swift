@@ -89,7 +89,8 @@ struct DeclarationFile {
 
     /// Checks specs together with those of the same cluster in the store.
     func check(_ declaration: Declaration, in repository: ClusterRepository) async throws {
-        let stored = try await repository.cluster(declaration.clusterName)
+        // What is replaced is not parsed, so that a damaged spec can be.
+        let stored = declaration.cluster == nil ? try await repository.cluster(declaration.clusterName) : nil
         guard let cluster = declaration.cluster ?? stored else {
             throw CommandFailure(
                 "\(file): there is no cluster \(declaration.clusterName) in \(repository.store.url)",
@@ -98,9 +99,10 @@ struct DeclarationFile {
         }
         // The specs of planned clouds are kept until a version supports them.
         if CloudCatalog.isPlanned(cluster.spec.cloudProvider) { return }
-        let own = declaration.groups
-        let others = stored == nil ? [] : try await repository.groups(of: declaration.clusterName)
-        let groups = own + others.filter { other in !own.contains { $0.metadata.name == other.metadata.name } }
+        var groups = declaration.groups
+        if try await repository.hasSpec(declaration.clusterName) {
+            groups += try await repository.groups(of: declaration.clusterName, except: groups.map(\.metadata.name))
+        }
         let check = ClusterCheck(cluster: cluster, groups: groups, store: repository.store.url)
         // A cluster may be created before its groups.
         let errors = (groups.isEmpty ? check.separate() : check.all()) + declaration.others.compactMap(Self.refusal)

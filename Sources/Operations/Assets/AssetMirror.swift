@@ -63,9 +63,16 @@ struct AssetMirror {
 }
 
 extension AssetLock {
-    /// Every file a cluster's machines download, as its file repository has them now.
-    package static func resolve(for cluster: ResolvedCluster, in world: any World) async throws -> AssetLock {
-        try await AssetInventory(cluster: cluster, http: world.http).lock()
+    /// Every file a cluster's machines download, as its file repository has them now; throws if any has changed.
+    package static func resolve(
+        for cluster: ResolvedCluster,
+        of repository: ClusterRepository,
+        in world: any World
+    ) async throws -> AssetLock {
+        let lock = try await AssetInventory(cluster: cluster, http: world.http).lock()
+        let commands = UpdateCommands(clusterName: cluster.name, leavesMachines: true)
+        try await DigestCheck(lock: lock, commands: commands).run(in: repository)
+        return lock
     }
 
     /// Copies the files to the store at a URL, reporting each.

@@ -6,15 +6,17 @@ public import StateStore
 
 /// The clusters in a state store: their specs, keys and generations.
 public struct ClusterRepository: Sendable {
-    /// Where everything is kept.
-    public let store: any StateStore
-    /// The keyring file, or a directory of keyrings; `nil` if they are in the store.
-    var keyringFile: String?
+    let authenticated: AuthenticatedStore<OperatorKeys>
+    /// Where everything is kept; if a cluster's keyring is at hand, only its authentic objects can be read.
+    public var store: any StateStore { authenticated }
 
     /// Opens the clusters in a store; their keyrings are there too, unless a file or directory is given.
+    ///
+    /// The ``store`` of another repository keeps its keyrings.
     public init(store: any StateStore, keyringFile: String? = nil) {
-        self.store = store
-        self.keyringFile = keyringFile
+        authenticated =
+            store as? AuthenticatedStore<OperatorKeys>
+            ?? AuthenticatedStore(store, keys: OperatorKeys(store: store, keyringFile: keyringFile))
     }
 
     /// The names of all clusters, sorted; a cluster exists once its own object does, and as long as its head does.
@@ -31,6 +33,11 @@ public struct ClusterRepository: Sendable {
         return try reading(key) { () throws(SpecError) in try Cluster(document: document) }
     }
 
+    /// Whether a cluster has a spec, even a damaged one.
+    package func hasSpec(_ name: String) async throws -> Bool {
+        try await store.read(ClusterLayout(clusterName: name).cluster()) != nil
+    }
+
     /// A cluster that has to exist.
     public func existing(_ name: String) async throws -> Cluster {
         if let cluster = try await cluster(name) { return cluster }
@@ -44,83 +51,17 @@ public struct ClusterRepository: Sendable {
         )
     }
 
-    /// Throws if machines still run the cluster, whose spec then was lost, not deleted.
-    func refuseLostDeclaration(of name: String) async throws {
-        guard let number = try await headNumber(of: name) else { return try await refuseLostCluster(name) }
-        throw CommandFailure(
-            "the spec of \(name) is missing from \(store.url), but its machines still run generation \(number)",
-            remedy: await bringingBack(number, of: name)
-        )
-    }
-
-    /// Throws if there are traces of a cluster that was published, although neither its spec nor its head is left.
-    private func refuseLostCluster(_ name: String) async throws {
-        let layout = ClusterLayout(clusterName: name)
-        let traces = [try layout.generations(), try layout.statuses(), try layout.secrets(for: .controlPlane)]
-        for trace in traces {
-            guard try await !store.list(trace).isEmpty else { continue }
-            throw CommandFailure(
-                reasons: [
-                    "the store has lost spec/cluster.json and head of \(name), but not \(trace): its machines may still be running"
-                ],
-                details: [
-                    "restore \(store.url)/\(name)/head from a backup or an older version of the object; to restore the rest then:"
-                        + " kopslite validate cluster \(name)",
-                    "only if the cluster is really gone: kopslite delete cluster \(name) --yes, which deletes its machines,"
-                        + " volumes and backups as well",
-                ]
-            )
-        }
-    }
-
-    /// The number of the current generation; `nil` if none was ever published.
-    private func headNumber(of name: String) async throws -> Int? {
-        do {
-            return try await generations(of: name).head()?.head.generation
-        } catch {
-            throw CommandFailure(
-                reasons: [
-                    "the spec of \(name) is missing from \(store.url), and it is unknown which generation its machines"
-                        + " run"
-                ]
-                    + CommandFailure.lines(of: error),
-                details: ["restore the objects below \(store.url)/\(name) from a backup of the store"]
-            )
-        }
-    }
-
-    /// Throws if a published instance group has no spec: it was lost, since deleting a group publishes a generation
-    /// without it.
-    private func refuseLostGroup(besides groups: [InstanceGroup], of name: String) async throws {
-        guard let current = try? await generations(of: name).current() else { return }
-        let there = Set(groups.map { "spec/instancegroups/\($0.metadata.name).json" })
-        let followed = current.manifest.objects.keys.filter { $0.hasPrefix("spec/instancegroups/") }
-        guard let lost = Set(followed).subtracting(there).min()?.split(separator: "/").last else { return }
-        throw CommandFailure(
-            "the spec of instance group \(lost.dropLast(".json".count)) of \(name) is missing from \(store.url), but"
-                + " its machines still use it",
-            remedy: await bringingBack(current.number, of: name)
-                + "; delete the group afterwards if you no longer need it"
-        )
-    }
-
-    /// Going back needs the generation's copy of the specs; without it, `revert` and `update` would refer to each other.
-    private func bringingBack(_ number: Int, of name: String) async -> String {
-        guard (try? await PastGeneration(generations(of: name).current())) != nil else {
-            return "generation \(number) is damaged too, so restore \(store.url)/\(name)/spec from a backup of the"
-                + " store, or review and copy what an older generation has in generations/N/objects/spec"
-        }
-        return "restore it with kopslite revert \(number) --name \(name) --yes"
-    }
-
     package func noClusters() -> CommandFailure {
         CommandFailure("no clusters found in \(store.url)", remedy: "create one with kopslite create cluster NAME")
     }
 
-    /// A cluster's instance groups, sorted by name.
-    public func groups(of name: String) async throws -> [InstanceGroup] {
+    /// A cluster's instance groups, sorted by name; those to be `replaced` are not read.
+    public func groups(of name: String, except replaced: [String] = []) async throws -> [InstanceGroup] {
         var groups: [InstanceGroup] = []
-        for (key, object) in try await store.read(store.list(ClusterLayout(clusterName: name).instanceGroups())) {
+        let layout = ClusterLayout(clusterName: name)
+        let skipped = replaced.compactMap { try? layout.instanceGroup($0) }
+        for (key, object) in try await store.read(store.list(layout.instanceGroups()).filter { !skipped.contains($0) })
+        {
             let document = try await document(in: object, at: key)
             groups.append(try reading(key) { () throws(SpecError) in try InstanceGroup(document: document) })
         }
@@ -147,6 +88,15 @@ public struct ClusterRepository: Sendable {
         return objects
     }
 
+    /// The same specs, to be published.
+    ///
+    /// - Throws: ``Failure`` `object-forged`.
+    func authenticSpecs(_ name: String) async throws -> [String: StoredObject] {
+        let specs = try await declared(name)
+        guard let forged = specs.filter({ $1.isRejected }).keys.min() else { return specs }
+        throw Failure(rejecting: try StoreKey("\(name)/\(forged)"), in: store)
+    }
+
     /// Removes every object, the cluster's own last, so that an interrupted deletion can be repeated.
     package func forget(_ name: String) async throws {
         let layout = ClusterLayout(clusterName: name)
@@ -159,7 +109,7 @@ public struct ClusterRepository: Sendable {
     }
 
     package func keyringPlace(of name: String) -> KeyringLocation {
-        KeyringLocation(file: keyringFile, store: store, layout: ClusterLayout(clusterName: name))
+        authenticated.keys.location(of: name)
     }
 
     /// A cluster's secrets, opened with its keyring.
@@ -171,9 +121,12 @@ public struct ClusterRepository: Sendable {
         )
     }
 
-    /// A cluster's generations, verified with the trusted keys in the store.
+    /// A cluster's generations, verified with its keyring; without that, with the trusted keys in the store.
     package func generations(of name: String) async throws -> GenerationReader {
         let layout = ClusterLayout(clusterName: name)
+        if let keyring = try await keyringPlace(of: name).available() {
+            return GenerationReader(store: store, layout: layout, trust: HeadTrust(keyring.trust))
+        }
         let key = try layout.trust()
         var trust: [TrustedKey] = []
         if let object = try await store.read(key) {
@@ -197,10 +150,11 @@ public struct ClusterRepository: Sendable {
         if let document = try? JSONValue(parsing: object.bytes) { return document }
         let name = key.parts[0]
         guard let number = try? await generations(of: name).head()?.head.generation else {
+            if object.isRejected { throw Failure(rejecting: key, in: store) }
             throw StoreError.corrupt(key: key.description, reason: "it is not JSON")
         }
         throw CommandFailure(
-            "\(store.url)/\(key) is damaged: it is not JSON",
+            "\(store.url)/\(key) is damaged: \(object.isRejected ? StoredObject.rejection : "it is not JSON")",
             remedy: await bringingBack(number, of: name)
         )
     }

@@ -18,7 +18,7 @@ package enum GroupDeletion {
         _ world: any World
     ) async throws -> GroupDeletion {
         let name = cluster.metadata.name
-        let before = try await repository.declared(name)
+        let before = try await repository.authenticSpecs(name)
         let followed = try await existing(name, cluster, in: repository, world)
         let removal = GroupRemoval(
             cluster: cluster,

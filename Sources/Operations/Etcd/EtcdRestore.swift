@@ -64,12 +64,13 @@ package struct EtcdRestore {
 
     /// Starts the restore, which the machines then carry out.
     package func apply(_ plan: RestorePlan) async throws {
-        let command = OperatorCommand(
+        var command = OperatorCommand(
             id: id(of: plan.chosen.name),
             restore: plan.chosen.name.description,
             lost: plan.lost,
             isNewest: plan.isNewest
         )
+        command.epoch = plan.record?.epoch
         if plan.record == nil {
             try await rebuild(
                 plan.chosen,
@@ -120,6 +121,9 @@ package struct EtcdRestore {
 
     private func give(_ command: OperatorCommand) async throws {
         let held = try await place.registers.readReplaceable(.command)
+        let last = try await place.registers.readReplaceable(.record).value?.commandNumber
+        var command = command
+        command.number = max(last ?? 0, held.value?.number ?? 0) + 1
         try await place.registers.write(command, to: .command, replacing: held.version)
     }
 

@@ -80,7 +80,9 @@ struct PastGeneration: Sendable {
                 continue
             }
             together[name] = object.bytes
-            guard (try? await Self.resolved(together, cluster, store: repository.store.url)) == nil else { continue }
+            if !object.isRejected, (try? await Self.resolved(together, cluster, store: repository.store.url)) != nil {
+                continue
+            }
             together[name] = nil
             obsolete.insert(name)
             unpublished.append(name)

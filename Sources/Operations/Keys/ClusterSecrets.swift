@@ -113,6 +113,7 @@ package struct ClusterSecrets {
     /// Whether the keyring belongs to another cluster or was replaced: there are secrets, but it opens none of them.
     package func isForeign() async throws -> Bool {
         let mine = try keyring.key(of: .admin).id
+        let store = ClusterRepository(store: store).authenticated.base
         var sealed = 0
         for reader in [SecretReader.controlPlane, .node] {
             for (_, object) in try await store.read(store.list(layout.secrets(for: reader))) {
@@ -160,6 +161,10 @@ package struct ClusterSecrets {
         for role in InstanceRole.allCases {
             keys.secrets[role] = try await secrets.files(for: SecretReader(role))
             keys.secretDigests[role] = try await secrets.digests(for: SecretReader(role))
+            for name in keys.secrets[role] ?? [] {
+                let place = try layout.secret(SecretStore.fileName(name), for: SecretReader(role))
+                if try await store.read(place)?.isRejected == true { throw Failure(rejecting: place, in: store) }
+            }
         }
         for name in KeysetName.controlPlane {
             let keyset = try await keyset(name).keyset

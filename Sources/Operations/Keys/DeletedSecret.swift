@@ -17,7 +17,7 @@ struct DeletedSecret {
         get throws { try ClusterLayout(clusterName: cluster).secret("deleted-\(secret)", for: .admin) }
     }
 
-    func note() async throws { try await store.write(Array("{}".utf8), to: key, when: .always) }
+    func note() async throws { try await store.write(Array(#"{"deleted" : true}"#.utf8), to: key, when: .always) }
 
     func forget() async throws {
         if let found = try await store.read(key) { try await store.remove(key, when: .version(found.version)) }
@@ -32,7 +32,9 @@ struct DeletedSecret {
     ) async throws {
         for config in current?.nodes.values.sorted(by: { $0.instanceGroup < $1.instanceGroup }) ?? [] {
             for secret in config.secrets where left[config.role]?.contains(secret) != true {
-                guard try await store.read(DeletedSecret(secret, of: cluster, in: store).key) == nil else { continue }
+                guard try await store.read(DeletedSecret(secret, of: cluster, in: store).key)?.isRejected ?? true else {
+                    continue
+                }
                 // It may have been given to machines of another role instead.
                 guard !left.values.contains(where: { $0.contains(secret) }) else { continue }
                 throw Failure(

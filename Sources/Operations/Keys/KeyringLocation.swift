@@ -36,6 +36,17 @@ package struct KeyringLocation: Sendable {
         try await store.list(layout.root()).allSatisfy { $0.parts.dropFirst().first == "spec" }
     }
 
+    /// The keyring if it is at hand; commands that only show something work without it.
+    func available() async throws -> Keyring? {
+        do {
+            return try await read()?.keyring
+        } catch is KeyringError {
+            return nil
+        } catch StoreError.refused {
+            return nil
+        }
+    }
+
     private func read() async throws -> Found? {
         if let path {
             return try PrivateFile(path).read().map { bytes in

@@ -30,6 +30,8 @@ struct PrivateFile {
 
     /// Writes the file atomically; `isNew` refuses to replace an existing one.
     func write(_ bytes: [UInt8], isNew: Bool) throws {
+        // Through a link, so that no outdated copy stays behind it.
+        let path = FilePath(URL(fileURLWithPath: path.string).resolvingSymlinksInPath().path)
         let temporary = isNew ? path : FilePath(path.string + ".new")
         do {
             if !isNew { try? FileManager.default.removeItem(atPath: temporary.string) }

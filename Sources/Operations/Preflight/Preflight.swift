@@ -53,7 +53,7 @@ package struct Preflight {
             return RoleStore(store: try world.store(at: repository.store.url, credentialsFile: file), isOwn: true)
         }
         let access = StoreAccess(of: machine.role, in: layout, group: machine.group, instance: machine.name)
-        return RoleStore(store: RestrictedStore(repository.store, to: access), isOwn: false)
+        return RoleStore(store: RestrictedStore(repository.authenticated.base, to: access), isOwn: false)
     }
 
     /// Runs all checks, except those that depend on one that failed.

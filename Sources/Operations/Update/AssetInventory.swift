@@ -39,6 +39,17 @@ struct AssetInventory {
             for name in Set(required.map(\.name) + images.map(\.name)) { entries[name]?.roles.append(role) }
         }
         entries[Self.agent] = try await resolver.resolve(catalogue.agent(Self.agent))
+        let images = Set(entries.values.compactMap(\.image))
+        if let hidden = cluster.groups.flatMap({ preloaded(on: $0.spec.role.role) }).first(where: {
+            !images.contains($0)
+        }) {
+            throw Failure(
+                .permanent,
+                code: "lock-damaged",
+                "\(source.base)/\(AssetLock.objectName) gives the image \(hidden) the name of another file",
+                hint: "build the file repository again"
+            )
+        }
         return AssetLock(assets: entries.values.sorted { $0.name < $1.name })
     }
 

@@ -3,16 +3,9 @@ import ClusterAPI
 import StateStore
 
 extension ClusterRepository {
-    /// Compares the current generation with what machines report; heads are verified with `trust`, or by default with
-    /// the trusted keys in the store.
-    func standing(of name: String, trust: [TrustedKey]? = nil) async throws -> GenerationHealth {
-        let layout = ClusterLayout(clusterName: name)
-        let reader: GenerationReader
-        if let trust {
-            reader = GenerationReader(store: store, layout: layout, trust: HeadTrust(trust))
-        } else {
-            reader = try await generations(of: name)
-        }
+    /// Compares the current generation with what machines report.
+    func standing(of name: String) async throws -> GenerationHealth {
+        let reader = try await generations(of: name)
         let board = try await StatusBoard.read(of: name, in: store)
         var standing = try await reader.standing(followed: board.followed)
         if standing.fault == nil, let number = standing.generation?.number, board.hasOther(generation: number) {

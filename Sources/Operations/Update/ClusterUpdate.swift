@@ -31,12 +31,14 @@ public struct ClusterUpdate: Sendable {
     public func plan() async throws -> UpdatePlan {
         let missing = try await provision.missing()
         let keyring = try await provision.keyring()
-        // The keyring determines which heads are trusted; without one, the list in the store does.
-        let standing = try await repository.standing(of: cluster.name, trust: keyring?.trust)
+        let standing = try await repository.standing(of: cluster.name)
         if let current = standing.generation {
             try await EtcdVersionCheck(cluster: cluster, store: store).run(against: current)
         }
         let lock = if let past = request.past { past.lock } else { try await assets.lock() }
+        if request.past == nil, !request.acceptsNewDigests {
+            try await DigestCheck(lock: lock, commands: commands).run(in: repository)
+        }
         let desired = try await desired(lock, keyring)
         var changes = missing.map { ResourceChange(.create, $0) }
         if let change = try await generationChange(desired.objects, standing, keyring) {
@@ -65,14 +67,15 @@ public struct ClusterUpdate: Sendable {
         for name in plan.missing { progress("create \(name)") }
         let keyring = try await provision.create()
         let desired = plan.missing.isEmpty ? plan.desired : try await desired(plan.lock, keyring)
-        if let generation = try await publish(desired.objects, over: plan.standing, keyring) {
-            progress("publish generation \(generation)")
-        }
+        let published = try await publish(desired.objects, over: plan.standing, keyring)
+        if let published { progress("publish generation \(published)") }
         // If publishing fails, the specs must not change either.
         try await request.past?.declare(cluster.name, in: repository)
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.details.joined())") }
         if request.leavesMachines { return }
-        try await applyCloud(desired.cloud, plan, progress: progress)
+        var cloud = desired.cloud
+        cloud.machines = try machines(plan.lock, keyring, generation: published ?? plan.standing.generation?.number)
+        try await applyCloud(cloud, plan, progress: progress)
     }
 
     package var cluster: ResolvedCluster { request.cluster }
@@ -85,7 +88,7 @@ public struct ClusterUpdate: Sendable {
     private var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
     private var assets: AssetInventory { AssetInventory(cluster: cluster, http: world.http) }
     private var provision: Provision {
-        Provision(store: store, layout: layout, place: repository.keyringPlace(of: cluster.name), now: now)
+        Provision(repository: repository, layout: layout, now: now)
     }
 
     /// The objects for nodes and the resources in the cloud; without a keyring, as far as they do not depend on keys.
@@ -104,22 +107,27 @@ public struct ClusterUpdate: Sendable {
             keys: keys,
             lock: lock
         )
-        let machines = MachineRenderer(
-            cluster: cluster,
-            store: store.url,
-            keyring: keyring,
-            credentials: MachineCredentials(environment: world.environment),
-            nodeup: lock.assets.first { $0.name == AssetInventory.agent }
-        )
         let cloud = DesiredCloud(
             clusterName: cluster.name,
             networkCIDR: cluster.networkCIDR.description,
             store: store.url,
             fileRepository: try assets.repository().base,
-            machines: try machines.all(),
+            machines: try machines(lock, keyring, generation: nil),
             volumes: DesiredVolumes(cluster: cluster).all
         )
         return (try renderer.objects(), cloud)
+    }
+
+    /// The machines; new ones follow nothing older than `generation`, which is known only after publishing.
+    private func machines(_ lock: AssetLock, _ keyring: Keyring?, generation: Int?) throws -> [DesiredMachine] {
+        try MachineRenderer(
+            cluster: cluster,
+            store: store.url,
+            keyring: keyring,
+            credentials: MachineCredentials(environment: world.environment),
+            nodeup: lock.assets.first { $0.name == AssetInventory.agent },
+            generation: generation
+        ).all()
     }
 
     /// What the generation publishes about the keys; empty until all of them exist.
@@ -135,7 +143,7 @@ public struct ClusterUpdate: Sendable {
     private func declared() async throws -> [String: [UInt8]] {
         if let past = request.past { return past.declared }
         if let edit = request.edit { return edit.declared }
-        return try await repository.declared(cluster.name).mapValues(\.bytes)
+        return try await repository.authenticSpecs(cluster.name).mapValues(\.bytes)
     }
 
     /// Whether the specs in the store will change.

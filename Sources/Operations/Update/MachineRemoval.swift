@@ -84,12 +84,13 @@ extension ClusterUpdate {
         try await board().reports.filter { $0.agent == "nodeup" }.map { ($0.instanceGroup, $0.instance) }
     }
 
-    private var commands: UpdateCommands {
+    var commands: UpdateCommands {
         UpdateCommands(
             clusterName: cluster.name,
             leavesMachines: request.leavesMachines,
             past: request.past?.number,
-            deletedGroups: request.edit?.deletedGroups.sorted() ?? []
+            deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
+            acceptsNewDigests: request.acceptsNewDigests
         )
     }
 

@@ -14,6 +14,8 @@ struct MachineRenderer {
     let keyring: Keyring?
     let credentials: MachineCredentials
     let nodeup: AssetLock.Entry?
+    /// The oldest generation that new machines may follow.
+    var generation: Int?
 
     func all() throws -> [DesiredMachine] { try cluster.machines.map(machine) }
 
@@ -26,6 +28,7 @@ struct MachineRenderer {
             clusterName: cluster.name,
             instanceGroup: machine.group,
             trust: keyring?.trust ?? [],
+            minimumGeneration: generation,
             nodeup: nodeup.asset
         )
         return DesiredMachine(

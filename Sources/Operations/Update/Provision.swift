@@ -7,10 +7,12 @@ import StateStore
 
 /// Creates the keys and secrets that every cluster needs, each only once.
 struct Provision {
-    let store: any StateStore
+    let repository: ClusterRepository
     let layout: ClusterLayout
-    let place: KeyringLocation
     let now: Date
+
+    private var store: any StateStore { repository.store }
+    private var place: KeyringLocation { repository.keyringPlace(of: layout.clusterName) }
 
     /// The keyring; `nil` before it is created.
     func keyring() async throws -> Keyring? { try await place.load()?.keyring }
@@ -30,6 +32,7 @@ struct Provision {
         if try await trust() != keyring.trust { names.append("keyset/signing certificates") }
         if try await !tokenless(mine).isEmpty { names.append("secret/\(Self.bootstrapToken)") }
         if try await !endpoints().isPrepared() { names.append("discovery") }
+        if keyring.requiresCodes != true { names.append("authentication codes") }
         return names.sorted()
     }
 
@@ -42,6 +45,7 @@ struct Provision {
         let mine = try await secrets(keyring)
         let missing = Self.missing(from: try await mine.keysets())
         try await publishTrust(mine)
+        try await Self.once { try await repository.requireCodes(of: layout.clusterName) }
         for name in missing { try await Self.once { try await mine.write(try generate(name), when: .absent) } }
         // An interrupted run may have written only the sealed part of a keyset.
         for keyset in try await unpublished(mine.keysets()) { try await mine.publish(keyset) }

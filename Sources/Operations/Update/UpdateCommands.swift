@@ -9,6 +9,7 @@ struct UpdateCommands: Sendable, Equatable {
     var past: Int?
     /// The instance groups that the update deletes.
     var deletedGroups: [String] = []
+    var acceptsNewDigests = false
 
     /// Applies the specs in the store.
     var update: String { "kopslite update cluster \(clusterName)\(target) --yes" }
@@ -20,11 +21,14 @@ struct UpdateCommands: Sendable, Equatable {
     var resume: String {
         if let past { return revert(to: past) }
         guard !deletedGroups.isEmpty else { return update }
-        return "kopslite delete instancegroup \(deletedGroups.joined(separator: " ")) --name \(clusterName)\(target) --yes"
+        return
+            "kopslite delete instancegroup \(deletedGroups.joined(separator: " ")) --name \(clusterName)\(target) --yes"
     }
 
     /// Publishes a change that machines cannot apply in place, and leaves existing machines as they are.
-    var byReplacement: String { (past.map(revert(to:)) ?? update) + " --by-replacement" }
+    var byReplacement: String {
+        (past.map(revert(to:)) ?? update) + " --by-replacement" + (acceptsNewDigests ? " --accept-new-digests" : "")
+    }
 
     /// What to do instead of a change that is refused.
     ///
@@ -32,7 +36,9 @@ struct UpdateCommands: Sendable, Equatable {
     /// - Returns: Words that may continue a sentence.
     func undo(current: Int?) -> String {
         if past != nil { return "choose another generation: kopslite log \(clusterName)" }
-        guard let current else { return "undo the change with kopslite replace --force -f FILE, with the previous spec" }
+        guard let current else {
+            return "undo the change with kopslite replace --force -f FILE, with the previous spec"
+        }
         return "undo the change with \(revert(to: current))"
     }
 

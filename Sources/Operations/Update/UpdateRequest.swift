@@ -16,6 +16,8 @@ public struct UpdateRequest: Sendable {
     var edit: DeclarationEdit?
     /// Whether machines that cannot apply the change in place will be replaced.
     public var isByReplacement = false
+    /// Whether to publish files whose digests have changed in the file repository.
+    public var acceptsNewDigests = false
 
     /// Requests that a cluster match the specs that ``ClusterRepository/resolved(_:)`` has returned.
     public init(repository: ClusterRepository, cluster: ResolvedCluster) {

@@ -12,6 +12,7 @@ enum UserData {
         clusterName: String,
         instanceGroup: String,
         trust: [TrustedKey],
+        minimumGeneration: Int? = nil,
         nodeup: Asset
     ) throws -> String {
         let boot = BootFile(
@@ -19,7 +20,8 @@ enum UserData {
             clusterName: clusterName,
             instanceGroup: instanceGroup,
             platform: .local,
-            trust: trust
+            trust: trust,
+            minimumGeneration: minimumGeneration
         )
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]

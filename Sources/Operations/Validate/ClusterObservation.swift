@@ -53,9 +53,13 @@ struct ClusterObservation: Sendable {
         result.board = try await StatusBoard.read(of: cluster.name, in: repository.store)
         for etcd in cluster.etcdClusters {
             let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)
-            if let backups = try await Backups(of: place, now: world.now) { result.backups.append(backups) }
+            do {
+                if let backups = try await Backups(of: place, now: world.now) { result.backups.append(backups) }
+            } catch RegisterError.damaged(let path, _) {
+                result.storeFaults.append("\(path) is damaged; if a quorum runs, its machines write it again")
+            }
         }
-        result.storeFaults = try await StoreFaults.find(of: cluster.name, in: repository).map(line)
+        result.storeFaults += try await StoreFaults.find(of: cluster.name, in: repository).map(line)
         // If the generation cannot be read, the reason is among the store's faults.
         if let manifest = try? await repository.generations(of: cluster.name).current().manifest {
             let since = try? Date(manifest.created, strategy: .iso8601)

@@ -17,6 +17,6 @@ enum StoreFaults {
         } catch let failure as Failure where failure.code == "keyset-lost" {
             faults.append(failure)
         }
-        return faults
+        return faults + (try await repository.forgeries(of: cluster))
     }
 }

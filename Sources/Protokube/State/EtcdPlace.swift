@@ -30,7 +30,7 @@ struct EtcdPlace: EtcdSite {
     var node: any NodeWriter { nodeState.node }
     var clusterName: String { clusterState.boot.clusterName }
     private var pki: FilePath { NodePaths.etcdPKI(of: etcdCluster) }
-    func openStore() throws -> any StateStore { try clusterState.open() }
+    func openStore() throws -> any StateStore { AuthenticatedStore(try clusterState.open(), keys: nodeState) }
     var growth: String {
         "declare a larger volumeSize for it in spec.etcdClusters (kopslite replace -f FILE), then run kopslite"
             + " update cluster \(clusterName) --yes"

@@ -66,3 +66,13 @@ struct NodeState: Sendable {
         }
     }
 }
+
+extension NodeState: AuthenticationKeys {
+    func key(of writer: SecretReader, toRead place: StoreKey) async throws -> ReaderKey? {
+        writer == .controlPlane ? try await readerKey() : nil
+    }
+
+    func key(of writer: SecretReader, toWrite place: StoreKey) async throws -> ReaderKey? {
+        try await key(of: writer, toRead: place)
+    }
+}

@@ -12,6 +12,8 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
     public var signing: [SigningKey]
     /// One key per reader of secrets.
     public let readers: [ReaderKey]
+    /// Whether specs, keysets and secrets need an authentication code; `nil` until an update has added them.
+    public var requiresCodes: Bool?
 
     /// Creates the keyring of a new cluster.
     public init(cluster: String, notAfter: Date) {
@@ -83,7 +85,8 @@ public enum KeyringError: Error, Sendable, Equatable, CustomStringConvertible {
         case .missing:
             "pass the file it is kept in with --keyring FILE or KOPSLITE_KEYRING, or restore it from a copy: machines"
                 + " do not have it, and without it nothing new can be published"
-        case .unmade(let cluster): "create it, without creating machines: kopslite update cluster \(cluster) --target store --yes"
+        case .unmade(let cluster):
+            "create it, without creating machines: kopslite update cluster \(cluster) --target store --yes"
         case .damaged: "restore it from a copy; without it nothing can be published that machines accept"
         case .foreign: "pass this cluster's keyring with --keyring FILE or KOPSLITE_KEYRING"
         case .unopened: "write the secret again, or use the key it was sealed to"

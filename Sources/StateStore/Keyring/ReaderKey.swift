@@ -41,6 +41,8 @@ public struct ReaderKey: Codable, Sendable, Equatable, CustomStringConvertible, 
     public let privateKey: Data
     /// The public half, to which secrets are sealed.
     public let publicKey: Data
+    /// Whether the objects below `etcd/` carry a code made with this key; `nil` in clusters whose machines write none.
+    public let authenticatesEtcd: Bool?
 
     /// Where a machine finds the key of its role.
     public static let path = "/etc/kopslite/reader-key.json"
@@ -49,6 +51,7 @@ public struct ReaderKey: Codable, Sendable, Equatable, CustomStringConvertible, 
     public init(reader: SecretReader) {
         let key = Curve25519.KeyAgreement.PrivateKey()
         self.reader = reader
+        authenticatesEtcd = reader == .controlPlane ? true : nil
         privateKey = key.rawRepresentation
         publicKey = key.publicKey.rawRepresentation
         id = keyIdentifier(publicKey)

@@ -31,7 +31,7 @@ struct GetAssets: ContextCommand {
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
-        let lock = try await AssetLock.resolve(for: cluster, in: context.world)
+        let lock = try await AssetLock.resolve(for: cluster, of: repository, in: context.world)
         if let to {
             let console = context.console
             try await lock.mirror(to: to, in: context.world) { console.line($0) }
@@ -92,7 +92,7 @@ struct BundleCommand: ContextCommand {
             throw CommandFailure(ClusterCheck.badFileRepository(found, at: option).description)
         }
         let console = context.console
-        let lock = try await AssetLock.resolve(for: cluster, in: context.world)
+        let lock = try await AssetLock.resolve(for: cluster, of: repository, in: context.world)
         try await lock.mirror(to: assets, in: context.world) { console.line($0) }
         var declared = try await repository.existing(name)
         declared.spec.assets = AssetSource(fileRepository: found)

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import Crypto
+import FoundationEssentials
+
+/// Shows that a JSON object was written for its place in the store by somebody who has a key.
+///
+/// - Shape: the object gets a first member `"mac"`, HMAC-SHA-256 (RFC 2104) of its place and its original bytes, so it
+///   remains JSON for readers without the key.
+public struct ObjectAuthenticator: Sendable {
+    private let reader: ReaderKey
+
+    private static let opening = Array(#"{"mac" : ""#.utf8)
+    private static let closing = Array(#"","#.utf8)
+    /// 32 bytes in Base64.
+    private static let codeLength = 44
+
+    /// Derives its key from a reader's (HKDF, RFC 5869).
+    public init(_ reader: ReaderKey) { self.reader = reader }
+
+    /// The object with its code, in place of any earlier one.
+    public func adding(to bytes: [UInt8], at place: StoreKey) -> [UInt8] {
+        let original = Self.removingCode(from: bytes)
+        let code = HMAC<SHA256>.authenticationCode(for: Self.message(original, place), using: key)
+        return Self.opening + Array(Data(code).base64EncodedData()) + Self.closing + original.dropFirst()
+    }
+
+    /// Whether the object has the right code for its place.
+    public func accepts(_ bytes: [UInt8], at place: StoreKey) -> Bool {
+        guard let (code, original) = Self.split(bytes) else { return false }
+        return HMAC<SHA256>.isValidAuthenticationCode(code, authenticating: Self.message(original, place), using: key)
+    }
+
+    /// Whether the object has any code, right or wrong.
+    public static func hasCode(_ bytes: [UInt8]) -> Bool { split(bytes) != nil }
+
+    /// The object as it was before a code was added, without checking the code.
+    public static func removingCode(from bytes: [UInt8]) -> [UInt8] { split(bytes)?.original ?? bytes }
+
+    private var key: SymmetricKey {
+        HKDF<SHA256>.deriveKey(
+            inputKeyMaterial: SymmetricKey(data: reader.privateKey),
+            info: Array("kopslite object authentication".utf8),
+            outputByteCount: 32
+        )
+    }
+
+    private static func message(_ bytes: [UInt8], _ place: StoreKey) -> [UInt8] {
+        Array(place.description.utf8) + [0] + bytes
+    }
+
+    private static func split(_ bytes: [UInt8]) -> (code: Data, original: [UInt8])? {
+        let text = Data(bytes.dropFirst(opening.count).prefix(codeLength))
+        let rest = bytes.dropFirst(opening.count + codeLength)
+        guard bytes.starts(with: opening), rest.starts(with: closing), let code = Data(base64Encoded: text),
+            code.base64EncodedData() == text
+        else { return nil }
+        return (code, [UInt8(ascii: "{")] + rest.dropFirst(closing.count))
+    }
+}
