@@ -114,7 +114,12 @@ final class AgentScene: MemberHost {
         _ members: [String] = ["a"],
         etcd: ScriptedMembers = ScriptedMembers()
     ) async throws -> EtcdAgent.Outlook {
-        var agent = EtcdAgent(
+        var agent = agent(etcd: etcd)
+        return try await agent.tick(Self.spec(release, members))
+    }
+
+    func agent(etcd: ScriptedMembers = ScriptedMembers()) -> EtcdAgent {
+        EtcdAgent(
             place: EtcdAgent.Place(machine: "m", member: "a", address: "10.0.0.1", clientURL: "https://10.0.0.1:2379"),
             holder: "m-1",
             means: EtcdAgent.Dependencies(
@@ -126,15 +131,16 @@ final class AgentScene: MemberHost {
                 randomID: { "0123" }
             )
         )
+    }
+
+    static func spec(_ release: String?, _ members: [String]) -> EtcdSpec {
         let urls = Dictionary(uniqueKeysWithValues: members.map { ($0, "https://\($0):2380") })
-        return try await agent.tick(
-            EtcdSpec(
-                clusterName: "a.example.com",
-                etcdCluster: "main",
-                members: members,
-                peerURLs: urls,
-                release: release
-            )
+        return EtcdSpec(
+            clusterName: "a.example.com",
+            etcdCluster: "main",
+            members: members,
+            peerURLs: urls,
+            release: release
         )
     }
 

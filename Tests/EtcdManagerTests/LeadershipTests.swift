@@ -93,4 +93,21 @@ import Testing
         #expect(Set(led[taken...]).count == 1 && !led[taken].contains("and"))
         #expect(one.token(at: .seconds(95)) ?? other.token(at: .seconds(95)) ?? 0 > 57)
     }
+
+    /// The machine of a deleted instance group knows of no members at all.
+    @Test(arguments: [[], ["b"]]) func aLeaderThatIsNoLongerDeclaredStopsAtOnce(_ left: [String]) async throws {
+        let all = ["a", "b", "c"]
+        let scene = try await AgentScene(all, data: nil, cluster: nil, process: .running(isCurrent: true))
+        var agent = scene.agent()
+        _ = try await agent.tick(AgentScene.spec(nil, all))
+        #expect(agent.leads)
+        _ = try await agent.tick(AgentScene.spec(nil, left))
+        #expect(!agent.leads)
+    }
+
+    @Test func noMemberIsRemovedForAnEmptyDeclaration() {
+        let view = MembershipView.threeMembers("3.5.21")
+        #expect(LeaderStep.begin(view, AgentScene.spec(nil, ["a"]), .all) == .beginRemoval(member: "b"))
+        #expect(LeaderStep.begin(view, AgentScene.spec(nil, []), .all) == nil)
+    }
 }

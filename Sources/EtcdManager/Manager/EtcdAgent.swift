@@ -103,9 +103,12 @@ public struct EtcdAgent: Sendable {
     public mutating func tick(_ spec: EtcdSpec) async throws -> Outlook {
         let record: (value: ClusterRecord?, version: SlotVersion?)
         do {
-            // A machine that is not part of the declared cluster must not lead it.
+            // A machine that is not part of the declared cluster must not lead it, not even for the rest of its lease: it
+            // may not know which members are to stay.
             if spec.members.contains(place.member) {
                 try await leadership.pursue(means.registers, generation: spec.generation, now: means.now)
+            } else {
+                leadership.resign()
             }
             record = try await means.registers.readReplaceable(.record)
         } catch let error as RegisterError {

@@ -58,7 +58,9 @@ extension SafetyRules {
             return "without member \(member) there would be no quorum: \(view.health)"
         },
         Rule(name: "remove-only-lost-or-undeclared") { act in
-            guard case .remove(let member, let view, let spec) = act, spec.members.contains(member) else { return nil }
+            guard case .remove(let member, let view, let spec) = act else { return nil }
+            if spec.members.isEmpty { return "this machine does not know which members are declared" }
+            guard spec.members.contains(member) else { return nil }
             let isLost = view.reports[member]?.hasNothing == true && view.statuses[member] == nil
             if isLost, view.record.voters.count >= 3 { return nil }
             return "member \(member) is declared and may still be able to serve"

@@ -76,6 +76,9 @@ struct Leadership: Sendable {
         renewed = began
     }
 
+    /// Stops leading at once; others take over when the lease has run out.
+    mutating func resign() { token = nil }
+
     /// Notes whether a leader can reach a member, or does not need to; after a long time without, it resigns.
     mutating func note(hears: Bool, at now: Duration) {
         guard !hears else {
