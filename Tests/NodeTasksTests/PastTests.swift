@@ -42,6 +42,12 @@ struct PastTests {
         #expect(try await NodeTaskGraph([shared]).plan(on: node).isEmpty)
     }
 
+    @Test func mountOptionsMayBeJoinedByCommas() throws {
+        let text = #"{"tasks": [{"bindMount": {"source": "/a", "path": "/b", "options": ["ro,noexec"]}}]}"#
+        let task = try TasksFile.parse([UInt8](text.utf8), name: "t").first as? BindMountTask
+        #expect(task?.options == ["ro", "noexec"])
+    }
+
     @Test func aBindMountMayNotHideItsSource() {
         let text = #"{"tasks": [{"bindMount": {"source": "/srv/a/b", "path": "/srv/a"}}]}"#
         #expect(throws: Failure.self) { try TasksFile.parse([UInt8](text.utf8), name: "t") }

@@ -13,6 +13,13 @@ enum Removal {
         guard let task = task as? any DeclaredTask, task.ensure == .present, let naming = task.naming else {
             return nil
         }
+        // The encoder would take a tenth of a run that changes nothing.
+        if naming.count == 1, let (field, value) = naming.first,
+            value.utf8.allSatisfy({ (0x20..<0x7F).contains($0) && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }
+            )
+        {
+            return #"{"\#(type(of: task).kind)":{"\#(field)":"\#(value)"}}"#
+        }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         guard let data = try? encoder.encode([type(of: task).kind: naming]) else { return nil }

@@ -80,7 +80,7 @@ public struct BindMountTask: DeclaredTask {
         self.init(
             source,
             path: try fields.path("path"),
-            options: try fields.words("options").flatMap { MountFlags.implied(by: $0) },
+            options: try fields.mountOptions("options"),
             ensure: ensure
         )
         guard path != "/" else { throw fields.refuse("path", "must not be the root directory") }

@@ -84,7 +84,7 @@ public struct MountTask: DeclaredTask {
             device: device,
             path: try fields.path("path"),
             filesystem: filesystem,
-            options: try fields.words("options").flatMap { MountFlags.implied(by: $0) },
+            options: try fields.mountOptions("options"),
             ensure: ensure
         )
         guard path != "/" else { throw fields.refuse("path", "must not be the root directory") }

@@ -29,3 +29,10 @@ public struct Remount: Sendable, Equatable {
         Change("options", from: .text(from.joined(separator: ",")), to: .text(to.joined(separator: ",")))
     }
 }
+
+extension Fields {
+    /// Mount options one by one, even if they are joined by commas as in fstab(5).
+    func mountOptions(_ name: String) throws -> [String] {
+        try words(name).flatMap { $0.split(separator: ",") }.flatMap { MountFlags.implied(by: String($0)) }
+    }
+}
