@@ -62,6 +62,8 @@ import Testing
         #expect(await scene.bench.run(Self.update).code == 0)
         #expect(await machines(scene.bench) == before + 2)
         try await lose("spec/instancegroups/one.json", "spec/instancegroups/two.json", "head", in: scene.bench)
+        try await scene.bench.report(.sample("one-1", .converged))
+        #expect(await scene.bench.run(Self.update, "--target store").notes.contains("its machines exist: one-1"))
         let refused = await scene.bench.run(Self.update)
         let command = try #require(Remedy.commands(in: refused.notes).last)
         #expect(refused.code == 1 && command.hasPrefix("delete instancegroup one two"), "\(refused.text)")
@@ -120,7 +122,7 @@ import Testing
         for line in ["create secret login -f login --name \(EtcdScene.cluster)", Self.update] {
             #expect(await scene.bench.run(line).code == 0)
         }
-        try await lose("private/node/file-login.json", "private/control-plane/file-login.json", in: scene.bench)
+        try await lose("private/node/file-login.json", in: scene.bench)
         let refused = await scene.bench.run(Self.update)
         #expect(refused.code == 1 && refused.notes.contains("has lost the secret login"), "\(refused.text)")
         for line in ["delete secret login --name \(EtcdScene.cluster) --yes", Self.update] {

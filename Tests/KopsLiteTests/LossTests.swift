@@ -78,6 +78,17 @@ import Testing
         try await expectSound(bench, &machine, "spec and generation")
     }
 
+    @Test("a spec and an authority that are lost together both come back")
+    func specAndKeys() async throws {
+        let (bench, follower) = try await Bench.withMachine()
+        var machine = follower
+        for name in ["spec/cluster.json", "private/control-plane/kubernetes-ca.json"] {
+            await bench.store.remove(try StoreKey("\(Self.name)/\(name)"), when: .always)
+        }
+        try await bench.obey(Self.update)
+        try await expectSound(bench, &machine, "spec and keys")
+    }
+
     @Test("lists say what the store has lost")
     func lists() async throws {
         let (bench, _) = try await Bench.withMachine()

@@ -176,6 +176,8 @@ struct CreateClusterCommand: ContextCommand {
         console.line(" * view this cluster with: kopslite get all \(name) -o yaml")
         console.line(" * edit this cluster with: kopslite replace -f FILE")
         console.line()
-        console.line("Finally configure your cluster with: kopslite update cluster \(name) --yes")
+        // The first update creates the keyring.
+        let keyring = state.keyring.map { " --keyring \($0)" } ?? ""
+        console.line("Finally configure your cluster with: kopslite update cluster \(name)\(keyring) --yes")
     }
 }

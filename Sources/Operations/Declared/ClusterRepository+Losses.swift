@@ -5,6 +5,12 @@ import StateStore
 
 /// Tells specs that the store has lost from those that never existed.
 extension ClusterRepository {
+    /// A cluster's cloud, even if its spec is lost, because restoring a spec may have to wait for lost keys.
+    package func cloudName(of name: String) async throws -> String {
+        if let node = await CurrentConfiguration(of: name, in: self)?.nodes.values.first { return node.cloud }
+        return try await existing(name).spec.cloudProvider
+    }
+
     /// Throws if machines still run the cluster, whose spec then was lost, not deleted.
     func refuseLostDeclaration(of name: String) async throws {
         guard let number = try await headNumber(of: name) else { return try await refuseLostCluster(name) }

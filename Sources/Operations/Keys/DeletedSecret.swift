@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import Foundation
 import StateStore
 
 /// Notes that an operator has deleted a secret, which distinguishes it from one that the store has lost.
@@ -17,10 +18,16 @@ struct DeletedSecret {
         get throws { try ClusterLayout(clusterName: cluster).secret("deleted-\(secret)", for: .admin) }
     }
 
-    func note() async throws { try await store.write(Array(#"{"deleted" : true}"#.utf8), to: key, when: .always) }
+    /// Notes that no role is to have the secret, except for some.
+    func note(keptBy readers: [SecretReader] = []) async throws {
+        try await store.write(encodeForStore(["keptBy": readers]), to: key, when: .always)
+    }
 
-    func forget() async throws {
-        if let found = try await store.read(key) { try await store.remove(key, when: .version(found.version)) }
+    private func concerns(_ reader: SecretReader) async throws -> Bool {
+        let note = try await store.read(key).flatMap {
+            try? JSONDecoder().decode([String: [SecretReader]].self, from: Data($0.bytes))
+        }
+        return note.map { $0["keptBy"]?.contains(reader) != true } ?? false
     }
 
     /// Throws if machines use a secret that the store has lost.
@@ -32,17 +39,15 @@ struct DeletedSecret {
     ) async throws {
         for config in current?.nodes.values.sorted(by: { $0.instanceGroup < $1.instanceGroup }) ?? [] {
             for secret in config.secrets where left[config.role]?.contains(secret) != true {
-                guard try await store.read(DeletedSecret(secret, of: cluster, in: store).key)?.isRejected ?? true else {
+                if try await DeletedSecret(secret, of: cluster, in: store).concerns(SecretReader(config.role)) {
                     continue
                 }
-                // It may have been given to machines of another role instead.
-                guard !left.values.contains(where: { $0.contains(secret) }) else { continue }
                 throw Failure(
                     .permanent,
                     code: "secret-lost",
                     "the state store has lost the secret \(secret), which machines of \(cluster) use",
                     hint:
-                        "create it again with kopslite create secret \(secret) -f FILE --name \(cluster); or, if nobody needs it,"
+                        "create it again with kopslite create secret \(secret) -f FILE --force --name \(cluster); or, if nobody needs it,"
                         + " kopslite delete secret \(secret) --name \(cluster) --yes"
                 )
             }

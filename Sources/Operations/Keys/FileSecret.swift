@@ -24,7 +24,7 @@ package struct FileSecret {
         guard held.isEmpty || isForced else {
             throw CommandFailure("\(cluster) already has a secret \(secret)", remedy: "replace it with --force")
         }
-        try await DeletedSecret(secret, of: cluster, in: repository.store).forget()
+        try await DeletedSecret(secret, of: cluster, in: repository.store).note(keptBy: readers)
         for reader in readers {
             try await secrets.write(bytes, as: name, for: reader, keyring: keyring, when: isForced ? .always : .absent)
         }

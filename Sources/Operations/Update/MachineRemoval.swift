@@ -44,6 +44,8 @@ extension ClusterUpdate {
             let there =
                 request.leavesMachines
                 ? try await reporting() : launched.map { (group: $0.instanceGroup, name: $0.name) }
+            // Without a current generation, only the machines tell which groups there were.
+            if request.leavesMachines, inForce.number == nil { try refuseLostGroups(of: there) }
             try InPlaceCheck(
                 cluster: cluster,
                 inForce: inForce,
@@ -96,13 +98,14 @@ extension ClusterUpdate {
 
     /// Machines are deleted with their group only if somebody has deleted the group, and not because the store has lost
     /// it or is an old copy.
-    private func refuseLostGroups(of surplus: [CloudInventory.Machine]) throws {
+    private func refuseLostGroups(of surplus: [(group: String, name: String)]) throws {
         let deleted = request.edit?.deletedGroups ?? []
         let known = Set(cluster.groups.map(\.metadata.name)).union(deleted)
-        let lost = Dictionary(grouping: surplus.filter { !known.contains($0.instanceGroup) }, by: \.instanceGroup)
+        let lost = Dictionary(grouping: surplus.filter { !known.contains($0.group) }, by: \.group)
         guard request.past == nil, !lost.isEmpty else { return }
         // All of them at once, since deleting one is refused while another is lost.
-        let groups = deleted.union(lost.keys).sorted().joined(separator: " ")
+        var deletion = commands
+        deletion.deletedGroups = deleted.union(lost.keys).sorted()
         throw CommandFailure(
             reasons: lost.sorted { $0.key < $1.key }.map { group, machines in
                 "the spec of instance group \(group) of \(cluster.name) is missing, but its machines exist:"
@@ -110,7 +113,7 @@ extension ClusterUpdate {
             },
             details: [
                 "create what is missing again with kopslite create -f FILE; or, if nobody needs it, delete it with its"
-                    + " machines: kopslite delete instancegroup \(groups) --name \(cluster.name) --yes"
+                    + " machines: \(deletion.resume)"
             ]
         )
     }
@@ -137,7 +140,7 @@ extension ClusterUpdate {
     ) async throws -> MachineRemoval {
         let declared = Set(cluster.machines.map(\.name))
         let surplus = launched.filter { !declared.contains($0.name) }
-        try refuseLostGroups(of: surplus)
+        try refuseLostGroups(of: surplus.map { ($0.instanceGroup, $0.name) })
         var removal = MachineRemoval(
             machines: surplus.map(\.name).sorted(),
             controlPlanes: Set(surplus.filter { $0.role == .controlPlane }.map(\.name))

@@ -46,8 +46,8 @@ struct ImportKeypairCommand: ContextCommand {
             )
         }
         let repository = try state.repository(in: context)
-        let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
-        let name = cluster.metadata.name
+        let name = try nameOption.resolve(nil, in: context)
+        let cloud = try await repository.cloudName(of: name)
         let secrets = try await repository.secrets(of: name)
         guard try await !secrets.isForeign() else {
             throw KeyringError.damaged(reason: "the secrets of \(name) are sealed to a different keyring")
@@ -57,7 +57,7 @@ struct ImportKeypairCommand: ContextCommand {
             held = try await MachineKeysets(
                 of: from,
                 in: name,
-                on: try context.world.cloud(named: cluster.spec.cloudProvider)
+                on: try context.world.cloud(named: cloud)
             )
         } else {
             let file = input.filename ?? "-"
