@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Glibc
 import SystemPackage
 
 /// The name of a kernel setting, in either notation of sysctl.d(5): `net.ipv4.conf.eth0/100.rp_filter` or
@@ -28,6 +29,11 @@ public struct SysctlKey: Sendable, Hashable, CustomStringConvertible, Expressibl
     /// The key separated by dots, as sysctl(8) prints it.
     public var description: String {
         names.map { name in String(name.map { $0 == "." ? "/" : $0 }) }.joined(separator: ".")
+    }
+
+    /// Whether a pattern such as `net.ipv4.conf.*.rp_filter` covers this key (glob(7)).
+    public func matches(_ pattern: SysctlKey) -> Bool {
+        names.count == pattern.names.count && zip(pattern.names, names).allSatisfy { fnmatch($0, $1, 0) == 0 }
     }
 
     /// The setting's file in `/proc/sys`.

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Glibc
 import NodeOS
 import SystemPackage
 
@@ -106,7 +105,7 @@ enum SysctlFiles {
             // A leading `-` only makes failures non-fatal.
             let name = line[..<equals].split(whereSeparator: \.isWhitespace).joined().drop { $0 == "-" }
             let named = SysctlKey(String(name))
-            guard named == key || byPattern && fnmatch(named.description, key.description, 0) == 0 else { continue }
+            guard named == key || byPattern && key.matches(named) else { continue }
             value = line[line.index(after: equals)...].split(whereSeparator: \.isWhitespace).joined(separator: " ")
         }
         return value
