@@ -14,6 +14,8 @@ final class AddressBench: MachineLeases, AddressLink {
         var version = 0
         var isReady = true
         var isReachable = true
+        /// Whether etcd takes a resignation.
+        var hasLeader = true
         var linkFailure: Failure?
         var deeds: [String] = []
         /// Changes to make at the n-th check, counting from 1.
@@ -65,7 +67,12 @@ final class AddressBench: MachineLeases, AddressLink {
         }
     }
 
-    func resign(_ lease: MachineLease) { _ = try? write(lease) }
+    func resign(_ known: MachineLease?, of holder: String) -> Bool {
+        guard state.withLock({ $0.hasLeader }) else { return false }
+        guard var lease = read(), lease.holder == holder else { return true }
+        lease.holder = ""
+        return (try? write(lease)) != nil
+    }
 
     func hold(seconds: Int) throws {
         let slowness = try state.withLock { state in
@@ -121,6 +128,15 @@ final class AddressBench: MachineLeases, AddressLink {
         #expect(failure?.chain.contains("503") == true)
     }
 
+    @Test("a Lease that cannot be given back at once is given back as soon as possible")
+    func election() async {
+        let bench = AddressBench(8) { state in
+            state.script = [2: { ($0.isReady, $0.hasLeader) = (false, false) }, 5: { $0.hasLeader = true }]
+        }
+        _ = await bench.run()
+        #expect(bench.deeds == ["drop", "lease cp-1", "hold 6", "announce", "drop", "lease nobody"])
+    }
+
     @Test("without an answer the address stays until the tenure ends, and returns once there is one")
     func unreachable() async {
         let bench = AddressBench(20) { state in
@@ -161,7 +177,7 @@ final class AddressBench: MachineLeases, AddressLink {
     func slow() async {
         let bench = AddressBench(2) { $0.slowness = .seconds(3) }
         _ = await bench.run()
-        #expect(bench.deeds == ["drop", "lease cp-1", "hold 6", "drop"])
+        #expect(bench.deeds == ["drop", "lease cp-1", "hold 6", "drop", "lease nobody"])
     }
 
     @Test("a machine that cannot add the address reports it and leaves the address to others")

@@ -46,7 +46,7 @@ import Testing
                 return lease
             }
         }
-        func resign(_ lease: MachineLease) { _ = try? write(lease) }
+        func resign(_ known: MachineLease?, of holder: String) -> Bool { known.flatMap { try? write($0) } != nil }
     }
 
     private struct Machine {

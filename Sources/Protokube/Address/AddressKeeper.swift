@@ -32,6 +32,8 @@ struct AddressKeeper: Sendable {
         var election: AddressElection
         /// Whether the address was added to the interface and not removed since.
         var isHere = false
+        /// Until when the others may wait for this machine's last claim to expire, unless it gives the Lease back.
+        var awaitedUntil: Duration = .zero
         /// When everything last succeeded.
         var good: Duration = .zero
     }
@@ -48,7 +50,7 @@ struct AddressKeeper: Sendable {
             let next = await look(&turn, elapsed)
             await recess.sleep(for: max(next - elapsed(), .milliseconds(1)), on: clock)
         }
-        await leave(&turn)
+        await leave(&turn, at: elapsed())
     }
 
     /// Whether this machine held the address at the last check.
@@ -81,7 +83,7 @@ struct AddressKeeper: Sendable {
     private func look(_ turn: inout Turn, _ elapsed: @Sendable () -> Duration) async -> Duration {
         let began = elapsed()
         if recess.isUnderWay {
-            await leave(&turn)
+            await leave(&turn, at: elapsed())
             recess.released()
             return elapsed() + timing.retry
         }
@@ -90,6 +92,7 @@ struct AddressKeeper: Sendable {
             let lease = try await leases.read()
             if let claim = turn.election.read(lease, at: elapsed()) {
                 let asked = elapsed()
+                turn.awaitedUntil = asked + timing.lease
                 do {
                     turn.election.wrote(try await leases.write(claim), asked: asked, at: elapsed())
                 } catch is WritesRefused where lease?.holder == identity {
@@ -99,7 +102,7 @@ struct AddressKeeper: Sendable {
             }
         } catch {
             // Unless the API server is known to be down, keep the address for the rest of the tenure.
-            if error is NotServing || turn.election.tenure(at: elapsed()) == nil { await leave(&turn) }
+            if error is NotServing || turn.election.tenure(at: elapsed()) == nil { await leave(&turn, at: elapsed()) }
             if !Task.isCancelled, elapsed() - turn.good >= timing.lease || standing.value == nil {
                 standing.value = .unknown(Failure(error, during: "address"))
             }
@@ -109,7 +112,7 @@ struct AddressKeeper: Sendable {
             try settle(&turn, elapsed)
         } catch {
             // A machine that cannot add the address leaves it to the others, which check more often than this.
-            await leave(&turn)
+            await leave(&turn, at: elapsed())
             standing.value = .unknown(Failure(error, during: "address"))
             return elapsed() + timing.lease
         }
@@ -138,14 +141,15 @@ struct AddressKeeper: Sendable {
     }
 
     /// Releases the address and then gives back the Lease, in this order, so that others need not wait for it to
-    /// expire.
-    private func leave(_ turn: inout Turn) async {
+    /// expire; if that fails, as while etcd elects a leader, the next check tries again.
+    private func leave(_ turn: inout Turn, at now: Duration) async {
         let resignation = turn.isHere ? turn.election.resignation : nil
         turn.election.giveUp()
         do { try drop(&turn) } catch { return note { throw error } }
-        guard let resignation else { return }
+        guard resignation != nil || now < turn.awaitedUntil else { return }
         // In a task of its own, because a cancelled task would abort the request.
-        await Task { [leases] in await leases.resign(resignation) }.value
+        let isFree = await Task { [leases, identity] in await leases.resign(resignation, of: identity) }.value
+        if isFree { turn.awaitedUntil = .zero }
     }
 
     private func note(_ body: () throws -> Void) {

@@ -47,9 +47,15 @@ struct KubeLeases: MachineLeases {
         try await write(lease, by: try await api.client())
     }
 
-    func resign(_ lease: MachineLease) async {
-        if (try? await write(lease)) != nil { return }
-        for client in (try? await api.others()) ?? [] where (try? await write(lease, by: client)) != nil { return }
+    func resign(_ known: MachineLease?, of holder: String) async -> Bool {
+        if let known, (try? await write(known)) != nil { return true }
+        for client in (try? await api.others()) ?? [] {
+            guard var lease = try? await client.get(path).map(Self.lease) else { continue }
+            guard lease.holder == holder else { return true }
+            lease.holder = ""
+            if (try? await write(lease, by: client)) != nil { return true }
+        }
+        return false
     }
 
     private func write(_ lease: MachineLease, by client: KubeClient) async throws -> MachineLease {

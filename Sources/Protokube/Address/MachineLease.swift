@@ -24,9 +24,12 @@ protocol MachineLeases: Sendable {
     ///
     /// - Returns: The Lease as written, with its new version.
     func write(_ lease: MachineLease) async throws -> MachineLease
-    /// Writes the Lease through any API server that answers, because this machine's own may be the reason for giving it
-    /// back.
-    func resign(_ lease: MachineLease) async
+    /// Gives the Lease back through any API server that answers, because this machine's own may be the reason for it.
+    ///
+    /// `known` is tried first; it is outdated if the answer to a renewal was lost.
+    ///
+    /// - Returns: Whether `holder` is known not to have the Lease any more.
+    func resign(_ known: MachineLease?, of holder: String) async -> Bool
 }
 
 /// Thrown when no machine can write the Lease, because etcd has no space left: whoever has it keeps it.
