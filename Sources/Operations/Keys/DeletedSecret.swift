@@ -25,7 +25,10 @@ struct DeletedSecret {
 
     private func concerns(_ reader: SecretReader) async throws -> Bool {
         let note = try await store.read(key).flatMap {
-            try? JSONDecoder().decode([String: [SecretReader]].self, from: Data($0.bytes))
+            try? JSONDecoder().decode(
+                [String: [SecretReader]].self,
+                from: Data(ObjectAuthenticator.removingCode(from: $0.bytes))
+            )
         }
         return note.map { $0["keptBy"]?.contains(reader) != true } ?? false
     }
