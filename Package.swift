@@ -43,6 +43,7 @@ let package = Package(
         .executable(name: "kopslite", targets: ["KopsLite"]),
         .executable(name: "nodeup", targets: ["Nodeup"]),
         .executable(name: "protokube", targets: ["Protokube"]),
+        .library(name: "StateStore", targets: ["StateStore"]),
         .library(name: "Convergence", targets: ["Convergence"]),
         .library(name: "NodeTasks", targets: ["NodeTasks"]),
         .library(name: "EtcdManager", targets: ["EtcdManager"]),
@@ -75,7 +76,7 @@ let package = Package(
         library("Convergence", ["Core", collections]),
         library("CloudObjects", ["Convergence", "Core"]),
         library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
-        library("Platform", ["ClusterAPI", "Core", "NodeOS", system]),
+        library("Platform", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
         library(
             "Clouds",
             ["CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", subprocess, system]
@@ -97,8 +98,8 @@ let package = Package(
         library(
             "Operations",
             [
-                "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
-                "ObjectStores", "PKI", "Platform", "StateStore", system,
+                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
+                "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
             ],
             resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]
         ),
@@ -119,21 +120,21 @@ let package = Package(
             "Protokube",
             [
                 "Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
-                "NodeTasks", "ObjectStores", "Platform", "StateStore", argumentParser, log, system,
+                "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, log, system,
             ]
         ),
         program(
             "KopsLite",
             [
-                "Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI", "StateStore", argumentParser,
-                system, yams,
+                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI", "StateStore",
+                argumentParser, system, yams,
             ]
         ),
         tests("ClusterAPI", ["Core"], resources: [.copy("Golden")]),
         tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
         tests("PKI", [subprocess, system]),
         tests("StateStore", ["ClusterAPI", "Core", subprocess, system]),
-        tests("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", subprocess, system]),
+        tests("ObjectStores", ["ClusterAPI", "Core", "EtcdManager", "HTTP", "StateStore", crypto, subprocess, system]),
         tests("NodeOS", ["CSystemd", "Core", subprocess, system]),
         tests(
             "NodeTasks",
@@ -167,14 +168,14 @@ let package = Package(
             "Protokube",
             [
                 "Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
-                "StateStore", argumentParser, log, system,
+                "StateStore", argumentParser, asn1, crypto, log, system, x509,
             ]
         ),
         tests(
             "KopsLite",
             [
-                "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Operations", "PKI",
-                "StateStore", argumentParser, system,
+                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Nodeup",
+                "Operations", "PKI", "StateStore", argumentParser, system,
             ],
             resources: [.copy("Golden")]
         ),

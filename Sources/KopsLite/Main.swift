@@ -4,6 +4,9 @@ import Foundation
 @main
 enum KopsLite {
     static func main() async {
+        // A core dump would contain the keyring.
+        var limit = rlimit()
+        setrlimit(__rlimit_resource_t(RLIMIT_CORE.rawValue), &limit)
         let code = await Runner(context: CommandContext()).run(Array(CommandLine.arguments.dropFirst()))
         exit(code)
     }

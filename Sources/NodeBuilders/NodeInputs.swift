@@ -19,8 +19,10 @@ public struct NodeInputs: Codable, Sendable, Equatable {
     /// The keysets with private keys that the machine's role may read, by name: `kubernetes-ca`, `etcd-clients-ca`,
     /// `front-proxy-ca` and `service-account` on the control plane, none on workers.
     public var keysets: [String: Keyset]
-    /// The token for Kubernetes' TLS bootstrap, `<id>.<secret>`.
-    public var bootstrapToken: String
+    /// The certificate and key with which a worker requests its first certificate, PEM.
+    public var joinCertificate: String?
+    /// The key with which API servers encrypt Secrets, 32 bytes in Base64; `nil` on workers.
+    public var encryptionKey: String?
     /// The operators' secrets for machines of this role, by name.
     public var secrets: [String: [UInt8]]
     /// The addresses of the API server for the hosts file, which workers read from the store.
@@ -40,7 +42,8 @@ public struct NodeInputs: Codable, Sendable, Equatable {
         config: NodeConfig,
         lock: AssetLock? = nil,
         keysets: [String: Keyset],
-        bootstrapToken: String,
+        joinCertificate: String? = nil,
+        encryptionKey: String? = nil,
         secrets: [String: [UInt8]] = [:],
         apiAddresses: [String],
         facts: NodeFacts
@@ -50,7 +53,8 @@ public struct NodeInputs: Codable, Sendable, Equatable {
         self.config = config
         self.lock = lock
         self.keysets = keysets
-        self.bootstrapToken = bootstrapToken
+        self.joinCertificate = joinCertificate
+        self.encryptionKey = encryptionKey
         self.secrets = secrets
         self.apiAddresses = apiAddresses
         self.facts = facts

@@ -40,6 +40,7 @@ public enum NodePaths {
     static let kubeletPKI: FilePath = "/etc/kubernetes/pki/kubelet"
     /// The directory in which kubelet stores its certificates.
     static let kubeletCertificates: FilePath = "/var/lib/kubelet/pki"
+    static let kubeletUnit: FilePath = "/etc/systemd/system/kubelet.service"
     static let kubeletConfiguration: FilePath = "/var/lib/kubelet/config.json"
     static let kubeletKubeconfig: FilePath = "/var/lib/kubelet/kubeconfig"
     static let kubeletBootstrapKubeconfig: FilePath = "/var/lib/kubelet/bootstrap-kubeconfig"

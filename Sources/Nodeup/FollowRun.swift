@@ -66,13 +66,15 @@ struct FollowRun: Sendable {
         do {
             let store = try open(inputs.boot.store)
             let layout = ClusterLayout(clusterName: inputs.boot.clusterName)
-            let trust = HeadTrust(inputs.followed.trust, now: now)
+            let trust = HeadTrust(inputs.boot.trust(after: inputs.followed.trust), now: now)
             guard let head = try await GenerationReader(store: store, layout: layout, trust: trust).head()?.head else {
                 throw GenerationError.notPublished(cluster: layout.clusterName)
             }
+            let isFollowed = head.generation == inputs.followed.number && head.manifest == inputs.followed.manifest
+            if isFollowed, let expiry = inputs.followed.expiry(of: layout.clusterName, at: now()) { throw expiry }
             return Sight(
                 found: head.manifest,
-                isFollowed: head.generation == inputs.followed.number && head.manifest == inputs.followed.manifest,
+                isFollowed: isFollowed,
                 text: "generation \(head.generation) is current"
             )
         } catch let error as GenerationError {

@@ -39,7 +39,8 @@ struct NodeRun {
         let store = try openStore(boot.store)
         let publisher = try StatusPublisher(
             of: boot,
-            to: store,
+            to: AuthenticatedStore(store, keys: MachineKeyFile(on: node)),
+            spacing: .milliseconds(Int.random(in: 5000...10000)),
             ended: { await StatusPublisher.note(isWritten: $0, on: node) }
         )
         let reporter = StatusReporter(boot: boot, node: node, now: { Date() }, publish: { publisher.publish($0) })
@@ -67,10 +68,9 @@ struct NodeRun {
         await reporter.recall()
         await reporter.enter(.acquiring, "reading \(boot.store)")
         let seal = SealedInputs(node: node)
-        let outcome = try await acquisition(boot, store, node).run(
-            sealed: try await seal.read(),
-            clock: ContinuousClock()
-        )
+        let acquisition = try await acquisition(boot, store, node)
+        let outcome = try await acquisition.run(sealed: try await seal.read(), clock: ContinuousClock())
+        try acquisition.checkMachineKey()
         try await seal.write(outcome.inputs)
         if let obstacle = outcome.obstacle {
             Console.error(ErrorReport(obstacle).text(usage: nil))
@@ -113,6 +113,7 @@ struct NodeRun {
             facts: try await NodeFactsProbe.observe(node),
             readerKey: { try await MachineSecrets.key(on: node) },
             now: { Date() },
+            machineKey: try await MachineKeyFile(on: node).read(),
             standing: try await Standing(on: node),
             isAttended: isAttended
         )

@@ -126,10 +126,18 @@ public struct CertificateFacts: Sendable, Equatable {
     /// A certificate by another pair must be renewed while that pair is still trusted everywhere. Dates are not
     /// checked. If the pair cannot be parsed, the result is `false`.
     public func isIssued(by keyset: Keyset) -> Bool {
-        guard let pair = keyset.primaryPair,
-            let authority = try? CertificateInspector.parse(pair.certificate, what: keyset.name)
-        else { return false }
-        return authority.subject == certificate.issuer
+        let pem = keyset.primaryPair?.certificate ?? ""
+        return (try? CertificateInspector.parse(pem, what: keyset.name)).map(isIssued) ?? false
+    }
+
+    /// Whether any authority in a PEM bundle issued the certificate; dates are not checked.
+    public func isIssued(byAnyOf bundle: String) -> Bool {
+        ((try? PEMDocument.parseMultiple(pemString: bundle)) ?? []).compactMap { try? Certificate(pemDocument: $0) }
+            .contains(where: isIssued)
+    }
+
+    private func isIssued(byAuthority authority: Certificate) -> Bool {
+        authority.subject == certificate.issuer
             && authority.publicKey.isValidSignature(certificate.signature, for: certificate)
     }
 

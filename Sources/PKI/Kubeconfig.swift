@@ -19,10 +19,6 @@ public struct Kubeconfig: Codable, Sendable, Equatable, CustomStringConvertible 
         case files(certificate: String, privateKey: String)
         /// Embedded PEM.
         case data(certificate: String, privateKey: String)
-        /// A bearer token, such as a bootstrap token.
-        case token(String)
-        /// The absolute path of a file with a bearer token, which is read again when it changes.
-        case tokenFile(String)
     }
 
     /// The name of both the cluster and the context.
@@ -111,8 +107,6 @@ private struct File: Encodable {
             user = ["client-certificate": certificate, "client-key": privateKey]
         case .data(let certificate, let privateKey):
             user = ["client-certificate-data": base64(certificate), "client-key-data": base64(privateKey)]
-        case .token(let token): user = ["token": token]
-        case .tokenFile(let path): user = ["tokenFile": path]
         }
         clusters = [Named(name: config.cluster, value: cluster, key: "cluster")]
         users = [Named(name: config.user, value: user, key: "user")]

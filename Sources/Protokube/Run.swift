@@ -7,7 +7,6 @@ import HTTP
 import Logging
 import NodeBuilders
 import NodeOS
-import ObjectStores
 import StateStore
 import SystemPackage
 
@@ -24,7 +23,7 @@ struct Run: Sendable {
     var devices: any DeviceEvents = KernelDeviceEvents(directory: AnnouncementFile.path.removingLastComponent())
     /// Manages a second address next to the machine's own.
     var link: @Sendable (String, String) throws -> any AddressLink = { try InterfaceAddress($0, besides: $1) }
-    var open: @Sendable (String) throws -> any StateStore = { try openStore($0) }
+    var open: @Sendable (String) throws -> any StateStore = { try StoreConnection.shared($0) }
 
     /// Runs until the surrounding task is cancelled, or until nodeup's inputs need other steps and the service manager
     /// has to restart protokube.
@@ -37,7 +36,9 @@ struct Run: Sendable {
     }
 
     private func begin(once: Bool) async throws -> Pipeline.Ending {
-        let clusterState = ClusterState(boot: boot, open: { [boot, open] in try open(boot.store) })
+        let layout = ClusterLayout(clusterName: boot.clusterName)
+        let store = IdleStore(url: boot.store, layout: layout, now: Stopwatch(clock).elapsed) { try open(boot.store) }
+        let clusterState = ClusterState(boot: boot, open: { store })
         let (keepers, found) = AsyncStream.makeStream(of: AddressKeeper.self)
         // Ends with this function and releases the address.
         async let _ = Self.keep(keepers)
@@ -51,7 +52,7 @@ struct Run: Sendable {
             await reporter.includes(etcdClusters: blueprint.etcdClusters)
             let recess = AddressSuspension()
             let places = etcdPlaces(clusterState, blueprint.etcdClusters, reported.sideline, recess)
-            let etcd = places.map { etcdSteps($0, reporter) }
+            let etcd = places.map { etcdSteps($0, store, reporter) }
             let keeper = SharedValue<AddressKeeper>()
             let address = blueprint.apiAddress == nil ? [] : [addressStep(found, keeper, recess, places)]
             // With several control planes, the machine that holds the API address decides.
@@ -72,7 +73,12 @@ struct Run: Sendable {
         let nodeState = NodeState(node: node)
         let api = LocalAPIServer(nodeState: nodeState, http: http)
         return [
-            BootstrapTokenStep(nodeState: nodeState, api: api),
+            ServingCertificatesStep(
+                client: { try await api.client() },
+                clusterName: boot.clusterName,
+                addresses: { try await clusterState.addresses(nodeState) },
+                decides: decides
+            ),
             NodeLabelsStep(nodeState: nodeState, api: api, decides: decides),
             AddonsStep(
                 source: AddonSource(nodeState: nodeState, clusterState: clusterState),
@@ -159,7 +165,7 @@ struct Run: Sendable {
     }
 
     /// This machine's members of the etcd clusters.
-    private func etcdPlaces(
+    func etcdPlaces(
         _ clusterState: ClusterState,
         _ names: [String],
         _ sideline: BackgroundQueue,
@@ -186,7 +192,7 @@ struct Run: Sendable {
         }
     }
 
-    private func etcdSteps(_ place: EtcdPlace, _ reporter: Reporter) -> EtcdSteps {
+    private func etcdSteps(_ place: EtcdPlace, _ store: IdleStore, _ reporter: Reporter) -> EtcdSteps {
         EtcdSteps(
             place,
             log: "journalctl -u etcd-\(place.etcdCluster)",
@@ -195,6 +201,7 @@ struct Run: Sendable {
                 applied: { [node] in await StaticPods(node: node, now: { Date() }).appliedGeneration() },
                 runs: { await reporter.runs(generation: $0, etcdCluster: place.etcdCluster) }
             ),
+            idleStore: store,
             summarises: { await reporter.summarises($0, $1) }
         )
     }

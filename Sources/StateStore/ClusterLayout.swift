@@ -10,10 +10,12 @@
 /// <cluster>/pki/<keyset>.json                                               public certificates
 /// <cluster>/pki/signing.json                                                the keys trusted to sign heads
 /// <cluster>/private/<reader>/<keyset or secret>.json                        sealed to that reader
-/// <cluster>/private/admin/keyring.json                                      readable by operators only
+/// <cluster>/private/control-plane/machines/addresses.json                   the address of each machine
+/// <cluster>/private/admin/keyring.json                                      only in clusters of older releases
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
 /// <cluster>/discovery/api.json                                              where the API servers answer
+/// <cluster>/etcd/changed                                                    wakes control planes that are idle
 /// <cluster>/etcd/<main|events>/identity.json                                the members, and which data they hold
 /// <cluster>/etcd/<main|events>/lease.json                                   which machine coordinates the members
 /// <cluster>/etcd/<main|events>/command.json                                 what an operator has requested
@@ -80,6 +82,12 @@ public struct ClusterLayout: Sendable, Equatable {
     /// The operators' keyring, if it is kept in the store.
     public func keyring() throws(StoreError) -> StoreKey { try secret(Self.keyringName, for: .admin) }
     static let keyringName = "keyring"
+    /// The addresses of all machines, where only control planes and operators can read them.
+    public func addresses() throws(StoreError) -> StoreKey {
+        try key("private", SecretReader.controlPlane.rawValue, "machines", "addresses.json")
+    }
+    /// The ``ChangeMarker``, where control planes can write it.
+    public func changeMarker() throws(StoreError) -> StoreKey { try key("etcd", "changed") }
     /// The reports of all machines.
     public func statuses() throws(StoreError) -> StoreKey { try key("status") }
     /// An agent's report.

@@ -69,6 +69,8 @@ public struct StoredObject: Sendable, Equatable {
     public let version: ObjectVersion
     /// Whether an ``AuthenticatedStore`` has withheld the bytes.
     public private(set) var isRejected = false
+    /// The generation that was current when an operator wrote it; `nil` if it does not say.
+    public internal(set) var writtenAfter: Int?
 
     /// Why an object was rejected, for messages.
     public static let rejection = "it was not written with this cluster's keyring"

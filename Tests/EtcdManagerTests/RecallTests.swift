@@ -39,6 +39,36 @@ import Testing
         return etcd
     }
 
+    enum Peers: CaseIterable {
+        case confirm
+        case areNoQuorum
+        case haveRemovedIt
+        case knowItElsewhere
+        case awaitARestore
+    }
+
+    @Test("a member starts without the store only if its peers confirm it", arguments: Peers.allCases)
+    func withoutStore(peers: Peers) async throws {
+        let scene = try await scene()
+        var etcd = etcd(answering: 3)
+        try await scene.tick("3.5.21", Self.names, etcd: etcd)
+        etcd.statuses = ["b": .of(2, leader: 2, release: "3.5.21"), "c": .of(3, leader: 2, release: "3.5.21")]
+        switch peers {
+        case .confirm: break
+        case .areNoQuorum: etcd.statuses["c"] = nil
+        case .haveRemovedIt: etcd.listed?.removeFirst()
+        case .knowItElsewhere: etcd.listed?[0].clientURLs = ["https://10.0.0.9:2379"]
+        case .awaitARestore:
+            let restore = LeaderStep.beginRestore(OperatorCommand(id: "1", restore: "b"))
+            try await scene.change { $0 = restore.record(after: $0, token: 1) ?? $0 }
+            try await scene.tick("3.5.21", Self.names, etcd: etcd)
+        }
+        scene.stopEtcd()
+        scene.loseStore()
+        _ = try? await scene.tick("3.5.21", Self.names, etcd: etcd)
+        #expect(scene.isRunning == (peers == .confirm))
+    }
+
     private func lose(_ scene: AgentScene, isDamaged: Bool) async throws {
         if isDamaged { try await scene.damage(Slot.record) } else { try await scene.loseRecord() }
     }

@@ -36,12 +36,13 @@ import Testing
     @Test("preflight finds missing objects and reports their codes")
     func preflight() async throws {
         let bench = try await Bench.withGeneration()
-        let secrets = "node (nodes-1), with your credentials restricted to the role's access: reads its secrets: "
+        let secrets =
+            "control-plane (\(TestMachine.name)), with your credentials restricted to the role's access: reads its secrets: "
         let untouched = await bench.store.keys
         let whole = await bench.run("preflight demo.example.com").output
         #expect(await bench.store.keys == untouched, "what preflight has written is deleted")
         #expect(!whole.contains(secrets), "\(whole)")
-        try await bench.store.remove(layout.secret("bootstrap-token", for: .node), when: .always)
+        try await bench.store.remove(layout.secret("kubernetes-ca", for: .controlPlane), when: .always)
         try await bench.store.write([1], to: layout.object("nodes/nodes.json", in: 1), when: .always)
         let keys = await bench.store.keys
         let broken = await bench.run("preflight demo.example.com")

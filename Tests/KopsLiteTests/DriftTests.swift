@@ -47,7 +47,11 @@ struct DriftTests {
         let layout = ClusterLayout(clusterName: "demo.example.com")
         try await bench.publish(generations: head ?? 0)
         for report in reports {
-            try await bench.store.write(try report.encoded(), to: layout.drift(on: report.instance), when: .always)
+            try await bench.authenticated.write(
+                try report.encoded(),
+                to: layout.drift(on: report.instance),
+                when: .always
+            )
         }
         return bench
     }

@@ -35,7 +35,9 @@ import Testing
     @Test("log, diff and revert show and undo changes")
     func undo() async throws {
         var bench = try await Bench.withGeneration()
-        let before = try await bench.store.read(ClusterLayout(clusterName: "demo.example.com").instanceGroup("nodes"))
+        let before = try await bench.authenticated.read(
+            ClusterLayout(clusterName: "demo.example.com").instanceGroup("nodes")
+        )
         try await bench.edit("instancegroups nodes", "  maxSize: 1\n  minSize: 1", "  maxSize: 3\n  minSize: 3")
         var text = ""
         for line in [
@@ -47,7 +49,9 @@ import Testing
             text += "$ \(line)\n" + (await bench.run(line).text)
         }
         try expectGolden(text, "history.txt")
-        let after = try await bench.store.read(ClusterLayout(clusterName: "demo.example.com").instanceGroup("nodes"))
+        let after = try await bench.authenticated.read(
+            ClusterLayout(clusterName: "demo.example.com").instanceGroup("nodes")
+        )
         #expect(after?.bytes == before?.bytes)
     }
 

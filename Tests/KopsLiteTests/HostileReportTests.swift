@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Foundation
+import PKI
 import StateStore
 import Testing
 
@@ -14,6 +16,30 @@ import Testing
             #expect(text.contains("]0;owned"), "\(text)")
             #expect(Set(text.unicodeScalars).isDisjoint(with: ["\u{1B}", "\u{7}", "\u{9B}"]), "\(text)")
         }
+    }
+
+    @Test func reportsInAnotherMachinesNameOpenNoGate() async throws {
+        let bench = try await Bench.withGeneration()
+        let worker = try await bench.machineKey("nodes-1")
+        try await bench.report(.sample(TestMachine.name, .converged, agent: "protokube"))
+        let forged = AgentStatus.sample(TestMachine.name, .converged)
+        let rotation = "create keypair kubernetes-ca --name demo.example.com"
+        for (key, place) in [(worker, "nodes-1"), (nil, TestMachine.name), (worker, TestMachine.name)] {
+            try await bench.report(forged, with: key, as: place)
+            #expect(await bench.run(rotation).notes.contains("has not been applied by \(TestMachine.name)"))
+            #expect(await bench.run("validate cluster demo.example.com").text.contains("status/\(place)/nodeup.json"))
+        }
+        try await bench.report(.sample("nodes-1", .converged), with: worker)
+        try await bench.report(forged, with: bench.machineKey(TestMachine.name))
+        try await bench.succeed(rotation)
+    }
+
+    @Test func aWorkerCanJoinOnlyAsItselfAndOnlyForADay() async throws {
+        let bench = try await Bench.withGeneration()
+        let facts = try CertificateInspector.inspect(pem: await bench.machineKey("nodes-1").joinCertificate ?? "")
+        #expect(facts.commonName == "system:node:nodes-1" && facts.usages == [.client])
+        #expect(facts.notAfter == bench.now + 86400)
+        #expect(await !bench.store.keys.contains { $0.contains("private/node") }, "workers share no credentials")
     }
 
     @Test func aTimeOutOfRangeIsRefused() throws {

@@ -79,18 +79,19 @@ import Testing
         }
     }
 
-    @Test("validate names any altered spec, keyset, secret or record of etcd")
-    func everyObject() async throws {
-        let bench = try await EtcdScene().bench
-        let whole = await bench.store.objects
-        let keys = whole.keys.filter { ["spec", "pki", "private", "etcd"].contains($0.parts.dropFirst().first) }
-        #expect(keys.count > 25)
-        for key in try Set(keys).subtracting([layout.keyring(), layout.trust()]) {
-            try await bench.store.write((whole[key]?.bytes ?? []) + [0x20], to: key, when: .always)
-            let text = await bench.run("validate cluster \(name)").text
-            #expect(text.contains(key.description), "\(key): \(text)")
-            await bench.store.restore(whole)
-        }
+    @Test("an old note of a deletion does not excuse the loss of a new secret")
+    func replayedDeletion() async throws {
+        var bench = try await Bench.withGeneration()
+        bench.files["secret"] = "text"
+        let (create, place) = (
+            "create secret login -f secret --name \(name)", try layout.secret("deleted-login", for: .admin)
+        )
+        for line in [create, "delete secret login --name \(name) --yes"] { try await bench.succeed(line) }
+        let note = await bench.store.read(place)?.bytes ?? []
+        for line in [create, update] { try await bench.succeed(line) }
+        try await bench.store.write(note, to: place, when: .always)
+        await bench.store.remove(try layout.secret("file-login", for: .node), when: .always)
+        await expectRefusal(update, naming: "has lost the secret login", in: bench)
     }
 
     @Test("a file that has changed in the repository is published only on request")
@@ -101,6 +102,16 @@ import Testing
         await bench.store.remove(try layout.object("nodes/nodes.json", in: 1), when: .always)
         for line in [update, "get assets \(name)"] { await expectRefusal(line, naming: "has changed", in: bench) }
         #expect(try await bench.obey(update) == ["\(update) --accept-new-digests"])
+    }
+
+    @Test("a file that has changed since an earlier generation used it is refused too")
+    func returningDigest() async throws {
+        var bench = try await Bench.withGeneration()
+        try await bench.edit("all", "1.20.2", "1.20.3")
+        try await bench.succeed(update)
+        try await bench.edit("all", "1.20.3", "1.20.2")
+        bench.fileRepository.replaced = "kubelet"
+        await expectRefusal(update, naming: "amd64/kubelet has changed", in: bench)
     }
 
     @Test("a new machine is told the generation that was published for it")
@@ -114,6 +125,8 @@ import Testing
     @Test("one update adds codes to a store without any, and keeps its keys")
     func storeWithoutCodes() async throws {
         var (bench, machine) = try await Bench.withMachine()
+        try await bench.edit("all", "  encryptionConfig: true\n", "")
+        try await bench.succeed(update)
         let authority = try await bench.store.read(layout.keyset("kubernetes-ca"))?.bytes
         for (key, object) in await bench.store.objects {
             try await bench.store.write(ObjectAuthenticator.removingCode(from: object.bytes), to: key, when: .always)

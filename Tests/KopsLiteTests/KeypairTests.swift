@@ -155,7 +155,7 @@ import Testing
         let bench = try await Bench.withGeneration()
         let made = await bench.run("create keypair \(keyset) --force \(Self.name)")
         #expect(made.output.hasPrefix("Created keypair \(keyset)/"), "\(made.text)")
-        #expect(made.output.contains("\n\nTo apply the change, run: "), "\(made.text)")
+        #expect(made.output.contains("\nTo apply the change, run: "), "\(made.text)")
         await bench.store.failAfter(writes: 0)
         let failed = await bench.run("create keypair \(keyset) --force \(Self.name)")
         #expect(failed.code == 1 && !failed.text.contains("Created"), "\(failed.text)")

@@ -37,9 +37,9 @@ import Testing
     /// One object of each kind, except for the keyring, which only operators have.
     private static let objects = [
         "discovery/api.json", "head", "generations/2/manifest.json", "generations/2/objects/nodes/nodes.json",
-        "pki/kubernetes-ca.json", "pki/signing.json", "private/control-plane/bootstrap-token.json",
+        "pki/kubernetes-ca.json", "pki/signing.json", "private/control-plane/machines/addresses.json",
         "private/control-plane/kubernetes-ca.json", "private/control-plane/service-account.json",
-        "private/node/bootstrap-token.json", "spec/cluster.json", "spec/instancegroups/nodes.json",
+        "spec/cluster.json", "spec/instancegroups/nodes.json",
     ]
 
     @Test("a lost or damaged object is repaired by the suggested commands", arguments: objects)
@@ -253,7 +253,8 @@ import Testing
         for hint in Remedy.commands(in: report).filter({ !$0.hasPrefix("validate") && !$0.hasPrefix("toolbox") }) {
             try await bench.obey(hint)
         }
-        #expect(await !bench.run("validate cluster \(Self.name)").output.contains("Store"))
+        let rest = await bench.run("validate cluster \(Self.name)").output.split(separator: "\n")
+        #expect(rest.filter { $0.contains("Store") }.map { $0.hasSuffix("the history ends there") } == [true])
         // Without any trusted keys nothing can be verified, which must be reported too.
         for key in [try layout.trust(), try layout.keyring()] { await bench.store.remove(key, when: .always) }
         #expect(await bench.run("validate cluster \(Self.name)").output.contains("Store"))

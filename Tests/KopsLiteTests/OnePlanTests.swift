@@ -14,8 +14,8 @@ import Testing
         bench.cloud = TestCloud(isReal: true)
         let created = await bench.run("create cluster demo.example.com --file-repository \(RepositoryHTTP.url)")
         try #require(created.code == 0, "\(created.text)")
-        // The first update changes the cloud, and looks again before it does.
-        for expected in [2, 1] {
+        // The first update changes the cloud, looks again before it does, and then for the new machines' addresses.
+        for expected in [3, 1] {
             let (asked, looks) = (bench.fileRepository.requests.all.count, await bench.cloud.looks)
             let result = await bench.run("update cluster demo.example.com --yes")
             #expect(result.code == 0, "\(result.text)")

@@ -17,13 +17,9 @@ import Testing
         )
     }
 
-    @Test("backups are sealed to the operators and the control plane, if encryption is enabled")
+    @Test("backups are sealed to the operators and the control plane, unless that is turned off")
     func recipients() async throws {
         var bench = try await Bench.withGeneration()
-        #expect(try await config("control-plane-local-a", bench).controlPlane?.etcdClusters[0].backupRecipients == nil)
-        try await bench.edit("all", "    name: main\n", "    name: main\n    backups:\n      encrypted: true\n")
-        let updated = await bench.run("update cluster demo.example.com --yes")
-        try #require(updated.code == 0, "\(updated.text)")
         let told = try await config("control-plane-local-a", bench).controlPlane?.etcdClusters[0].backupRecipients
         let place = try ClusterLayout(clusterName: "demo.example.com").keyring()
         let bytes = try #require(await bench.store.read(place)).bytes
@@ -32,5 +28,8 @@ import Testing
         #expect(told?.map(\.publicKey) == keys.map(\.publicKey))
         #expect(told?.map(\.reader) == ["admin", "control-plane"])
         #expect(try await config("nodes", bench).controlPlane == nil)
+        try await bench.edit("all", "    name: main\n", "    name: main\n    backups:\n      encrypted: false\n")
+        try await bench.succeed("update cluster demo.example.com --yes")
+        #expect(try await config("control-plane-local-a", bench).controlPlane?.etcdClusters[0].backupRecipients == nil)
     }
 }

@@ -46,18 +46,6 @@ import Testing
         }
     }
 
-    /// Control-plane machines register the token with the API server, where new workers join with it.
-    @Test("a new bootstrap token reaches machines with a new generation")
-    func bootstrapToken() async throws {
-        let bench = try await bench()
-        let layout = ClusterLayout(clusterName: "demo.example.com")
-        for reader in [SecretReader.controlPlane, .node] {
-            try await bench.store.remove(layout.secret("bootstrap-token", for: reader), when: .always)
-        }
-        let updated = await bench.run("update cluster demo.example.com --yes")
-        #expect(updated.output.contains("publish generation 2"), "\(updated.text)")
-    }
-
     @Test("a secret has the same value for all roles")
     func refused() async throws {
         let bench = try await bench()

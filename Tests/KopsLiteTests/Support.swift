@@ -220,7 +220,8 @@ struct Bench: World {
     var environment = ["KOPS_STATE_STORE": "memory://store/"]
     var clock: any Clock<Duration> = TestClock()
     var isTerminal = false
-    let now = Date(timeIntervalSince1970: 1_700_000_000)
+    var keyringDirectory: String?
+    var now = Date(timeIntervalSince1970: 1_700_000_000)
     let author = "test@host"
 
     /// Records strings.
@@ -250,7 +251,8 @@ struct Bench: World {
     }
 
     /// The store as somebody with the keyring uses it.
-    var authenticated: any StateStore { ClusterRepository(store: store).store }
+    var authenticated: any StateStore { repository.store }
+    var repository: ClusterRepository { ClusterRepository(store: store, keyringDirectory: keyringDirectory) }
 
     var http: any HTTPClient { fileRepository }
 
@@ -281,8 +283,8 @@ struct Bench: World {
     }
 
     /// Creates demo.example.com and publishes its first generation.
-    static func withGeneration() async throws -> Bench {
-        let bench = Bench()
+    static func withGeneration(keyringDirectory: String? = nil) async throws -> Bench {
+        let bench = Bench(keyringDirectory: keyringDirectory)
         let declared = await bench.run(
             "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.20.2 --file-repository",
             RepositoryHTTP.url
@@ -291,6 +293,34 @@ struct Bench: World {
         let updated = await bench.run("update cluster demo.example.com --yes")
         try #require(updated.code == 0, "\(updated.text)")
         return bench
+    }
+
+    /// Runs a test on such a cluster, with the keyring in a temporary directory.
+    static func withOwnKeyring(_ body: (inout Bench) async throws -> Void) async throws {
+        let directory = NSTemporaryDirectory() + "keyrings-\(UUID())"
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        var bench = try await withGeneration(keyringDirectory: directory)
+        try await body(&bench)
+    }
+
+    /// The key of a machine, as it would be launched now.
+    func machineKey(_ machine: String) async throws -> MachineKey {
+        let printed = try await succeed("toolbox machine-key demo.example.com --machine \(machine) --address 10.64.0.2")
+        return try JSONDecoder().decode(MachineKey.self, from: Data(printed.utf8))
+    }
+
+    /// Writes a report as a machine with some key, or none, would; by default to the report's own place.
+    func report(_ status: AgentStatus, with key: MachineKey?, as machine: String? = nil) async throws {
+        let place = try ClusterLayout(clusterName: "demo.example.com").status(
+            of: status.agent,
+            on: machine ?? status.instance
+        )
+        let bytes = try status.encoded()
+        try await store.write(
+            key.map { ObjectAuthenticator($0).adding(to: bytes, at: place) } ?? bytes,
+            to: place,
+            when: .always
+        )
     }
 
     /// Edits an object as `get` prints it, and replaces it.
@@ -329,7 +359,7 @@ struct Bench: World {
 
     func report(_ status: AgentStatus) async throws {
         let key = try ClusterLayout(clusterName: "demo.example.com").status(of: status.agent, on: status.instance)
-        try await store.write(try status.encoded(), to: key, when: .always)
+        try await authenticated.write(try status.encoded(), to: key, when: .always)
     }
 }
 

@@ -19,7 +19,7 @@ struct TestMachine {
 
     /// Launches the machine.
     init(in bench: Bench) async throws {
-        let keyring = try await ClusterRepository(store: bench.store).keyringPlace(of: Self.cluster).existing()
+        let keyring = try await bench.repository.keyringPlace(of: Self.cluster).existing()
         boot = keyring.trust
         key = try keyring.key(of: .controlPlane)
     }
@@ -79,7 +79,7 @@ struct TestMachine {
 
     /// The file in which its nodeup keeps the keysets with their private keys.
     private func inputs(_ bench: Bench) async throws -> [UInt8] {
-        let generation = try await ClusterRepository(store: bench.store).generations(of: Self.cluster).current()
+        let generation = try await bench.repository.generations(of: Self.cluster).current()
         let inputs = NodeInputs(
             boot: BootConfig(
                 store: bench.store.url,
@@ -91,7 +91,6 @@ struct TestMachine {
             followed: generation.followed,
             config: try #require(await generation.controlPlaneNode()),
             keysets: try await keysets(bench),
-            bootstrapToken: "",
             apiAddresses: [],
             facts: NodeFacts(cgroupVersion: 2, isContainer: true, conntrackWritable: false)
         )
@@ -108,6 +107,8 @@ extension Bench {
         var machine = try await TestMachine(in: bench)
         try await machine.follow(bench)
         bench.cloud = try await machine.cloud(bench)
+        try await MachineAddresses(store: bench.authenticated, layout: ClusterLayout(clusterName: "demo.example.com"))
+            .change { $0[TestMachine.name] = "10.64.0.2" }
         return (bench, machine)
     }
 }

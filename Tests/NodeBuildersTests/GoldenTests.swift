@@ -60,6 +60,21 @@ import Testing
         try compare(text, with: "\(item.version)-addons.txt")
     }
 
+    /// What `Tests/cis/check` judges: each setting of a control-plane machine, with the minors that have it.
+    @Test func settingsOfEveryMinorAreAsReviewed() throws {
+        var minors: [String: [Int]] = [:]
+        for minor in KubernetesVersion.supportedMinors {
+            for task in try NodeGraph.tasks(for: Samples.inputs("1.\(minor).0", .controlPlane)) {
+                for setting in try Settings.of(task) { minors[setting, default: []].append(minor) }
+            }
+        }
+        let lines = minors.sorted { $0.key < $1.key }.map { setting, minors in
+            #expect(minors == Array(minors[0]..<minors[0] + minors.count), "\(setting) comes and goes")
+            return "\(minors[0])-\(minors[0] + minors.count - 1) \(setting)\n"
+        }
+        try compare(lines.joined(), with: "settings.txt")
+    }
+
     private func compare(_ text: String, with name: String) throws {
         let path = FilePath(#filePath).removingLastComponent().appending("Golden").appending(name)
         let expected = try? String(contentsOfFile: path.string, encoding: .utf8)

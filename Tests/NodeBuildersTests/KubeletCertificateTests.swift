@@ -27,6 +27,7 @@ import Testing
     private func task(isRequested: Bool) -> KubeletCertificateTask {
         KubeletCertificateTask(
             authority: current.pairs[0].certificate,
+            trusted: former.bundle + current.bundle,
             isRequested: isRequested,
             clusterName: "demo.example.com"
         )
@@ -87,6 +88,21 @@ import Testing
             .converge(on: node, reader: node, options: options, observer: observer)
         #expect(!report.failed, "\(report.text)")
         #expect(await node.effects.filter { $0 == "changeUnit kubelet.service start" }.count == 2)
+        let join = try CertificateInspector.inspect(pem: await node.text(at: JoinCertificateTask.path) ?? "")
+        #expect(join.isIssued(by: former), "kubelet asks with its former certificate")
+    }
+
+    @Test func aServingCertificateOfADistrustedAuthorityIsReplaced() async throws {
+        let gone = try KeysetGenerator.certificateAuthority(name: "kubernetes-ca", commonName: "ca", now: Self.now)
+        for (signer, expected) in [(former, KubeletCertificateTask.Found.current), (gone, .former)] {
+            var machine = try machine(current)
+            let issued = try CertificateIssuer(keyset: signer).issue(
+                .init(commonName: "a", usages: [.server]),
+                now: Self.now
+            )
+            machine.put(issued.certificate, at: KubeletCertificateTask.servingPath)
+            #expect(try await task(isRequested: false).find(on: FakeNode(machine)) == expected)
+        }
     }
 
     /// Signs kubelet's requests while nodeup waits, each with the next authority.

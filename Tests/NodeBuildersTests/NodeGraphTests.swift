@@ -2,12 +2,12 @@
 import ClusterAPI
 import Convergence
 import Core
-import NodeBuilders
 import NodeOS
 import PKI
 import SystemPackage
 import Testing
 
+@testable import NodeBuilders
 @testable import NodeTasks
 
 private typealias Graph = NodeTaskGraph
@@ -119,7 +119,8 @@ private typealias Graph = NodeTaskGraph
             return try NodeGraph.tasks(for: inputs).map(\.id.name)
                 .filter { $0.hasPrefix("kernelModule:") || $0.hasPrefix("sysctl:") }
         }
-        #expect(try prefixes(true) == ["sysctl:net.ipv4.ip_forward"])
+        let kubelets = KernelBuilder.kubeletDefaults.keys.map { "sysctl:\($0)" }
+        #expect(try Set(prefixes(true)).subtracting(kubelets) == ["sysctl:net.ipv4.ip_forward"])
         #expect(try prefixes(false).contains("kernelModule:br_netfilter"))
         var inputs = Samples.inputs("1.30.0", .node, isContainer: true)
         inputs.config.sysctls = ["net.core.somaxconn": "1024"]

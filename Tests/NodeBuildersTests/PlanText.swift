@@ -60,6 +60,7 @@ enum PlanText {
         case let task as CertificateTask: certificate(task)
         case let task as ServiceTask: service(task)
         case let task as KubeletCertificateTask: [task.isRequested ? "requested" : "first issued by nodeup"]
+        case is JoinCertificateTask: ["<secret>"]
         default: ["UNKNOWN \(type(of: task))"]
         }
     }

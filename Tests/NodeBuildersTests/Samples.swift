@@ -41,7 +41,8 @@ enum Samples {
             followed: FollowedGeneration(number: 1, manifest: "", trust: []),
             config: config(version, role, runtime),
             keysets: isControlPlane ? keysets : [:],
-            bootstrapToken: token,
+            joinCertificate: isControlPlane ? nil : token,
+            encryptionKey: isControlPlane ? token : nil,
             apiAddresses: ["10.0.0.10"],
             facts: NodeFacts(cgroupVersion: cgroupVersion, isContainer: isContainer, conntrackWritable: !isContainer)
         )
@@ -76,7 +77,7 @@ enum Samples {
     static func config(_ version: String, _ role: InstanceRole, _ runtime: ContainerRuntime = .containerd) -> NodeConfig
     {
         let isControlPlane = role == .controlPlane
-        return NodeConfig(
+        var config = NodeConfig(
             clusterName: "demo.example.com",
             instanceGroup: isControlPlane ? "control-plane" : "nodes",
             role: role,
@@ -110,6 +111,9 @@ enum Samples {
                 )
                 : nil
         )
+        config.hasMachineKeys = true
+        config.controlPlane?.encryptsSecrets = true
+        return config
     }
 
     /// Some images have archives and some do not, as with a mirror that lacks the DNS image.

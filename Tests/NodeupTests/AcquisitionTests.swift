@@ -4,6 +4,7 @@ import Core
 import FoundationEssentials
 import NodeBuilders
 import NodeTesting
+import PKI
 import StateStore
 import SystemPackage
 import Testing
@@ -30,8 +31,8 @@ import Testing
             self.boot = boot
             layout = ClusterLayout(clusterName: boot.clusterName)
             try await SecretStore(store: store, layout: layout).write(
-                [UInt8](JSONEncoder().encode(BootstrapToken(token: Fixture.token))),
-                as: "bootstrap-token",
+                [1],
+                as: "file-login",
                 for: .node,
                 keyring: keyring,
                 when: .absent
@@ -47,6 +48,8 @@ import Testing
         }
 
         func publish(_ config: NodeConfig, lock: AssetLock? = nil, signers: [SigningKey]? = nil) async throws {
+            var config = config
+            config.secrets = ["login"]
             var objects = ["nodes/nodes.json": try [UInt8](JSONEncoder().encode(config))]
             if let lock { objects[AssetLock.objectName] = try [UInt8](JSONEncoder().encode(lock)) }
             let reader = GenerationReader(store: store, layout: layout, trust: HeadTrust(keyring.trust))
@@ -92,7 +95,7 @@ import Testing
         let scene = try await Scene()
         let inputs = try await scene.acquire().inputs
         #expect(inputs.followed.number == 1 && inputs.followed.trust == scene.keyring.trust)
-        #expect(inputs.bootstrapToken == Fixture.token)
+        #expect(inputs.secrets == ["login": [1]] && inputs.encryptionKey == nil)
         #expect(inputs.apiAddresses == ["10.0.0.10"])
         #expect(inputs.lock == nil)
     }
@@ -135,14 +138,14 @@ import Testing
             let other = Keyring(cluster: scene.boot.clusterName, notAfter: .distantFuture)
             try await SecretStore(store: scene.store, layout: scene.layout).write(
                 [1],
-                as: "bootstrap-token",
+                as: "file-login",
                 for: .node,
                 keyring: other,
                 when: .always
             )
         },
         Tampering(code: "secret-missing") { scene in
-            try await scene.store.remove(scene.layout.secret("bootstrap-token", for: .node), when: .always)
+            try await scene.store.remove(scene.layout.secret("file-login", for: .node), when: .always)
         },
     ]
 
@@ -168,10 +171,9 @@ import Testing
         config.secretDigests = try await secrets.digests(for: .node)
         try await scene.publish(config)
         let sealed = try await scene.acquire().inputs
-        let token = BootstrapToken(token: "abcdef.0123456789second")
         try await secrets.write(
-            [UInt8](JSONEncoder().encode(token)),
-            as: "bootstrap-token",
+            [2],
+            as: "file-login",
             for: .node,
             keyring: scene.keyring,
             when: .always
@@ -180,7 +182,7 @@ import Testing
         #expect(outcome.obstacle?.code == "secret-unpublished" && outcome.inputs == sealed)
         config.secretDigests = try await secrets.digests(for: .node)
         try await scene.publish(config)
-        #expect(try await scene.acquire(sealed).inputs.bootstrapToken == token.token)
+        #expect(try await scene.acquire(sealed).inputs.secrets == ["login": [2]])
     }
 
     static let changes:
@@ -234,6 +236,54 @@ import Testing
         #expect(await code { try await scene.acquire() } == "generation-older")
         try await scene.publish(scene.fixture.inputs.config)
         #expect(try await scene.acquire().inputs.followed.number == 2)
+    }
+
+    @Test func aGenerationThatIsNotRenewedIsReportedAndStartsNoMachine() async throws {
+        let scene = try await Scene()
+        let reader = GenerationReader(store: scene.store, layout: scene.layout, trust: HeadTrust(scene.keyring.trust))
+        try await GenerationWriter(store: scene.store, keyring: scene.keyring, author: "a@b")
+            .publish(objects: reader.current().objects(), previous: reader.head(), message: "m", now: Self.now)
+        let end = Self.now + GenerationManifest.lifetime
+        let sealed = try await scene.acquire(at: end - 1).inputs
+        let outcome = try await scene.acquire(sealed, at: end)
+        #expect(outcome.obstacle?.code == "generation-expired" && outcome.inputs == sealed)
+        await #expect(throws: Failure.self) { try await scene.acquire(at: end) }
+    }
+
+    @Test func noGenerationRevokesTheRecoveryKey() async throws {
+        var scene = try await Scene()
+        var keyring = scene.keyring
+        let offline = keyring.makeRecoveryKeyring()
+        scene.boot.trust = keyring.trust
+        let sealed = try await scene.acquire().inputs
+        #expect(sealed.followed.trust == scene.keyring.trust)
+        try await scene.publish(scene.fixture.inputs.config, signers: offline.signing)
+        #expect(try await scene.acquire(sealed).inputs.followed.number == 2)
+    }
+
+    @Test func aNewMachineNeedsItsOwnKey() async throws {
+        let scene = try await Scene()
+        let reader = try scene.keyring.key(of: .node)
+        let authority = try KeysetGenerator.certificateAuthority(name: "ca", commonName: "ca", now: Self.now)
+        let profile = CertificateProfile(commonName: "a", usages: [.client], lifetime: .seconds(60))
+        var own = try scene.keyring.key(ofMachine: "nodes-1", with: reader)
+        own.joinCertificate = try CertificateIssuer(keyset: authority).issue(profile, now: Self.now).certificate
+        func check(_ key: MachineKey?, after seconds: Double = 0, _ standing: Standing = .new) throws {
+            try Acquisition(
+                boot: scene.boot,
+                store: scene.store,
+                facts: scene.fixture.inputs.facts,
+                readerKey: { reader },
+                now: { Self.now + seconds },
+                machineKey: key,
+                standing: standing
+            ).checkMachineKey()
+        }
+        try check(own)
+        try check(own, after: 61, .booted)
+        #expect(throws: Failure.self) { try check(own, after: 61) }
+        #expect(throws: Failure.self) { try check(nil) }
+        #expect(throws: Failure.self) { try check(scene.keyring.key(ofMachine: "nodes-2", with: reader)) }
     }
 
     @Test func anExpiredKeyIsRefused() async throws {

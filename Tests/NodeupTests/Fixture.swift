@@ -3,12 +3,12 @@ import ClusterAPI
 import Convergence
 import Core
 import FoundationEssentials
-import NodeBuilders
 import NodeTasks
 import NodeTesting
 import StateStore
 import SystemPackage
 
+@testable import NodeBuilders
 @testable import Nodeup
 
 /// A converged worker with its sealed inputs.
@@ -30,6 +30,7 @@ struct Fixture {
         )
         machine.units["containerd.service"] = FakeMachine.Unit(vendorDefinition: "[Service]\n")
         machine.sysctls["net.ipv4.ip_forward"] = "0"
+        machine.sysctls.merge(KernelBuilder.kubeletDefaults) { $1 }
         let node = FakeNode(machine)
         try await SealedInputs(node: node).write(inputs)
         let report = try await NodeTaskGraph(try NodeGraph.tasks(for: inputs)).converge(on: node, reader: node)
@@ -54,7 +55,7 @@ struct Fixture {
             followed: FollowedGeneration(number: 4, manifest: "", trust: []),
             config: config,
             keysets: [:],
-            bootstrapToken: token,
+            joinCertificate: token,
             apiAddresses: ["10.0.0.10"],
             facts: NodeFacts(cgroupVersion: 2, isContainer: true, conntrackWritable: false)
         )

@@ -78,6 +78,23 @@ import Testing
         #expect(store.writes == ["first", "last"], "only the latest report is kept while a write is under way")
     }
 
+    @Test func reportsAreSpacedButTheLastDoesNotWait() async throws {
+        let publisher = try StatusPublisher(
+            of: Fixture.inputs("nodes-1", "10.0.0.20").boot,
+            to: store,
+            spacing: .seconds(5)
+        )
+        store.answer()
+        try await publisher.accompany(on: Standstill(meanwhile: {})) {
+            for number in 0...200 {
+                publisher.publish(Array("\(number)".utf8))
+                await store.isBusy()
+                await Task.yield()
+            }
+        }
+        #expect(store.writes == ["0", "200"])
+    }
+
     @Test func theLastReportOfARunThatThrowsArrives() async throws {
         struct Stop: Error {}
         let publisher = try publisher()

@@ -48,8 +48,6 @@ import Testing
             .data(certificate: "CERT", privateKey: "KEY"),
             ["client-certificate-data": "Q0VSVA==", "client-key-data": "S0VZ"]
         ),
-        (.token("abcdef.0123456789abcdef"), ["token": "abcdef.0123456789abcdef"]),
-        (.tokenFile("/var/run/token"), ["tokenFile": "/var/run/token"]),
     ]) func everyCredentialHasItsFields(_ credential: Kubeconfig.Credential, _ fields: [String: String]) throws {
         let text = try config(.file("/ca.crt"), credential).text()
         let read = try JSONDecoder().decode(Read.self, from: Data(text.utf8))
@@ -68,7 +66,7 @@ import Testing
     }
 
     @Test func authoritiesCanBeEmbeddedAndNamesOverridden() throws {
-        var config = config(.data("PEM"), .token("t"))
+        var config = config(.data("PEM"), .data(certificate: "CERT", privateKey: "KEY"))
         config.serverName = "kubernetes"
         let read = try JSONDecoder().decode(Read.self, from: Data(config.text().utf8))
         #expect(
@@ -82,6 +80,6 @@ import Testing
     @Test func equalValuesGiveEqualTextAndNoDescriptionHoldsTheSecret() throws {
         let one = config(.data("PEM"), .data(certificate: "CERT", privateKey: "KEY"))
         #expect(try one.text() == config(.data("PEM"), .data(certificate: "CERT", privateKey: "KEY")).text())
-        #expect(!"\(config(.data("PEM"), .token("hunter2")))".contains("hunter2"))
+        #expect(!"\(config(.data("PEM"), .data(certificate: "CERT", privateKey: "hunter2")))".contains("hunter2"))
     }
 }

@@ -93,7 +93,7 @@ import Testing
             blueprint: StepRequirements(Fixture.config()),
             log: Logger(label: "test", factory: { _ in SwiftLogNoOpLogHandler() })
         )
-        try await fixture.seal(Fixture.config(addons: ["bootstrap"]), token: "fedcba.0123456789abcdef")
+        try await fixture.seal(Fixture.config(addons: ["bootstrap"]), generation: 2)
         try await step.converge(SilentObserver())
         try await fixture.seal(Self.grown)
         await #expect(throws: OutdatedSteps.self) { try await step.converge(SilentObserver()) }

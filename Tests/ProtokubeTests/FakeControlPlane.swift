@@ -44,6 +44,7 @@ final class FakeControlPlane: HTTPClient {
         let path = String(request.url.dropFirst("https://127.0.0.1:443".count).prefix { $0 != "?" })
         if path == "/readyz" { return HTTPResponse(status: state.withLock(\.isAPIReady) ? 200 : 503) }
         if path == "/api/v1/nodes" { return answer(["kind": "NodeList", "items": .array(nodes)]) }
+        if path.hasSuffix("/certificatesigningrequests") { return answer(["items": []]) }
         if path == "/api/v1" { return answer(Self.resources) }
         if request.method == "PATCH" { return try patch(path, with: JSONValue(parsing: request.body)) }
         return object(path).map { answer($0) } ?? HTTPResponse(status: 404)

@@ -12,7 +12,6 @@ import SystemPackage
 
 /// A control-plane machine of a cluster whose state is in a memory store.
 struct Fixture: Sendable {
-    static let token = "abcdef.0123456789abcdef"
     let node = FakeNode()
     let store = MemoryStore()
     let outage = SharedValue<Bool>()
@@ -61,13 +60,12 @@ struct Fixture: Sendable {
         )
     }
 
-    func seal(_ config: NodeConfig = config(), token: String = token, generation: Int = 0) async throws {
+    func seal(_ config: NodeConfig = config(), generation: Int = 0) async throws {
         let inputs = NodeInputs(
             boot: Bench.boot,
             followed: FollowedGeneration(number: generation, manifest: "", trust: [Self.signingKey.trusted]),
             config: config,
             keysets: [:],
-            bootstrapToken: token,
             apiAddresses: ["10.3.0.2"],
             facts: NodeFacts(cgroupVersion: 1, isContainer: true, conntrackWritable: false)
         )

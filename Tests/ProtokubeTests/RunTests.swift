@@ -127,7 +127,8 @@ import Testing
                 "inputs", "discovery", "idle-pods", "volume", "volume-size", "etcd", "space", "etcd-program",
                 "backup-main",
                 "backup-request-main",
-                "api-server", "api-server-restart", "manifests", "bootstrap-token", "node-labels", "addons:bootstrap",
+                "api-server", "api-server-restart", "manifests", "serving-certificates", "node-labels",
+                "addons:bootstrap",
                 "addons:kube-dns",
                 "addons",
             ]
@@ -135,7 +136,7 @@ import Testing
         #expect(
             plane.paths == [
                 "/api/v1/namespaces/default/configmaps/bootstrap", "/api/v1/namespaces/default/configmaps/kube-dns",
-                "/api/v1/namespaces/kube-system/secrets/bootstrap-token-abcdef", "/api/v1/nodes/cp-1",
+                "/api/v1/nodes/cp-1",
             ]
         )
         #expect(
@@ -144,7 +145,6 @@ import Testing
         #expect(try await fixture.node.list(NodePaths.manifests) == ["kube-apiserver.json", "kube-scheduler.json"])
         let written = try #require(await fixture.store.read(try fixture.layout.status(of: "protokube", on: "cp-1")))
         #expect(try AgentStatus(parsing: written.bytes) == status)
-        #expect(!String(decoding: written.bytes, as: UTF8.self).contains("0123456789abcdef"), "no secrets in reports")
     }
 
     @Test func aSecondRunChangesNothing() async throws {

@@ -52,27 +52,6 @@ import Testing
         await expect("store-unreadable") { try await step.converge(SilentObserver()) }
         #expect(!step.isEssential)
     }
-
-    @Test func theTokenBecomesABootstrapSecret() async throws {
-        let secret = try BootstrapTokenStep.secret(for: Fixture.token, of: "demo.example.com")
-        #expect(secret["metadata"]?["name"] == "bootstrap-token-abcdef")
-        #expect(secret["metadata"]?["namespace"] == "kube-system")
-        #expect(secret["type"] == "bootstrap.kubernetes.io/token")
-        let value = try #require(secret["data"]?["token-secret"]?.string)
-        #expect(Data(base64Encoded: value).map { String(decoding: $0, as: UTF8.self) } == "0123456789abcdef")
-    }
-
-    @Test(arguments: [
-        "", "abcdef", "abcdef.", "abcdef.0123456789abcde", "ABCDEF.0123456789abcdef", "abc/ef.0123456789abcdef",
-        "abcdef.0123456789abcdef.x",
-    ])
-    func aBadTokenIsRefusedAndNotShown(token: String) async throws {
-        let failure = #expect(throws: Failure.self) {
-            try BootstrapTokenStep.secret(for: token, of: "demo.example.com")
-        }
-        #expect(failure?.code == "bootstrap-token-invalid")
-        if token.count > 8 { #expect(failure?.chain.contains(token) == false) }
-    }
 }
 
 @Suite struct AddonsStepTests {

@@ -25,6 +25,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var containerRuntime: RuntimeName?
     /// Kubelet flags for the control plane only, which override `kubelet`; kops calls them `masterKubelet`.
     public var controlPlaneKubelet: [String: FlagValue] = [:]
+    /// Whether Kubernetes Secrets are encrypted in etcd.
+    public var encryptionConfig: Bool?
     /// The etcd clusters: `main`, and `events` if events are stored separately.
     public var etcdClusters: [EtcdClusterSpec] = []
     /// The URL of the keysets, as kops writes it.
@@ -92,6 +94,7 @@ extension ClusterSpec: SpecObject {
         fields.field("configBase", &configBase)
         fields.field("containerRuntime", &containerRuntime)
         walkComponents(&fields)
+        fields.field("encryptionConfig", &encryptionConfig)
         fields.field("etcdClusters", &etcdClusters)
         fields.field("fileAssets", &fileAssets)
         fields.field("keyStore", &keyStore)

@@ -47,7 +47,7 @@ public struct EtcdBackupSpec: Sendable, Equatable {
     public var backupStore: String?
     /// Whether backups are sealed to the operators and to control-plane machines, which test and restore them.
     ///
-    /// Read access to the state store is then not enough to read a backup.
+    /// Read access to the state store is then not enough to read a backup. The default is `true`.
     ///
     /// - Differs: kops has no such field.
     public var encrypted: Bool?

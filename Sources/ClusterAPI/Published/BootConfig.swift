@@ -38,4 +38,9 @@ public struct BootConfig: Codable, Sendable, Equatable {
         self.address = address
         self.trust = trust
     }
+
+    /// The keys trusted to sign the next head: those of the last generation, which cannot revoke the recovery key.
+    public func trust(after named: [TrustedKey]?) -> [TrustedKey] {
+        named.map { named in trust.filter { $0.isRecovery == true && !named.contains($0) } + named } ?? trust
+    }
 }

@@ -13,6 +13,8 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     public var dns: ClusterDNSConfig?
     /// The labels and taints of nodes, by instance group; `nil` if written by an older kopslite.
     public var nodeMarks: [String: NodeAttributes]?
+    /// Whether API servers encrypt the Secrets that they write to etcd; `nil` means no.
+    public var encryptsSecrets: Bool?
 
     /// Creates a configuration from its parts.
     public init(

@@ -59,6 +59,9 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     /// Flags that override the defaults of the release, by component and flag name without dashes; each line of a value
     /// is passed as a separate flag.
     public var flags: [String: [String: String]]
+    /// Whether every machine has its own key, so that kubelets and etcd's records can be verified; `nil` while machines
+    /// of an older release remain.
+    public var hasMachineKeys: Bool?
     /// The configuration of the control plane; `nil` on workers.
     public var controlPlane: ControlPlaneConfig?
 

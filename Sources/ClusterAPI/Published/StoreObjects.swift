@@ -1,18 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import FoundationEssentials
 
-/// A token for Kubernetes' TLS bootstrapping, as it is stored.
-public struct BootstrapToken: Codable, Sendable, Equatable, CustomStringConvertible {
-    /// `<id>.<secret>`: 6 and 16 characters of a-z and 0-9.
-    public var token: String
-
-    /// Creates a token.
-    public init(token: String) { self.token = token }
-
-    /// Never contains the token.
-    public var description: String { "<bootstrap token>" }
-}
-
 /// The address of a machine's API server.
 public struct EndpointRecord: Codable, Sendable, Equatable {
     /// An IP address.

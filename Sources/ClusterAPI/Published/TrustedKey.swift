@@ -11,6 +11,8 @@ public struct TrustedKey: Codable, Sendable, Equatable {
     public var publicKey: Data
     /// When it expires, ISO 8601 in UTC.
     public var notAfter: String
+    /// Whether it is the offline key that a machine trusts for life if its boot configuration names it.
+    public var isRecovery: Bool?
 
     /// Creates a key from its parts.
     public init(id: String, publicKey: Data, notAfter: String) {

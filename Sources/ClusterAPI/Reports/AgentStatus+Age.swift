@@ -3,10 +3,10 @@ public import FoundationEssentials
 
 extension AgentStatus {
     /// The longest interval between two reports of protokube, in seconds, even if nothing changes.
-    public static let heartbeat: TimeInterval = 30
-    /// The age in seconds from which a report of protokube is stale: several heartbeats, since writes can be late and
+    public static let heartbeat: TimeInterval = 45
+    /// The age in seconds from which a report of protokube is stale: over two heartbeats, since writes can be late and
     /// clocks differ.
-    public static let patience: TimeInterval = 4 * heartbeat
+    public static let patience: TimeInterval = 120
 
     /// The report's age in seconds; 0 if the agent's clock is ahead.
     public func age(at now: Date) -> TimeInterval { max(0, now.timeIntervalSince(updated)) }

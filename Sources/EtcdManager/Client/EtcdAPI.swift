@@ -71,6 +71,8 @@ public struct EtcdStatus: Sendable, Equatable {
     public var databaseSizeInUse: Int64
     /// Whether it is a learner.
     public var isLearner: Bool
+    /// Its alarms, and other problems that it reports.
+    public var errors: [String] = []
 
     /// Creates a status.
     public init(

@@ -109,6 +109,7 @@ private struct StatusAnswer: Decodable {
         case raftAppliedIndex
         case databaseSize = "dbSize"
         case databaseSizeInUse = "dbSizeInUse"
+        case errors
         case isLearner
     }
 
@@ -127,5 +128,6 @@ private struct StatusAnswer: Decodable {
             databaseSizeInUse: try container.number(.databaseSizeInUse),
             isLearner: try container.decodeIfPresent(Bool.self, forKey: .isLearner) ?? false
         )
+        status.errors = try container.decodeIfPresent([String].self, forKey: .errors) ?? []
     }
 }

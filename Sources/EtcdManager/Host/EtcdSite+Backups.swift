@@ -8,12 +8,14 @@ import SystemPackage
 extension EtcdSite {
     /// Takes, tests and prunes backups as due.
     ///
-    /// - Parameter attempts: The same instance on every call, so that failed work is not repeated at once.
+    /// Pass the same instances on every call, so that failed work is not repeated at once, nor records read again.
+    ///
     /// - Returns: What was done, and what failed.
     /// - Throws: ``Failure``, `StoreError`.
-    public func keepBackups(_ attempts: BackupAttempts) async throws -> BackupKeeper.Pass {
+    public func keepBackups(_ attempts: BackupAttempts, cache: BackupCache? = nil) async throws -> BackupKeeper.Pass {
         let volume = try await volume()
-        let store = try backupStore()
+        var store = try backupStore()
+        store.cache = cache
         let keeper = BackupKeeper(
             backups: store,
             taker: try await taker(store, volume),

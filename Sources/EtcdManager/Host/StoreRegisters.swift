@@ -34,7 +34,10 @@ public struct StoreRegisters: Registers {
     public func write<Value>(_ value: Value, to slot: Slot<Value>, replacing version: SlotVersion?) async throws {
         let bytes = try encodeForStore(value)
         let condition = version.map { WriteCondition.version(ObjectVersion($0.text)) } ?? .absent
-        _ = try await reaching(slot.path) { store, key in try await store.write(bytes, to: key, when: condition) }
+        try await reaching(slot.path) { store, key in
+            try await store.write(bytes, to: key, when: condition)
+            if Value.self != LeaderLease.self { await ChangeMarker(store: store, layout: layout).touch() }
+        }
     }
 
     private func reaching<Value: Sendable>(

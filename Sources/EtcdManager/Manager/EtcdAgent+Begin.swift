@@ -4,13 +4,14 @@ import NodeOS
 
 /// What a machine does when there is no cluster record.
 extension EtcdAgent {
-    /// Does only what the volume alone proves safe, because the store cannot be read.
+    /// Does only what the volume and the other members prove safe, because the store cannot be read.
     ///
     /// - Returns: Whether etcd is running.
     func runWithoutStore(_ spec: EtcdSpec, isConfirmed: Bool = false) async throws -> Bool {
         let sight = try await means.host.look()
         if sight.isRunning { return true }
         guard let note = sight.note else { return false }
+        let isConfirmed = if isConfirmed { true } else { await isListed(by: note.witnesses) }
         try rules.check(.startUnrecorded(note: note, hasData: sight.hasData, isConfirmed: isConfirmed))
         try rules.check(.run(release: spec.release, member: note.member, data: sight.releases, record: nil))
         try await commit(sight, to: spec.release)
@@ -24,6 +25,34 @@ extension EtcdAgent {
             )
         )
         return true
+    }
+
+    /// The voters that can confirm this machine's member later.
+    func witnesses(_ round: Round) -> VolumeNote.Witnesses? {
+        let voters = round.record.voters
+        guard voters.count > 2, voters.contains(place.member), let id = round.record.members[place.member]?.etcdID
+        else { return nil }
+        return .init(
+            etcdID: id,
+            clientURLs: voters.filter { $0 != place.member }.compactMap { round.reports[$0]?.clientURL }
+        )
+    }
+
+    /// Whether etcd's leader lists this member while the others are a quorum by themselves, so that starting it cannot
+    /// revive a cluster that a restore has replaced.
+    private func isListed(by witnesses: VolumeNote.Witnesses?) async -> Bool {
+        guard let witnesses else { return false }
+        let answers = await means.etcd.statuses(of: witnesses.clientURLs)
+        guard
+            let (endpoint, leader) = answers.sorted(by: { $0.key < $1.key }).first(where: { $1.leader == $1.memberID }),
+            let listed = try? await means.etcd.members(at: endpoint).members,
+            // Otherwise the member has run on another machine since.
+            listed.first(where: { $0.id == witnesses.etcdID })?.clientURLs.allSatisfy({ $0 == place.clientURL }) == true
+        else { return false }
+        let voters = Set(listed.filter { !$0.isLearner }.map(\.id))
+        let serving = voters.intersection(answers.values.filter { $0.leader == leader.memberID }.map(\.memberID))
+        return voters.subtracting(serving).contains(witnesses.etcdID)
+            && serving.count >= MembershipView.quorum(of: voters.count)
     }
 
     /// Creates the cluster, which the store does not know, if that is certain to be safe.

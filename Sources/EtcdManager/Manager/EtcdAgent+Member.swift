@@ -106,6 +106,7 @@ extension EtcdAgent {
         guard var note = sight.note, note.isOf(place.member, in: record) else { return report(sight, record) }
         let status = sight.isRunning && sight.hasData ? try? await means.etcd.status(of: place.clientURL) : nil
         note.alone = record.members.count == 1
+        note.witnesses = witnesses(round)
         let isOpen = !note.initialised || note.releases.map { $0.oldest != $0.newest } ?? true
         if isOpen, let status, isOwn(status, record) {
             note.initialised = true

@@ -11,6 +11,8 @@ extension EtcdAgent {
         public var hint: String?
         /// Whether the pass made progress, so that another one should follow at once.
         public var hasAdvanced: Bool
+        /// Whether the store could not be read, so that the member runs, but perhaps not as declared.
+        public internal(set) var isWithoutStore = false
 
         /// Creates an outlook; by default nothing is awaited.
         public init(member: String? = nil, cluster: String? = nil, hint: String? = nil, hasAdvanced: Bool = false) {

@@ -15,8 +15,9 @@ extension EtcdAgent {
         if restore.isTried == false { return report(sight, record) }
         guard let founder = restore.founder else {
             // Another member may found the new cluster, so from now on this one must ask the store before it starts.
-            if var note = sight.note, note.alone {
+            if var note = sight.note, note.alone || note.witnesses != nil {
                 note.alone = false
+                note.witnesses = nil
                 try await means.host.write(note)
             }
             if sight.isRunning { try await means.host.stop() }

@@ -77,6 +77,8 @@ public struct EtcdAgent: Sendable {
     var leadership: Leadership
     var stalls = StallWatch()
     var watch = MemberWatch()
+    /// What the last pass found in the store; `nil` if it did not get to its end.
+    var lastRound: Round?
     /// The cluster as this machine last saw it as its leader; `nil` if it does not lead.
     public internal(set) var sight: MembershipView?
     /// A problem that needs an operator although this machine's member is serving; `nil` if there is none.
@@ -101,6 +103,7 @@ public struct EtcdAgent: Sendable {
     ///
     /// - Throws: `Failure`, `RegisterError`, `EtcdError`; what was already done remains done.
     public mutating func tick(_ spec: EtcdSpec) async throws -> Outlook {
+        lastRound = nil
         let record: (value: ClusterRecord?, version: SlotVersion?)
         do {
             // A machine that is not part of the declared cluster must not lead it, not even for the rest of its lease: it
@@ -113,7 +116,9 @@ public struct EtcdAgent: Sendable {
             record = try await means.registers.readReplaceable(.record)
         } catch let error as RegisterError {
             guard try await runWithoutStore(spec) else { throw error }
-            return Outlook(cluster: "a readable cluster record: \(error)")
+            var outlook = Outlook(cluster: "a readable cluster record: \(error)")
+            outlook.isWithoutStore = true
+            return outlook
         }
         guard let found = record.value, let version = record.version else {
             do {
@@ -150,6 +155,7 @@ public struct EtcdAgent: Sendable {
         try requireRelease(report, round)
         warning = report.isSilent ? nil : report.trouble
         try requireAnswer(report, round)
+        lastRound = round
         return await outlook(report, round, lead)
     }
 

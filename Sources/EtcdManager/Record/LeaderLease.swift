@@ -76,6 +76,9 @@ struct Leadership: Sendable {
         renewed = began
     }
 
+    /// Gives the holder the whole length of the lease again, before it counts as abandoned.
+    mutating func forgetSeen() { seen = nil }
+
     /// Stops leading at once; others take over when the lease has run out.
     mutating func resign() { token = nil }
 

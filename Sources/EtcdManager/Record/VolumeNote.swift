@@ -25,6 +25,16 @@ public struct VolumeNote: Codable, Sendable, Equatable {
     /// The releases of etcd that the data may be from, noted before each start; `nil` if unknown.
     public var releases: ReleaseRange?
 
+    /// Whom to ask whether this is still a member if the store cannot be read; `nil` if only the store can tell.
+    public var witnesses: Witnesses?
+
+    /// The other voters when the record was last read.
+    public struct Witnesses: Codable, Sendable, Equatable {
+        /// The ID under which they list this member.
+        var etcdID: UInt64
+        var clientURLs: [String]
+    }
+
     /// Creates a note.
     public init(
         clusterName: String,

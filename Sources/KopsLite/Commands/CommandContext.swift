@@ -8,6 +8,13 @@ struct CommandContext: Sendable {
     /// The contents of a file, or of standard input for `-`.
     var readFile: @Sendable (String) throws -> [UInt8] = InputFile.read
 
+    /// Creates the keyring if a declaration is that of a new cluster, and says where it is.
+    func beginKeyring(for declaration: Declaration, in repository: ClusterRepository) async throws {
+        guard declaration.cluster != nil else { return }
+        let advice = try await repository.beginKeyring(of: declaration.clusterName, now: world.now)
+        if !advice.isEmpty { for line in advice + [""] { console.line(line) } }
+    }
+
     /// Shows the plan of an update, or applies it if it is confirmed.
     func update(_ request: UpdateRequest, isConfirmed: Bool) async throws {
         try await UpdateReport(update: ClusterUpdate(request, in: world), console: console)

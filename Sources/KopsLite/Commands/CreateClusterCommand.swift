@@ -69,6 +69,7 @@ struct CreateClusterCommand: ContextCommand {
                 areStored: false
             )
         }
+        try await context.beginKeyring(for: declaration, in: repository)
         _ = try await declaration.create(in: repository.store, now: context.world.now)
         context.console.line("Cluster configuration has been created.")
         guard yes else { return suggest(name, context.console) }
@@ -176,7 +177,6 @@ struct CreateClusterCommand: ContextCommand {
         console.line(" * view this cluster with: kopslite get all \(name) -o yaml")
         console.line(" * edit this cluster with: kopslite replace -f FILE")
         console.line()
-        // The first update creates the keyring.
         let keyring = state.keyring.map { " --keyring \($0)" } ?? ""
         console.line("Finally configure your cluster with: kopslite update cluster \(name)\(keyring) --yes")
     }

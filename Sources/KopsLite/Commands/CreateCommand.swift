@@ -29,6 +29,7 @@ struct CreateCommand: ContextCommand {
         let declarations = try file.declarations(only: nameOption.name)
         for declaration in declarations { try await file.check(declaration, in: repository) }
         for declaration in declarations {
+            try await context.beginKeyring(for: declaration, in: repository)
             for outcome in try await declaration.create(in: repository.store, now: context.world.now) {
                 context.console.line("\(outcome.isWritten ? "Created" : "Unchanged") \(outcome.reference)")
             }
@@ -84,6 +85,7 @@ struct ReplaceCommand: ContextCommand {
         let declarations = try file.declarations(only: nameOption.name)
         for declaration in declarations { try await file.check(declaration, in: repository) }
         for declaration in declarations {
+            if force { try await context.beginKeyring(for: declaration, in: repository) }
             for outcome in try await declaration.replace(in: repository, isForced: force) {
                 context.console.line("\(outcome.text) \(outcome.reference)")
             }

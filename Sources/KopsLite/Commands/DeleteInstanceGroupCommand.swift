@@ -24,6 +24,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
     @Flag(name: [.short, .long], help: "Delete the instance groups.")
     var yes = false
     @OptionGroup var scope: TargetOption
+    @OptionGroup var rollback: RollbackOption
     @OptionGroup var digests: DigestOption
 
     func run(in context: CommandContext) async throws {
@@ -33,6 +34,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
         case .specs(let changes): try await undeclare(changes, in: repository, context.console)
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
+            request.acceptsRollback = rollback.acceptRollback
             request.acceptsNewDigests = digests.acceptNewDigests
             try await context.update(request, isConfirmed: yes)
         }

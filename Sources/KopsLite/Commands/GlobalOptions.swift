@@ -12,14 +12,18 @@ struct StateOption: ParsableArguments {
     @Option(
         help: """
             The cluster's keyring file, or a directory of keyrings; defaults to $KOPSLITE_KEYRING, then to \
-            private/admin in the state store.
+            a file below ~/.config/kopslite.
             """
     )
     var keyring: String?
 
     func repository(in context: CommandContext) throws -> ClusterRepository {
         let file = keyring ?? context.world.environment["KOPSLITE_KEYRING"]
-        return ClusterRepository(store: try open(in: context), keyringFile: file.flatMap { $0.isEmpty ? nil : $0 })
+        return ClusterRepository(
+            store: try open(in: context),
+            keyringFile: file.flatMap { $0.isEmpty ? nil : $0 },
+            keyringDirectory: context.world.keyringDirectory
+        )
     }
 
     func open(in context: CommandContext) throws -> any StateStore {
@@ -92,6 +96,11 @@ struct ReplacementOption: ParsableArguments {
 struct DigestOption: ParsableArguments {
     @Flag(help: "Publish files even if their digests have changed in the file repository.")
     var acceptNewDigests = false
+}
+
+struct RollbackOption: ParsableArguments {
+    @Flag(help: "Publish specs, secrets and keys even if they come from an older copy of the state store.")
+    var acceptRollback = false
 }
 
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {

@@ -11,7 +11,7 @@ struct ToolboxCommand: ParsableCommand {
         abstract: "Work with single machines and their access to the state store.",
         subcommands: [
             ToolboxStop.self, ToolboxStart.self, ToolboxExec.self, ToolboxConsole.self, ToolboxPolicy.self,
-            ToolboxReaderKey.self, ToolboxBootConfig.self,
+            ToolboxReaderKey.self, ToolboxMachineKey.self, ToolboxBootConfig.self, ToolboxMoveKeyring.self,
         ]
     )
 }

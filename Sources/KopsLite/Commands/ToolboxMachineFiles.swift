@@ -26,8 +26,50 @@ struct ToolboxReaderKey: ContextCommand {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
         _ = try await repository.existing(name)
-        let keyring = try await repository.keyringPlace(of: name).existing()
+        let keyring = try await repository.currentKeyring(of: name)
         let key = try keyring.key(of: SecretReader(role))
+        context.console.output(String(decoding: try key.encoded(), as: UTF8.self))
+    }
+}
+
+struct ToolboxMachineKey: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "machine-key",
+        abstract: "Record the address of a machine that no cloud launches, and print its own key.",
+        discussion:
+            "Save it on the machine as \(MachineKey.path), readable only by root. A worker has a day to join with it."
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Option(help: "The machine's name, as in its boot configuration.")
+    var machine: String
+    @Option(help: "The IPv4 address at which other machines reach it.")
+    var address: String
+
+    func run(in context: CommandContext) async throws {
+        try requireIPv4(address)
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        guard let declared = cluster.machines.first(where: { $0.name == machine }) else {
+            throw CommandFailure(
+                "\(cluster.name) has no machine \"\(machine)\"",
+                remedy: "machines are named GROUP-1, GROUP-2 and so on, up to their group's minSize"
+            )
+        }
+        try await repository.currentKeyring(of: cluster.name)
+        let key = try await MachineKeyIssuer(repository.secrets(of: cluster.name), now: context.world.now).key(
+            of: declared
+        )
+        try await MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
+            .change { known in
+                for (other, taken) in known where other != machine && taken == address {
+                    context.console.note("warning: \(other) is recorded with \(address) too")
+                }
+                known[machine] = address
+            }
         context.console.output(String(decoding: try key.encoded(), as: UTF8.self))
     }
 }
@@ -37,7 +79,7 @@ struct ToolboxBootConfig: ContextCommand {
         commandName: "boot-config",
         abstract: "Print the boot configuration of a machine that no cloud launches.",
         discussion: "Save it on the machine as \(BootConfig.path). It contains no secrets, but the machine also needs"
-            + " its role's reader-key."
+            + " its machine-key and its role's reader-key."
     )
 
     @Argument(help: "The cluster's name.")
@@ -62,7 +104,7 @@ struct ToolboxBootConfig: ContextCommand {
             instanceGroup: group,
             instance: machine,
             address: address,
-            trust: try await repository.keyringPlace(of: name).existing().trust
+            trust: try await repository.currentKeyring(of: name).trust
         )
         boot.minimumGeneration = try await repository.generations(of: name).head()?.head.generation
         try ObjectPrinter(console: context.console).value(boot, format: .json)
@@ -86,8 +128,11 @@ struct ToolboxBootConfig: ContextCommand {
                 remedy: there + "raise the group's minSize; its machines are numbered from \(group)-1"
             )
         }
-        guard IPv4Address(address) != nil else {
-            throw CommandFailure("\"\(address)\" is not an IPv4 address", remedy: "use one such as 10.0.0.2")
-        }
+        try requireIPv4(address)
     }
+}
+
+private func requireIPv4(_ address: String) throws {
+    guard IPv4Address(address) == nil else { return }
+    throw CommandFailure("\"\(address)\" is not an IPv4 address", remedy: "use one such as 10.0.0.2")
 }

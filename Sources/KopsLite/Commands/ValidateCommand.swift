@@ -28,6 +28,8 @@ struct ValidateClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(help: "How long to wait for the cluster to become ready, such as 10m.")
     var wait: DurationArgument?
+    @Flag(help: "Also download and verify every generation and backup in the state store.")
+    var wholeStore = false
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
@@ -43,6 +45,7 @@ struct ValidateClusterCommand: ContextCommand {
             in: repository,
             world: context.world,
             wait: wait?.duration,
+            checksWholeStore: wholeStore,
             note: context.console.note
         )
         try report.print(for: cluster, format: output, to: context.console)

@@ -10,6 +10,9 @@ struct UpdateReport {
     /// Shows the changes, or applies them if confirmed.
     func run(isConfirmed: Bool) async throws {
         let plan = try await update.plan()
+        for line in try await StoreAudit(of: update.cluster, in: update.repository).weaknesses() {
+            console.note("warning: \(line)")
+        }
         guard !plan.isEmpty else {
             console.line(plan.text)
             // Even without changes, machines may need an operator to apply the last ones.
@@ -36,6 +39,7 @@ struct UpdateReport {
                 " * its boot configuration: kopslite toolbox boot-config \(name) --group GROUP --machine MACHINE"
                     + " --address ADDRESS"
             )
+            console.line(" * its own key: kopslite toolbox machine-key \(name) --machine MACHINE --address ADDRESS")
             console.line(" * the key of its role: kopslite toolbox reader-key \(name) --role ROLE")
             return
         }

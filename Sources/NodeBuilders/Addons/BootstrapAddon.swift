@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 
-/// The permissions with which a machine that has the bootstrap token becomes a node.
+/// The permissions with which a node gets client certificates, but only for its own name.
 ///
 /// - Source: Kubernetes' documentation, "TLS bootstrapping"; the roles are built into the API server.
-/// - Note: protokube creates the Secret with the token, which must not appear in an add-on's objects.
 enum BootstrapAddon {
-    private static let bootstrappers = "system:bootstrappers"
     private static let requests = "system:certificates.k8s.io:certificatesigningrequests"
 
     static var objects: [JSONValue] {
         [
+            // Bound to nobody, which revokes the token that the workers of older releases share.
             Manifest.clusterRoleBinding(
                 "kopslite:create-csrs-for-bootstrapping",
                 role: "system:node-bootstrapper",
-                subject: Manifest.group(bootstrappers)
+                subject: nil
             ),
             Manifest.clusterRoleBinding(
                 "kopslite:approve-bootstrap-csrs",
                 role: "\(requests):nodeclient",
-                subject: Manifest.group(bootstrappers)
+                subject: nil
             ),
             Manifest.clusterRoleBinding(
                 "kopslite:approve-renewal-csrs",

@@ -63,7 +63,7 @@ enum Manifest {
     }
 
     /// Binds a ClusterRole in all namespaces.
-    static func clusterRoleBinding(_ name: String, role: String, subject: JSONValue) -> JSONValue {
+    static func clusterRoleBinding(_ name: String, role: String, subject: JSONValue?) -> JSONValue {
         let reference: JSONValue = [
             "apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": .string(role),
         ]
@@ -71,7 +71,7 @@ enum Manifest {
             "ClusterRoleBinding",
             api: rbac,
             name: name,
-            members: ["roleRef": reference, "subjects": [subject]]
+            members: ["roleRef": reference, "subjects": .array(subject.map { [$0] } ?? [])]
         )
     }
 

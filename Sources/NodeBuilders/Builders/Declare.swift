@@ -148,12 +148,13 @@ enum Declare {
         )
     }
 
-    /// A kubeconfig that only root can read; one with a token counts as a secret.
+    /// A kubeconfig that only root can read.
     static func kubeconfig(
         _ path: FilePath,
         server: String,
         authority: FilePath,
-        credential: Kubeconfig.Credential
+        credential: Kubeconfig.Credential,
+        isSecret: Bool = false
     ) throws -> any NodeTask {
         let kubeconfig = Kubeconfig(
             cluster: "kubernetes",
@@ -163,8 +164,7 @@ enum Declare {
             credential: credential
         )
         let bytes = Array(try kubeconfig.text().utf8)
-        if case .files = credential { return file(path, json: bytes, mode: 0o600) }
-        return secretFile(path, bytes: bytes)
+        return isSecret ? secretFile(path, bytes: bytes) : file(path, json: bytes, mode: 0o600)
     }
 
     private static func cached(_ asset: Asset) -> FilePath { NodeInputs.cache.appending(asset.sha256) }

@@ -7,7 +7,7 @@ import NodeTasks
 ///
 /// - Units: `vm.max_map_count` counts mappings, buffers are in bytes, conntrack timeouts in seconds.
 /// - Source: kops v1.36.2 `nodeup/pkg/model/sysctls.go`; the conntrack values are kube-proxy's defaults.
-/// - Differs: in a container, only settings of its own network namespace are declared; the others belong to the host.
+/// - Differs: in a container, only kubelet's settings and those of its own network namespace are declared.
 struct KernelBuilder: NodeBuilder {
     private static let modules = ["br_netfilter", "nf_conntrack", "overlay"]
 
@@ -31,9 +31,25 @@ struct KernelBuilder: NodeBuilder {
         "vm.max_map_count": "262144",
     ]
 
+    /// What kubelet would otherwise set by itself (`setupKernelTunables` in `pkg/kubelet/cm`).
+    static let kubeletDefaults = [
+        "kernel.keys.root_maxbytes": "25000000",
+        "kernel.keys.root_maxkeys": "1000000",
+        "kernel.panic": "10",
+        "kernel.panic_on_oops": "1",
+        "vm.overcommit_memory": "1",
+        "vm.panic_on_oom": "0",
+    ]
+
+    /// Whether the spec leaves these alone; otherwise a kubelet that protects them would not start.
+    static func keepsKubeletDefaults(_ config: NodeConfig) -> Bool {
+        config.sysctls.allSatisfy { kubeletDefaults[SysctlKey($0).description, default: $1] == $1 }
+    }
+
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let isContainer = context.facts.isContainer
         var settings = isContainer ? Self.namespaced : Self.owned.merging(Self.namespaced) { $1 }
+        settings.merge(Self.kubeletDefaults) { $1 }
         settings.merge(context.config.sysctls.map { (SysctlKey($0).description, $1) }) { $1 }
         let modules = isContainer ? [] : Self.modules
         return modules.map { Declare.kernelModule($0) }

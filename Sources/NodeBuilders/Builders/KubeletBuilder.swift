@@ -17,18 +17,20 @@ struct KubeletBuilder: NodeBuilder {
             Declare.directory(NodePaths.pki, mode: 0o755),
             Declare.file(NodePaths.authority, text: try context.authority(KeysetName.kubernetes)),
             Declare.install(try context.asset("kubelet"), to: program),
-            Declare.file(NodePaths.kubeletConfiguration, json: configuration),
+            Declare.file(NodePaths.kubeletConfiguration, json: configuration, mode: 0o600),
+            Declare.file(NodePaths.kubeletUnit, text: unit(context, program: program.string), mode: 0o600),
         ]
         let files = base + (context.isControlPlane ? try issued(context) : try bootstrapped(context))
-        return files + [try service(context, program: program, startedWith: files)] + certificate(context)
+        return try files + [service(context, startedWith: files)] + certificate(context)
     }
 
     /// The task that replaces kubelet's certificate when the signing authority changes.
-    private func certificate(_ context: NodeContext) -> [any NodeTask] {
-        context.config.kubeletSigner.map { signer in
+    private func certificate(_ context: NodeContext) throws -> [any NodeTask] {
+        try context.config.kubeletSigner.map { signer in
             [
                 KubeletCertificateTask(
                     authority: signer,
+                    trusted: try context.authority(KeysetName.kubernetes),
                     isRequested: !context.isControlPlane,
                     clusterName: context.config.clusterName
                 )
@@ -58,37 +60,39 @@ struct KubeletBuilder: NodeBuilder {
         ]
     }
 
-    /// A worker's kubelet uses the bootstrap token to request a certificate, and writes its own kubeconfig.
+    /// A worker's kubelet uses its join certificate to request a lasting one, and writes its own kubeconfig.
     private func bootstrapped(_ context: NodeContext) throws -> [any NodeTask] {
-        [
+        let join = JoinCertificateTask.path.string
+        return [
+            JoinCertificateTask(pem: context.inputs.joinCertificate),
             try Declare.kubeconfig(
                 NodePaths.kubeletBootstrapKubeconfig,
                 server: context.apiURL,
                 authority: NodePaths.authority,
-                credential: .token(context.inputs.bootstrapToken)
-            )
+                credential: .files(certificate: join, privateKey: join),
+                // A plan must not show the token that an older release has left in it.
+                isSecret: true
+            ),
         ]
     }
 
-    private func service(
-        _ context: NodeContext,
-        program: FilePath,
-        startedWith files: [any NodeTask]
-    ) throws -> any NodeTask {
+    private func service(_ context: NodeContext, startedWith files: [any NodeTask]) -> any NodeTask {
+        let kernel = KernelBuilder.kubeletDefaults.sorted { $0.key < $1.key }.map {
+            Declare.sysctl($0, $1, after: []).id
+        }
         let credentials: [TaskID] =
             context.isControlPlane
             ? [
                 .file(NodePaths.kubeletKubeconfig), .certificate(CertificatePaths(in: NodePaths.kubeletPKI, "client")),
                 .directory(NodePaths.manifests),
             ]
-            : [.file(NodePaths.kubeletBootstrapKubeconfig)]
+            : [.file(NodePaths.kubeletBootstrapKubeconfig), JoinCertificateTask.id]
                 // The node's first pods arrive within seconds and need these images; the others are imported before
                 // their pods arrive.
                 + ImagesBuilder.imports(["pause", "pod-network"], in: context)
         return Declare.service(
             Self.service,
-            definition: unit(context, program: program.string),
-            after: [.service(context.runtimeService), .file(NodePaths.authority), .hosts] + credentials,
+            after: [.service(context.runtimeService), .file(NodePaths.authority), .hosts] + credentials + kernel,
             restartOn: StartupFiles(by: .kubelet, among: files).ids
         )
     }
@@ -114,6 +118,8 @@ struct KubeletBuilder: NodeBuilder {
                     "RestartSec=2s",
                     // Containers must survive a restart of kubelet.
                     "KillMode=process",
+                    // A core dump would contain keys and Secrets.
+                    "LimitCORE=0",
                     "CPUAccounting=yes",
                     "MemoryAccounting=yes",
                 ]

@@ -6,7 +6,7 @@ import NodeTasks
 import PKI
 import SystemPackage
 
-/// Replaces kubelet's certificate if a former authority signed it.
+/// Replaces kubelet's certificates if a former authority signed them.
 ///
 /// kubelet renews its certificate only by age, and would be locked out as soon as the former authority is distrusted.
 ///
@@ -37,6 +37,8 @@ struct KubeletCertificateTask: NodeTask {
 
     /// The current authority's certificate, as PEM.
     let authority: String
+    /// The certificates of all trusted authorities, as PEM.
+    let trusted: String
     /// Whether kubelet requests its certificates from the API server; on a control-plane machine nodeup issues the
     /// first one.
     let isRequested: Bool
@@ -46,19 +48,22 @@ struct KubeletCertificateTask: NodeTask {
     let after = [TaskID.service(KubeletBuilder.service)]
 
     static let path = NodePaths.kubeletCertificates.appending("kubelet-client-current.pem")
+    static let servingPath = NodePaths.kubeletCertificates.appending("kubelet-server-current.pem")
 
     /// There is nothing to do before kubelet has its first certificate, which the current authority will sign.
     func find(on node: any NodeReader) async throws -> Found? {
-        guard try await node.status(of: Self.path) != nil else {
+        guard let pem = try await node.text(at: Self.path) else {
             // kubelet keeps all its certificates in this directory, and the current one is a link.
             let names = isRequested ? try await node.list(NodePaths.kubeletCertificates) : []
             return names.contains { $0.hasPrefix("kubelet-client-") && $0.hasSuffix(".pem") } ? .awaited : nil
         }
-        let pem = String(decoding: try await node.read(Self.path), as: UTF8.self)
-        let pair = Keyset.Pair(id: "", certificate: authority)
-        let signer = Keyset(name: "", primary: "", pairs: [pair])
-        guard let facts = try? CertificateInspector.inspect(pem: pem) else { return .current }
-        return facts.isIssued(by: signer) ? .current : .former
+        // Another machine may have signed the serving certificate, so any trusted authority will do for that one.
+        let serving = try await node.text(at: Self.servingPath) ?? ""
+        return Self.isForeign(pem, to: authority) || Self.isForeign(serving, to: trusted) ? .former : .current
+    }
+
+    private static func isForeign(_ pem: String, to authorities: String) -> Bool {
+        (try? CertificateInspector.inspect(pem: pem))?.isIssued(byAnyOf: authorities) == false
     }
 
     func plan(from found: Found?) -> [Step] {
@@ -73,6 +78,11 @@ struct KubeletCertificateTask: NodeTask {
     func apply(_ step: Step, on node: any NodeWriter) async throws {
         if step == .renew {
             try await node.changeUnit(KubeletBuilder.service, .stop)
+            // The former certificate proves the node's name when it requests the next.
+            if isRequested, let former = try await node.text(at: Self.path), !Self.isForeign(former, to: trusted) {
+                try await JoinCertificateTask.install(former, on: node)
+            }
+            if try await node.status(of: Self.servingPath) != nil { try await node.remove(Self.servingPath) }
             try await node.remove(Self.path)
             try await node.changeUnit(KubeletBuilder.service, .start)
         }
@@ -83,6 +93,7 @@ struct KubeletCertificateTask: NodeTask {
             "kubelet is waiting for a certificate from the current authority",
             hint:
                 "control-plane machines have to follow first; see their progress: kopslite get keypairs \(clusterName)"
+                + "; a machine that has missed a whole rotation has to be replaced"
         )
     }
 }

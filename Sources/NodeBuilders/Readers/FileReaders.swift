@@ -43,6 +43,7 @@ struct FileReaders: Sendable, Equatable {
             NodePaths.binaries.appending("kubelet"): FileReaders(once: [.kubelet]),
             NodePaths.binaries.appending("protokube"): FileReaders(once: [.protokube]),
             NodePaths.kubeletConfiguration: FileReaders(once: [.kubelet]),
+            NodePaths.kubeletUnit: FileReaders(once: [.kubelet]),
             NodePaths.kubeletKubeconfig: FileReaders(once: [.kubelet]),
             NodePaths.kubeletBootstrapKubeconfig: FileReaders(once: [.kubelet]),
             server.appending("client-ca.crt"): FileReaders(again: [.apiServer]),
@@ -59,6 +60,10 @@ struct FileReaders: Sendable, Equatable {
             scheduler.appending("ca.crt"): FileReaders(once: [.scheduler]),
             scheduler.appending("kubeconfig"): FileReaders(once: [.scheduler]),
         ]
+        for name in ["admission.json", "audit-policy.json", "authentication.json", "encryption.yaml", "kubelet-ca.crt"]
+        {
+            table[server.appending(name)] = FileReaders(once: [.apiServer])
+        }
         let certificates: [(FilePath, [String], FileReaders)] = [
             (
                 server, ["server", "kubelet-client", "etcd-client", "front-proxy-client"],

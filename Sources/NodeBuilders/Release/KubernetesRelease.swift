@@ -117,7 +117,16 @@ public struct KubernetesRelease: Sendable, Equatable {
     /// Whether KubeletConfiguration has `failCgroupV1`, which is true by default from 1.35.
     public var configuresFailCgroupV1: Bool { minor >= 31 }
 
+    /// Whether KubeletConfiguration has `seccompDefault` without a feature gate.
+    var hasSeccompDefault: Bool { minor >= 25 }
+
     // MARK: Control plane
+
+    /// Whether the API server has the flag `--insecure-port`, which was removed in 1.24.
+    var hasInsecurePortFlag: Bool { minor < 24 }
+
+    /// The API version of AuthenticationConfiguration; `nil` if it cannot limit anonymous requests to some paths yet.
+    var authenticationAPI: String? { minor < 32 ? nil : "apiserver.config.k8s.io/" + (minor < 34 ? "v1beta1" : "v1") }
 
     /// The flags and grace period that make an API server stop quickly; open watches would otherwise delay it by
     /// `--request-timeout`, a minute.

@@ -21,6 +21,7 @@ struct KubeletConfiguration: Sendable {
             document["registerWithTaints"] = .array(try context.config.taints.map(Self.taint))
         }
         if release.configuresFailCgroupV1, context.facts.cgroupVersion == 1 { document["failCgroupV1"] = false }
+        if release.hasSeccompDefault { document["seccompDefault"] = true }
         if context.facts.isContainer {
             // Swap and disks belong to the host, so their free space says nothing about this machine.
             document["failSwapOn"] = false
@@ -48,8 +49,13 @@ struct KubeletConfiguration: Sendable {
             // must be set explicitly because the default is the update frequency.
             "nodeStatusUpdateFrequency": "4s",
             "nodeStatusReportFrequency": "5m0s",
+            "podPidsLimit": 16384,
+            "protectKernelDefaults": .bool(KernelBuilder.keepsKubeletDefaults(context.config)),
+            "readOnlyPort": 0,
             "rotateCertificates": true,
             "serializeImagePulls": false,
+            "serverTLSBootstrap": true,
+            "tlsCipherSuites": .array(APIServerPolicies.cipherSuites.map { .string($0) }),
         ]
     }
 

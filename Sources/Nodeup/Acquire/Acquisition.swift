@@ -4,6 +4,7 @@ import Core
 import FoundationEssentials
 import NodeBuilders
 import PKI
+import Platform
 import StateStore
 
 /// Reads everything that a node is built from out of the state store, before anything is planned.
@@ -17,6 +18,8 @@ struct Acquisition {
     /// Reads the key for the secrets of the machine's role.
     let readerKey: @Sendable () async throws -> ReaderKey
     let now: @Sendable () -> Date
+    /// The key that this machine was launched with.
+    var machineKey: MachineKey?
     /// How far this machine has come, which decides what it may change.
     var standing = Standing.new
     /// Whether an operator is present, who has drained the node if necessary.
@@ -56,6 +59,26 @@ struct Acquisition {
         }
     }
 
+    /// Refuses to set up a machine that could neither report nor join, which kubelet would only mention in its log.
+    ///
+    /// - Throws: ``Failure`` `machine-key-unusable` (permanent).
+    func checkMachineKey() throws {
+        guard standing == .new else { return }
+        func unusable(_ reason: String) -> Failure {
+            Failure(
+                .permanent,
+                code: "machine-key-unusable",
+                "\(MachineKey.path) \(reason)",
+                hint: MachineKeyFile.remedy
+            )
+        }
+        guard let machineKey else { throw unusable("does not exist") }
+        guard machineKey.machine == boot.instance else { throw unusable("belongs to machine \(machineKey.machine)") }
+        if let end = try machineKey.joinCertificate.map(CertificateInspector.inspect)?.notAfter, end <= now() {
+            throw unusable("expired at \(end.formatted(.iso8601)), before this machine had joined")
+        }
+    }
+
     private var layout: ClusterLayout { ClusterLayout(clusterName: boot.clusterName) }
 
     /// The generation that this machine has followed; `nil` if the machine has been given a new identity.
@@ -65,12 +88,13 @@ struct Acquisition {
 
     private func fresh(sealed: NodeInputs?, clock: some Clock<Duration>) async throws -> NodeInputs {
         let followed = followed(sealed)
-        let trust = HeadTrust(followed?.trust ?? boot.trust, now: now)
+        let trust = HeadTrust(boot.trust(after: followed?.trust), now: now)
         let generation = try await GenerationReader(store: store, layout: layout, trust: trust)
             .current(after: followed)
         if let minimum = boot.minimumGeneration, generation.number < minimum {
             throw GenerationError.older(cluster: boot.clusterName, found: generation.number, required: minimum)
         }
+        if let expiry = generation.followed.expiry(of: boot.clusterName, at: now()) { throw expiry }
         let config: NodeConfig = try await decode(generation.object(named: "nodes/\(boot.instanceGroup).json"))
         guard config.clusterName == boot.clusterName, config.instanceGroup == boot.instanceGroup else {
             throw Failure(
@@ -88,7 +112,8 @@ struct Acquisition {
             config: config,
             lock: config.assetsSealed ? try await AssetLock(of: generation) : nil,
             keysets: try await secrets.keysets(),
-            bootstrapToken: try await secrets.bootstrapToken(),
+            joinCertificate: machineKey?.joinCertificate,
+            encryptionKey: secrets.encryptionKey,
             secrets: try await secrets.files(config.secrets),
             apiAddresses: try await apiAddresses(for: config, sealed: sealed, clock: clock),
             facts: facts

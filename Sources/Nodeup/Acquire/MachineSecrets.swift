@@ -34,10 +34,9 @@ struct MachineSecrets {
         return keysets
     }
 
-    /// The token with which machines join, which the control plane publishes in the API server.
-    func bootstrapToken() async throws -> String {
-        let token: BootstrapToken = try await read("bootstrap-token")
-        return token.token
+    /// The key for Secrets in etcd; it is derived, so that it cannot be lost apart from the keyring.
+    var encryptionKey: String? {
+        role == .controlPlane ? key.derivedKey(for: "encryption at rest").base64EncodedString() : nil
     }
 
     /// The operators' secrets with these names.

@@ -7,6 +7,7 @@ import NodeBuilders
 import NodeOS
 import NodeTasks
 import ObjectStores
+import Platform
 import StateStore
 import SystemPackage
 
@@ -30,7 +31,8 @@ struct DriftCommand: AsyncParsableCommand {
             )
         case .compared(let plan, let report, let inputs):
             Console.print(plan.text + "drift \(report.digest)")
-            try await DriftRun.publish(report, of: inputs.boot.clusterName, to: try openStore(inputs.boot.store))
+            let store = AuthenticatedStore(try openStore(inputs.boot.store), keys: MachineKeyFile(on: run.node))
+            try await DriftRun.publish(report, of: inputs.boot.clusterName, to: store)
             if !report.isAsDeclared { throw ExitCode(2) }
         }
     }

@@ -6,6 +6,7 @@ import NodeBuilders
 import NodeOS
 import ObjectStores
 import Platform
+import StateStore
 import SystemPackage
 
 /// `pause` waits before nodeup.service runs again, longer after each failure.
@@ -36,6 +37,7 @@ struct PauseCommand: AsyncParsableCommand {
 
     private func publisher(on node: LiveNode) async throws -> StatusPublisher {
         let boot = try await BootConfig(from: FilePath(BootConfig.path), on: node)
-        return try StatusPublisher(of: boot, to: try openStore(boot.store))
+        let store = AuthenticatedStore(try openStore(boot.store), keys: MachineKeyFile(on: node))
+        return try StatusPublisher(of: boot, to: store)
     }
 }

@@ -21,6 +21,8 @@ struct StatusPublisher: Sendable {
     private let store: any StateStore
     private let ended: @Sendable (Bool) async -> Void
     private let key: StoreKey
+    /// The pause between two reports of a run, so that thousands of machines can boot within a store's rate limit.
+    private let spacing: Duration
     private let inbox: AsyncStream<[UInt8]>
     private let mailbox: AsyncStream<[UInt8]>.Continuation
 
@@ -29,10 +31,12 @@ struct StatusPublisher: Sendable {
     init(
         of boot: BootConfig,
         to store: any StateStore,
+        spacing: Duration = .zero,
         ended: @escaping @Sendable (Bool) async -> Void = { _ in }
     ) throws {
         self.store = store
         self.ended = ended
+        self.spacing = spacing
         key = try ClusterLayout(clusterName: boot.clusterName).status(of: "nodeup", on: boot.instance)
         (inbox, mailbox) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
@@ -45,12 +49,15 @@ struct StatusPublisher: Sendable {
         on clock: any Clock<Duration>,
         _ run: () async throws -> Value
     ) async throws -> Value {
-        try await withThrowingTaskGroup(of: Bool.self) { group in
-            group.addTask { await write() }
+        let (turns, turn) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        async let _ = pace(turn, on: clock)
+        return try await withThrowingTaskGroup(of: Bool.self) { group in
+            group.addTask { await write(in: turns) }
             // However the run ends, its last report is worth the wait.
             defer { group.cancelAll() }
             let outcome = await Self.outcome(run)
             mailbox.finish()
+            turn.finish()
             group.addTask {
                 try? await clock.sleep(for: Self.patience)
                 return false
@@ -60,14 +67,21 @@ struct StatusPublisher: Sendable {
         }
     }
 
+    private func pace(_ turn: AsyncStream<Void>.Continuation, on clock: any Clock<Duration>) async {
+        while spacing > .zero, (try? await clock.sleep(for: spacing)) != nil { turn.yield() }
+        turn.finish()
+    }
+
     /// Ignores errors: a report that cannot be written must not keep the machine from becoming a node.
     ///
     /// - Returns: Whether the store has the last report.
-    private func write() async -> Bool {
+    private func write(in turns: AsyncStream<Void>) async -> Bool {
+        var turns = turns.makeAsyncIterator()
         var isWritten = true
         // The stream still delivers what it holds after it has been finished.
         for await report in inbox where !Task.isCancelled {
             isWritten = (try? await store.write(report, to: key, when: .always)) != nil
+            await turns.next()
         }
         return isWritten
     }

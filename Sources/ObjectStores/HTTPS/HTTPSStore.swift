@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 import HTTP
 public import StateStore
@@ -119,8 +120,8 @@ public struct HTTPSStore: StateStore {
     static func isInPrivateNetwork(_ authority: String) -> Bool {
         let host = authority.prefix { $0 != ":" }
         if host == "localhost" || authority.hasPrefix("[::1]") { return true }
-        let octets = host.split(separator: ".", omittingEmptySubsequences: false).compactMap { UInt8($0) }
-        guard octets.count == 4 else { return false }
+        guard IPv4Address(String(host)) != nil, !authority.contains("@") else { return false }
+        let octets = host.split(separator: ".").compactMap { UInt8($0) }
         switch (octets[0], octets[1]) {
         case (10, _), (127, _), (192, 168): return true
         case (172, 16...31): return true

@@ -10,13 +10,16 @@ public struct ClusterRepository: Sendable {
     /// Where everything is kept; if a cluster's keyring is at hand, only its authentic objects can be read.
     public var store: any StateStore { authenticated }
 
-    /// Opens the clusters in a store; their keyrings are there too, unless a file or directory is given.
+    /// Opens the clusters in a store; their keyrings are in the file, else in ``World/keyringDirectory``, else in the store.
     ///
     /// The ``store`` of another repository keeps its keyrings.
-    public init(store: any StateStore, keyringFile: String? = nil) {
+    public init(store: any StateStore, keyringFile: String? = nil, keyringDirectory: String? = nil) {
         authenticated =
             store as? AuthenticatedStore<OperatorKeys>
-            ?? AuthenticatedStore(store, keys: OperatorKeys(store: store, keyringFile: keyringFile))
+            ?? AuthenticatedStore(
+                store,
+                keys: OperatorKeys(store: store, keyringFile: keyringFile, directory: keyringDirectory)
+            )
     }
 
     /// The names of all clusters, sorted; a cluster exists once its own object does, and as long as its head does.
@@ -101,11 +104,13 @@ public struct ClusterRepository: Sendable {
     package func forget(_ name: String) async throws {
         let layout = ClusterLayout(clusterName: name)
         let last = try layout.cluster()
+        try await remember(of: name) { $0 = .init() }
         // Without a head, running machines find nothing to follow instead of an incomplete generation.
         let first = try layout.head()
         try await store.remove(first, when: .always)
         for key in try await store.list(layout.root()) where key != last { try await store.remove(key, when: .always) }
         try await store.remove(last, when: .always)
+        try keyringPlace(of: name).own?.retire()
     }
 
     package func keyringPlace(of name: String) -> KeyringLocation {

@@ -34,6 +34,7 @@ package struct ClusterTemplate {
         spec.assets = fileRepository.map { AssetSource(fileRepository: $0) }
         spec.cloudProvider = cloud.name
         spec.containerRuntime = containerRuntime.map(RuntimeName.init)
+        spec.encryptionConfig = true
         spec.etcdClusters = etcdClusters
         spec.kubelet = ["anonymousAuth": .bool(false)]
         spec.kubernetesVersion = kubernetesVersion

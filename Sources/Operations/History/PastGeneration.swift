@@ -12,11 +12,13 @@ struct PastGeneration: Sendable {
     let number: Int
     /// The specs by name, such as `spec/cluster.json`.
     let declared: [String: [UInt8]]
-    let lock: AssetLock
+    private(set) var lock: AssetLock
     /// The current specs that the generation does not have, and that going back to it deletes.
     private var obsolete: Set<String> = []
     /// Those among them that were never published, so that no generation has them.
     private var unpublished: [String] = []
+    /// The specs that were written since the current generation, and that stay.
+    private var drafts: [String: ObjectVersion] = [:]
 
     /// Reads and verifies a generation.
     ///
@@ -36,6 +38,13 @@ struct PastGeneration: Sendable {
         self.declared = declared
         let bytes = try await generation.object(named: AssetLock.objectName)
         lock = try JSONDecoder().decode(AssetLock.self, from: Data(bytes))
+    }
+
+    /// Keeps the current nodeup and protokube, because those from before machine keys cannot join or report any more.
+    mutating func keepAgents(of current: AssetLock) {
+        lock.assets = lock.assets.map { old in
+            current.assets.first { $0.name == old.name && [AssetInventory.agent, "protokube"].contains($0.name) } ?? old
+        }
     }
 
     /// The message of the new generation.
@@ -81,6 +90,7 @@ struct PastGeneration: Sendable {
             }
             together[name] = object.bytes
             if !object.isRejected, (try? await Self.resolved(together, cluster, store: repository.store.url)) != nil {
+                if object.writtenAfter == history.first?.number { drafts[name] = object.version }
                 continue
             }
             together[name] = nil
@@ -115,6 +125,14 @@ struct PastGeneration: Sendable {
                 bytes,
                 to: StoreKey("\(cluster)/\(name)"),
                 when: today[name].map { .version($0.version) } ?? .absent
+            )
+        }
+        // Written again, so that the next update does not take them for old copies.
+        for (name, object) in today where drafts[name] == object.version {
+            try await repository.store.write(
+                object.bytes,
+                to: StoreKey("\(cluster)/\(name)"),
+                when: .version(object.version)
             )
         }
         for (name, object) in today where obsolete.contains(name) {

@@ -1,23 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
 import Core
+package import Foundation
 import StateStore
 
 extension ClusterRepository {
     /// Accepts the specs, keysets and secrets as they are, once, and requires an authentication code from then on.
     func requireCodes(of cluster: String) async throws {
+        guard try await keyringPlace(of: cluster).existing().requiresCodes != true else { return }
+        try await addCodes(to: writtenByOperators(of: cluster))
+        try await changeKeyring(of: cluster) { $0.requiresCodes = true }
+    }
+
+    /// Requires codes on reports and on etcd's records from now on, which every machine writes by now.
+    func requireMachineKeys(of cluster: String) async throws {
+        if try await keyringPlace(of: cluster).existing().key(of: .controlPlane).authenticatesEtcd != true {
+            let keys = try await store.list(ClusterLayout(clusterName: cluster).etcd())
+            try await addCodes(to: keys.filter { ProtectedObject(at: $0) != nil })
+        }
+        try await changeKeyring(of: cluster) { $0.requiresMachineKeys = true }
+    }
+
+    /// The machines that an older release has launched, or that have not reported anything else yet.
+    package func machinesWithoutKey(in cluster: ResolvedCluster) async throws -> [String] {
+        guard let keyring = try await keyringPlace(of: cluster.name).available(), keyring.requiresMachineKeys != true,
+            // Another operator, with another copy of the keyring, may have finished the move.
+            await CurrentConfiguration(of: cluster.name, in: self)?.hasMachineKeys != true
+        else { return [] }
+        return try await machines(of: cluster, unknownTo: keyring)
+    }
+
+    /// The declared machines whose nodeup has not reported with a key from a keyring.
+    func machines(of cluster: ResolvedCluster, unknownTo keyring: Keyring) async throws -> [String] {
+        let keys = try cluster.machines.map {
+            try ClusterLayout(clusterName: cluster.name).status(of: "nodeup", on: $0.name)
+        }
+        let reports = try await authenticated.base.read(keys)
+        return try zip(cluster.machines.map(\.name), keys).filter { name, key in
+            try !Authentication(by: keyring.authenticators(ofMachine: name)).accepts(reports[key]?.bytes ?? [], at: key)
+        }.map(\.0)
+    }
+
+    /// Creates the keyring of a cluster that is about to be declared, and returns what the operator has to know.
+    package func beginKeyring(of cluster: String, now: Date) async throws -> [String] {
+        let advice = try await keyringPlace(of: cluster).begin(now: now)
+        await authenticated.keys.forget(cluster)
+        return advice
+    }
+
+    func changeKeyring(of cluster: String, _ change: (inout Keyring) async throws -> Void) async throws {
         let location = keyringPlace(of: cluster)
-        guard var found = try await location.load(), found.keyring.requiresCodes != true else { return }
-        for key in try await writtenByOperators(of: cluster) {
+        guard var found = try await location.load() else { throw KeyringError.unmade(cluster: cluster) }
+        try await change(&found.keyring)
+        try await location.save(found.keyring, over: found)
+        await authenticated.keys.forget(cluster)
+    }
+
+    private func addCodes(to keys: [StoreKey]) async throws {
+        for key in keys {
             guard let object = try await authenticated.base.read(key), !ObjectAuthenticator.hasCode(object.bytes) else {
                 continue
             }
-            // Whoever was faster has added a code as well.
-            do { try await store.write(object.bytes, to: key, when: .version(object.version)) } catch StoreError
-                .conflict
-            {}
+            do {
+                try await store.write(object.bytes, to: key, when: .version(object.version))
+            } catch StoreError.conflict {
+                // Whoever was faster has added a code as well.
+            }
         }
-        found.keyring.requiresCodes = true
-        try await location.save(found.keyring, over: found)
     }
 
     /// One failure for each object that was altered or forged, except for those of backups, which count as damaged.

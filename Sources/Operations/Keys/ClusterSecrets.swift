@@ -23,6 +23,8 @@ struct PublishedKeys: Sendable, Equatable {
     var secretDigests: [InstanceRole: [String: String]] = [:]
     /// Who can open sealed backups of etcd.
     var backupRecipients: [BackupRecipient] = []
+    /// As in `NodeConfig`.
+    var hasMachineKeys: Bool?
 }
 
 /// A cluster's keysets and secrets, opened with its keyring.
@@ -156,7 +158,7 @@ package struct ClusterSecrets {
 
     /// What the next generation publishes about the keys.
     func published() async throws -> PublishedKeys {
-        var keys = PublishedKeys()
+        var keys = PublishedKeys(hasMachineKeys: keyring.requiresMachineKeys)
         // Read first: machines refuse what changes in the meantime, until it is published.
         for role in InstanceRole.allCases {
             keys.secrets[role] = try await secrets.files(for: SecretReader(role))

@@ -23,8 +23,11 @@ struct DeletedSecret {
         try await store.write(encodeForStore(["keptBy": readers]), to: key, when: .always)
     }
 
-    private func concerns(_ reader: SecretReader) async throws -> Bool {
-        let note = try await store.read(key).flatMap {
+    /// A note from before the current generation is about an earlier secret of that name.
+    private func concerns(_ reader: SecretReader, since generation: Int?) async throws -> Bool {
+        let object = try await store.read(key)
+        if let written = object?.writtenAfter, written < generation ?? 0 { return false }
+        let note = object.flatMap {
             try? JSONDecoder().decode(
                 [String: [SecretReader]].self,
                 from: Data(ObjectAuthenticator.removingCode(from: $0.bytes))
@@ -42,7 +45,10 @@ struct DeletedSecret {
     ) async throws {
         for config in current?.nodes.values.sorted(by: { $0.instanceGroup < $1.instanceGroup }) ?? [] {
             for secret in config.secrets where left[config.role]?.contains(secret) != true {
-                if try await DeletedSecret(secret, of: cluster, in: store).concerns(SecretReader(config.role)) {
+                if try await DeletedSecret(secret, of: cluster, in: store).concerns(
+                    SecretReader(config.role),
+                    since: current?.number
+                ) {
                     continue
                 }
                 throw Failure(

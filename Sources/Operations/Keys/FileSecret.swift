@@ -19,18 +19,32 @@ package struct FileSecret {
         for readers: [SecretReader],
         isForced: Bool
     ) async throws -> (held: [SecretReader], former: [SecretReader]) {
-        let keyring = try await repository.keyringPlace(of: cluster).existing()
+        guard secret != "encryptionconfig" else {
+            throw CommandFailure(
+                "an EncryptionConfiguration of your own is not supported",
+                remedy: "set spec.encryptionConfig to true, which takes its key from the keyring"
+            )
+        }
+        let keyring = try await repository.currentKeyring(of: cluster)
         let held = try await holders()
         guard held.isEmpty || isForced else {
             throw CommandFailure("\(cluster) already has a secret \(secret)", remedy: "replace it with --force")
         }
         try await DeletedSecret(secret, of: cluster, in: repository.store).note(keptBy: readers)
-        for reader in readers {
-            try await secrets.write(bytes, as: name, for: reader, keyring: keyring, when: isForced ? .always : .absent)
-        }
-        // Otherwise the other role would keep receiving the old value.
         let former = held.filter { !readers.contains($0) }
-        for reader in former { try await secrets.remove(name, for: reader) }
+        try await repository.superseding(in: cluster) {
+            for reader in readers {
+                try await secrets.write(
+                    bytes,
+                    as: name,
+                    for: reader,
+                    keyring: keyring,
+                    when: isForced ? .always : .absent
+                )
+            }
+            // Otherwise the other role would keep receiving the old value.
+            for reader in former { try await secrets.remove(name, for: reader) }
+        }
         return (held, former)
     }
 
@@ -51,7 +65,9 @@ package struct FileSecret {
     package func delete(for readers: [SecretReader]) async throws {
         // Noted first: a secret that merely vanishes counts as lost.
         try await DeletedSecret(secret, of: cluster, in: repository.store).note()
-        for reader in readers { try await secrets.remove(name, for: reader) }
+        try await repository.superseding(in: cluster) {
+            for reader in readers { try await secrets.remove(name, for: reader) }
+        }
     }
 
     private var name: String { SecretStore.fileName(secret) }

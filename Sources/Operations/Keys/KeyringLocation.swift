@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Foundation
 package import StateStore
 
-/// Where operators keep a cluster's keyring: in a file, or in the part of the store that only they can read.
+/// Where operators keep a cluster's keyring: in a file, or in the store if an older release has put it there.
 package struct KeyringLocation: Sendable {
-    /// A file, or a directory with one `<cluster>.keyring.json` per cluster; `nil` for the store.
+    /// A file, or a directory with one `<cluster>.keyring.json` per cluster; `nil` for the default.
     let file: String?
+    /// The default; `nil` for the store.
+    let own: OperatorFiles?
     let store: any StateStore
     let layout: ClusterLayout
 
@@ -13,6 +16,8 @@ package struct KeyringLocation: Sendable {
     struct Found {
         var keyring: Keyring
         var version: ObjectVersion?
+        /// `nil` if it is in the store.
+        var path: String?
     }
 
     /// The location, for messages.
@@ -25,15 +30,20 @@ package struct KeyringLocation: Sendable {
     /// - Throws: ``KeyringError/missing(cluster:place:)`` if the cluster has one that is not here.
     func load() async throws -> Found? {
         if let found = try await read() { return found }
-        guard try await !isBeforeFirstUpdate() else { return nil }
+        if try await isBeforeFirstUpdate(), try await !hasAuthenticatedSpec() { return nil }
         // It may have been created since the first read.
         if let found = try await read() { return found }
         throw KeyringError.missing(cluster: layout.clusterName, place: try description)
     }
 
-    /// Whether the store has only the cluster's specs; the keyring is created right after them.
+    /// Whether the store has only the cluster's specs.
     func isBeforeFirstUpdate() async throws -> Bool {
         try await store.list(layout.root()).allSatisfy { $0.parts.dropFirst().first == "spec" }
+    }
+
+    /// Whether somebody has written the cluster's spec with a keyring.
+    func hasAuthenticatedSpec() async throws -> Bool {
+        try await store.read(layout.cluster()).map { ObjectAuthenticator.hasCode($0.bytes) } ?? false
     }
 
     /// The keyring if it is at hand; commands that only show something work without it.
@@ -48,13 +58,27 @@ package struct KeyringLocation: Sendable {
     }
 
     private func read() async throws -> Found? {
-        if let path {
-            return try PrivateFile(path).read().map { bytes in
-                Found(keyring: try Keyring(decoding: bytes, for: layout.clusterName), version: nil)
-            }
-        }
+        if let found = try path.flatMap(read(at:)) { return found }
+        guard file == nil else { return nil }
+        if let found = try await ofMovedStore() { return found }
         return try await store.read(layout.keyring()).map { object in
             Found(keyring: try Keyring(decoding: object.bytes, for: layout.clusterName), version: object.version)
+        }
+    }
+
+    private func read(at path: String) throws -> Found? {
+        try PrivateFile(path).read().map {
+            Found(keyring: try Keyring(decoding: $0, for: layout.clusterName), path: path)
+        }
+    }
+
+    /// The keyring that has written the cluster's specs while the store had another URL.
+    private func ofMovedStore() async throws -> Found? {
+        guard let paths = own?.allKeyrings, !paths.isEmpty else { return nil }
+        let objects = try await store.read([layout.cluster(), layout.keyset(KeysetName.kubernetes)])
+        return try paths.compactMap { try? read(at: $0) }.first { found in
+            let authenticator = ObjectAuthenticator(try found.keyring.key(of: .admin))
+            return objects.contains { authenticator.accepts($1.bytes, at: $0) }
         }
     }
 
@@ -67,9 +91,11 @@ package struct KeyringLocation: Sendable {
     }
 
     /// Creates the keyring if there is none; if two operators do so at once, the first one's is used.
-    func create(now: Date) async throws -> Keyring {
+    func create(now: Date, requiresCodes: Bool? = nil) async throws -> Keyring {
         if let found = try await load() { return found.keyring }
-        let keyring = Keyring(cluster: layout.clusterName, notAfter: now.addingTimeInterval(Self.lifetime))
+        var keyring = Keyring(cluster: layout.clusterName, notAfter: now.addingTimeInterval(Self.lifetime))
+        keyring.requiresCodes = requiresCodes
+        if let path { return try write(new: keyring, to: path) }
         do {
             try await save(keyring, over: nil)
         } catch StoreError.conflict {
@@ -78,11 +104,65 @@ package struct KeyringLocation: Sendable {
         return keyring
     }
 
+    /// Creates the keyring of a cluster that is about to be declared, so that its first specs are authentic too.
+    ///
+    /// - Returns: What the operator has to know; nothing if the cluster exists, or its keyring is not a file.
+    func begin(now: Date) async throws -> [String] {
+        guard let path, try await store.list(layout.root()).isEmpty else { return [] }
+        let former = try (file == nil ? own?.retire() : nil).map {
+            ["The store had a cluster of this name that was not deleted from here; its keyring is now \($0)"]
+        }
+        return (former ?? []) + advice(for: try await create(now: now, requiresCodes: true), at: path)
+    }
+
+    /// Moves the keyring from the store to a file, and returns what the operator has to know.
+    package func moveOutOfStore() async throws -> [String] {
+        guard let path, let object = try await store.read(layout.keyring()) else {
+            throw CommandFailure(
+                "\(store.url) has no keyring of \(layout.clusterName)",
+                remedy: "there is nothing to move"
+            )
+        }
+        var stored = try Keyring(decoding: object.bytes, for: layout.clusterName)
+        stored.revision = (stored.revision ?? 0) + 1
+        let kept = try read(at: path)?.keyring ?? write(new: stored, to: path)
+        guard kept.readers == stored.readers, kept.signing == stored.signing else {
+            throw CommandFailure("\(path) holds other keys", remedy: "name a new file with --keyring FILE")
+        }
+        try await store.remove(layout.keyring(), when: .version(object.version))
+        return advice(for: kept, at: path)
+    }
+
+    private func write(new keyring: Keyring, to path: String) throws -> Keyring {
+        if file == nil { own?.prepare() }
+        var keyring = keyring
+        let offline = keyring.makeRecoveryKeyring()
+        // First, so that no keyring names a recovery key that nobody has.
+        try PrivateFile(Self.recoveryPath(of: keyring, at: path)).write(offline.encoded(), isNew: true)
+        try PrivateFile(path).write(keyring.encoded(), isNew: true)
+        return keyring
+    }
+
+    private static func recoveryPath(of keyring: Keyring, at path: String) -> String {
+        "\(path).recovery-\(keyring.recovery?.id.prefix(8) ?? "")"
+    }
+
+    private func advice(for keyring: Keyring, at path: String) -> [String] {
+        let recovery = Self.recoveryPath(of: keyring, at: path)
+        return [
+            "The cluster's keyring is \(path)",
+            " * keep a copy in a password manager: without it, the cluster cannot be changed or its backups read",
+            " * other operators and CI jobs pass their copy with --keyring FILE or KOPSLITE_KEYRING",
+        ]
+            + (FileManager.default.fileExists(atPath: recovery)
+                ? [" * move the recovery keyring offline: \(recovery)"] : [])
+    }
+
     /// Replaces the keyring that was found.
     ///
     /// - Throws: ``StoreError/conflict(key:expected:found:)`` if somebody else has changed it in the meantime.
     func save(_ keyring: Keyring, over found: Found?) async throws {
-        if let path { return try PrivateFile(path).write(try keyring.encoded(), isNew: found == nil) }
+        if let path = found?.path { return try PrivateFile(path).write(try keyring.encoded(), isNew: false) }
         try await store.write(
             try keyring.encoded(),
             to: layout.keyring(),
@@ -94,7 +174,7 @@ package struct KeyringLocation: Sendable {
     static let lifetime: TimeInterval = 10 * 365 * 86400
 
     private var path: String? {
-        guard let file else { return nil }
+        guard let file else { return own?.keyring }
         var isDirectory: ObjCBool = false
         guard FileManager.default.fileExists(atPath: file, isDirectory: &isDirectory), isDirectory.boolValue else {
             return file

@@ -16,6 +16,9 @@ package struct KeysetChange {
 
     /// The keyset of the keys that sign generations; they are in the keyring.
     package static let signing = "signing"
+    /// The keyset of the keys that open the workers' secrets; they are in the keyring too.
+    package static let nodeReader = "node-reader"
+    package static let names = KeysetName.controlPlane + [signing, nodeReader]
 
     package init(_ name: String, of cluster: ResolvedCluster, in repository: ClusterRepository, now: Date) {
         self.repository = repository
@@ -25,11 +28,14 @@ package struct KeysetChange {
     }
 
     package var isSigning: Bool { name == Self.signing }
+    package var isNodeReader: Bool { name == Self.nodeReader }
 
     package func apply(_ step: KeysetStep) async throws {
         let secrets = try await repository.secrets(of: cluster.name)
         let (keyset, condition) = try await keyset(for: step, in: secrets)
-        try await secrets.write(try step.applied(to: keyset, of: cluster.name), when: condition)
+        try await repository.superseding(in: cluster.name) {
+            try await secrets.write(try step.applied(to: keyset, of: cluster.name), when: condition)
+        }
     }
 
     /// The keyset and the version to replace; if its private keys are lost, a new keypair can be added to the public
@@ -37,6 +43,8 @@ package struct KeysetChange {
     private func keyset(for step: KeysetStep, in secrets: ClusterSecrets) async throws -> (Keyset, WriteCondition) {
         do {
             let found = try await secrets.keyset(name)
+            // Changing an old copy would make it look new.
+            if let replayed = try await ReplayCheck(of: cluster.name, in: repository).superseded() { throw replayed }
             return (found.keyset, .version(found.version))
         } catch let failure as Failure where failure.code == "keyset-lost" && isForced {
             let usage = KeysetUsage(store: secrets.store, layout: secrets.layout)
@@ -51,11 +59,17 @@ package struct KeysetChange {
 
     /// Changes the keys that sign generations.
     package func applyToSigning(_ change: (inout [SigningKey]) throws -> Void) async throws {
-        let place = repository.keyringPlace(of: cluster.name)
-        guard let found = try await place.load() else { throw KeyringError.unmade(cluster: cluster.name) }
-        var keyring = found.keyring
-        try change(&keyring.signing)
-        try await place.save(keyring, over: found)
+        try await applyToKeyring { try change(&$0.signing) }
+    }
+
+    /// Changes the keys in the keyring, which makes its other copies outdated.
+    func applyToKeyring(_ change: (inout Keyring) async throws -> Void) async throws {
+        try await repository.currentKeyring(of: cluster.name)
+        let published = try await repository.newestKnown(of: cluster.name)?.keyringRevision ?? 0
+        try await repository.changeKeyring(of: cluster.name) { keyring in
+            try await change(&keyring)
+            keyring.revision = max(keyring.revision ?? 0, published) + 1
+        }
     }
 
     package func distrustSigningKey(_ id: String) async throws {
@@ -126,6 +140,7 @@ package struct KeysetChange {
     private func isUnpublished(since current: Generation) async throws -> Bool {
         let secrets = try await repository.secrets(of: cluster.name)
         if isSigning { return secrets.keyring.trust != current.manifest.trust }
+        if isNodeReader { return secrets.keyring.revision != current.manifest.keyringRevision }
         let keys = try await secrets.published()
         for group in cluster.groups where group.spec.role.role == .controlPlane {
             let bytes = try await current.object(named: "nodes/\(group.metadata.name).json")

@@ -5,30 +5,73 @@ import StateStore
 actor OperatorKeys: AuthenticationKeys {
     private let store: any StateStore
     private let keyringFile: String?
-    /// By cluster; only for the parts of a keyring that never change.
+    private let directory: String?
+    /// By cluster.
     private var known: [String: Keyring] = [:]
 
-    init(store: any StateStore, keyringFile: String?) {
+    init(store: any StateStore, keyringFile: String?, directory: String?) {
+        self.directory = directory
         self.store = store
         self.keyringFile = keyringFile
     }
 
     nonisolated func location(of cluster: String) -> KeyringLocation {
-        KeyringLocation(file: keyringFile, store: store, layout: ClusterLayout(clusterName: cluster))
+        KeyringLocation(
+            file: keyringFile,
+            own: directory.map { OperatorFiles(in: $0, cluster: cluster, store: store.url) },
+            store: store,
+            layout: ClusterLayout(clusterName: cluster)
+        )
     }
 
-    func key(of writer: SecretReader, toRead place: StoreKey) async throws -> ReaderKey? {
-        let keyring = try await keyring(of: place.parts[0])
-        return writer != .admin || keyring?.requiresCodes == true ? try keyring?.key(of: writer) : nil
+    func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication? {
+        guard let keyring = try await keyring(of: cluster) else { return nil }
+        let hasMachineKeys = keyring.requiresMachineKeys == true
+        switch kind {
+        case .report(let machine):
+            return Authentication(by: try keyring.authenticators(ofMachine: machine), isRequired: hasMachineKeys)
+        case .etcdRecord, .addresses:
+            let key = try keyring.key(of: .controlPlane)
+            let isRequired = kind == .addresses || key.authenticatesEtcd == true || hasMachineKeys
+            return Authentication(by: [ObjectAuthenticator(key)], isRequired: isRequired)
+        case .spec, .certificates, .secret:
+            return keyring.requiresCodes == true
+                ? Authentication(by: [ObjectAuthenticator(try keyring.key(of: .admin))]) : nil
+        }
     }
 
-    func key(of writer: SecretReader, toWrite place: StoreKey) async throws -> ReaderKey? {
-        if let keyring = try await keyring(of: place.parts[0]) { return try keyring.key(of: writer) }
-        let location = location(of: place.parts[0])
-        // A cluster has no keyring before its first update, and etcd without Kubernetes never has one.
-        guard try await !store.list(location.layout.secrets(for: .controlPlane)).isEmpty else { return nil }
-        return try await location.existing().key(of: writer)
+    func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator? {
+        guard let keyring = try await required(for: cluster) else { return nil }
+        switch kind {
+        case .report(let machine): return try keyring.authenticators(ofMachine: machine).first
+        case .etcdRecord, .addresses: return ObjectAuthenticator(try keyring.key(of: .controlPlane))
+        case .certificates: return ObjectAuthenticator(try keyring.key(of: .admin))
+        case .spec, .secret:
+            return try await ObjectAuthenticator(keyring.key(of: .admin), after: generation(signedWith: keyring))
+        }
     }
+
+    /// The current generation; `nil` if there is none.
+    private func generation(signedWith keyring: Keyring) async throws -> Int? {
+        let layout = ClusterLayout(clusterName: keyring.cluster)
+        let reader = GenerationReader(store: store, layout: layout, trust: HeadTrust(keyring.trust))
+        do { return try await reader.head()?.head.generation } catch is GenerationError { return nil }
+    }
+
+    /// The keyring; `nil` if it has not been created yet, and for etcd without Kubernetes, which never has one.
+    private func required(for cluster: String) async throws -> Keyring? {
+        if let keyring = try await keyring(of: cluster) { return keyring }
+        let location = location(of: cluster)
+        if try await store.list(location.layout.secrets(for: .controlPlane)).isEmpty,
+            try await !location.hasAuthenticatedSpec()
+        {
+            return nil
+        }
+        return try await location.existing()
+    }
+
+    /// Forgets a keyring that has been replaced.
+    func forget(_ cluster: String) { known[cluster] = nil }
 
     private func keyring(of cluster: String) async throws -> Keyring? {
         if let keyring = known[cluster] { return keyring }

@@ -30,8 +30,12 @@ struct RoleAccessCheck {
         return attempts
     }
 
+    private func current() async throws -> Generation {
+        try await GenerationReader(store: store, layout: layout, trust: HeadTrust(trust)).current()
+    }
+
     private func generation() async throws {
-        let generation = try await GenerationReader(store: store, layout: layout, trust: HeadTrust(trust)).current()
+        let generation = try await current()
         var names = ["nodes/\(machine.group).json", AssetLock.objectName]
         if machine.role == .controlPlane {
             names += generation.manifest.objects.keys.filter { $0.hasPrefix("addons/") }
@@ -41,7 +45,10 @@ struct RoleAccessCheck {
 
     private func secrets() async throws {
         let reader = SecretReader(machine.role)
-        let names = ["bootstrap-token"] + (machine.role == .controlPlane ? KeysetName.controlPlane : [])
+        // The attempt before this one tells if the generation cannot be read.
+        let config = try? await NodeConfig("nodes/\(machine.group).json", in: current())
+        let files = (config?.secrets ?? []).map(SecretStore.fileName)
+        let names = files + (machine.role == .controlPlane ? KeysetName.controlPlane : [])
         for name in names {
             let place = try layout.secret(name, for: reader)
             guard let readerKey else {

@@ -3,12 +3,16 @@ import ClusterAPI
 import StateStore
 
 extension ClusterRepository {
-    /// Compares the current generation with what machines report.
+    /// Compares the current generation with what machines report, and with the newest that this operator has seen.
     func standing(of name: String) async throws -> GenerationHealth {
         let reader = try await generations(of: name)
         let board = try await StatusBoard.read(of: name, in: store)
-        var standing = try await reader.standing(followed: board.followed)
-        if standing.fault == nil, let number = standing.generation?.number, board.hasOther(generation: number) {
+        let seen = try await memory(of: name).newest
+        var standing = try await reader.standing(followed: max(board.followed, seen?.generation ?? 0))
+        guard let manifest = standing.generation?.manifest else { return standing }
+        try await remember(manifest)
+        let number = manifest.generation
+        if standing.fault == nil, board.hasOther(generation: number) || seen?.generation == number && seen != manifest {
             standing.fault = .forked(cluster: name, generation: number)
         }
         return standing

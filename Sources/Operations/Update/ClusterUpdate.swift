@@ -30,7 +30,7 @@ public struct ClusterUpdate: Sendable {
     /// The changes, without making any.
     public func plan() async throws -> UpdatePlan {
         let missing = try await provision.missing()
-        let keyring = try await provision.keyring()
+        let keyring = try await provision.keyring() == nil ? nil : repository.currentKeyring(of: cluster.name)
         let standing = try await repository.standing(of: cluster.name)
         if let current = standing.generation {
             try await EtcdVersionCheck(cluster: cluster, store: store).run(against: current)
@@ -49,7 +49,15 @@ public struct ClusterUpdate: Sendable {
         changes += request.past?.losses ?? []
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
         let removal = try await checkedRemoval(of: found?.inventory.machines ?? [])
+        try await refuseEncryptionBesideOlderMachines()
+        if request.acceptsRollback {
+            let older = try await repository.superseded(in: cluster.name).keys.sorted().map { "+ \($0)" }
+            if !older.isEmpty { changes.append(ResourceChange(.modify, "accepted older copies", details: older)) }
+        } else {
+            try await ReplayCheck(commands, in: repository).run(publishing: desired.objects, over: standing)
+        }
         changes += try await found?.plan(desired.cloud) ?? []
+        changes += try await addressChanges(of: found?.inventory.machines ?? [])
         return UpdatePlan(
             changes: changes,
             missing: missing,
@@ -69,12 +77,20 @@ public struct ClusterUpdate: Sendable {
         let desired = plan.missing.isEmpty ? plan.desired : try await desired(plan.lock, keyring)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
+        if request.acceptsRollback {
+            let accepted = try await repository.superseded(in: cluster.name).values
+            try await repository.remember(of: cluster.name) { $0.superseded.subtract(accepted) }
+        }
+        await ChangeMarker(store: store, layout: layout).touch()
         // If publishing fails, the specs must not change either.
         try await request.past?.declare(cluster.name, in: repository)
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.details.joined())") }
         if request.leavesMachines { return }
         var cloud = desired.cloud
-        cloud.machines = try machines(plan.lock, keyring, generation: published ?? plan.standing.generation?.number)
+        var renderer = machines(plan.lock, keyring)
+        renderer.generation = published ?? plan.standing.generation?.number
+        renderer.keys = try await machineKeys(for: plan)
+        cloud.machines = try renderer.all()
         try await applyCloud(cloud, plan, progress: progress)
     }
 
@@ -85,10 +101,10 @@ public struct ClusterUpdate: Sendable {
     var kubeAPI: @Sendable () async throws -> any KubeReading {
         { try await world.kubeAPI(of: cluster, in: repository) }
     }
-    private var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
+    var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
     private var assets: AssetInventory { AssetInventory(cluster: cluster, http: world.http) }
     private var provision: Provision {
-        Provision(repository: repository, layout: layout, now: now)
+        Provision(repository: repository, cluster: cluster, now: now)
     }
 
     /// The objects for nodes and the resources in the cloud; without a keyring, as far as they do not depend on keys.
@@ -112,22 +128,20 @@ public struct ClusterUpdate: Sendable {
             networkCIDR: cluster.networkCIDR.description,
             store: store.url,
             fileRepository: try assets.repository().base,
-            machines: try machines(lock, keyring, generation: nil),
+            machines: try machines(lock, keyring).all(),
             volumes: DesiredVolumes(cluster: cluster).all
         )
         return (try renderer.objects(), cloud)
     }
 
-    /// The machines; new ones follow nothing older than `generation`, which is known only after publishing.
-    private func machines(_ lock: AssetLock, _ keyring: Keyring?, generation: Int?) throws -> [DesiredMachine] {
-        try MachineRenderer(
+    private func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {
+        MachineRenderer(
             cluster: cluster,
             store: store.url,
             keyring: keyring,
             credentials: MachineCredentials(environment: world.environment),
-            nodeup: lock.assets.first { $0.name == AssetInventory.agent },
-            generation: generation
-        ).all()
+            nodeup: lock.assets.first { $0.name == AssetInventory.agent }
+        )
     }
 
     /// What the generation publishes about the keys; empty until all of them exist.
@@ -150,45 +164,5 @@ public struct ClusterUpdate: Sendable {
     private func changesDeclaration() async throws -> Bool {
         if let past = request.past { return try await !past.isDeclared(cluster.name, in: repository) }
         return request.edit.map { !$0.changes.changes.isEmpty } ?? false
-    }
-
-    /// The changes to the current generation; `nil` if there are none.
-    private func generationChange(
-        _ objects: [String: [UInt8]],
-        _ standing: GenerationHealth,
-        _ keyring: Keyring?
-    ) async throws -> ResourceChange? {
-        // Before the first generation, nothing can be lost.
-        let isFirst = standing.place.number == 0 && standing.place.version == nil
-        var details = standing.fault.flatMap { isFirst ? nil : ["! \($0)"] } ?? []
-        guard let current = standing.generation else {
-            details += objects.keys.sorted().map { "+ \($0)" }
-            return ResourceChange(.create, "generation", details: details)
-        }
-        details += try await UpdatePlan.difference(from: current.objects(), to: objects)
-        if let keyring { details += Self.trustLines(from: current.manifest.trust, to: keyring.trust) }
-        return details.isEmpty ? nil : ResourceChange(.modify, "generation", details: details)
-    }
-
-    /// Nodes also need to learn of changed signing keys.
-    private static func trustLines(from old: [TrustedKey], to new: [TrustedKey]) -> [String] {
-        old.filter { !new.contains($0) }.map { "- signing key \($0.id)" }
-            + new.filter { !old.contains($0) }.map { "+ signing key \($0.id)" }
-    }
-
-    /// Publishes a generation if anything has changed, and returns its number.
-    private func publish(
-        _ objects: [String: [UInt8]],
-        over standing: GenerationHealth,
-        _ keyring: Keyring
-    ) async throws -> Int? {
-        guard try await generationChange(objects, standing, keyring) != nil else { return nil }
-        if let key = keyring.trust.first, keyring.trust.allSatisfy({ $0.isExpired(at: now) }) {
-            throw GenerationError.keyExpired(cluster: cluster.name, key: key.id, notAfter: key.notAfter)
-        }
-        let writer = GenerationWriter(store: store, layout: layout, signers: keyring.signing, author: world.author)
-        let message = request.past?.message ?? "update cluster"
-        return try await writer.publish(objects: objects, over: standing.place, message: message, now: now).head
-            .generation
     }
 }

@@ -57,6 +57,9 @@ struct CurrentConfiguration: Sendable {
         apiAddress.flatMap { number != nil || $0 == cluster.networkCIDR.lastUsable?.description ? $0 : nil }
     }
 
+    /// Whether a verified generation says that every machine has its own key.
+    var hasMachineKeys: Bool { number != nil && nodes.values.contains { $0.hasMachineKeys == true } }
+
     /// The names of the operators' secrets that machines receive.
     var secrets: Set<String> { Set(nodes.values.flatMap(\.secrets)) }
 

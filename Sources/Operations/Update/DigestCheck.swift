@@ -9,34 +9,40 @@ struct DigestCheck {
     let lock: AssetLock
     let commands: UpdateCommands
 
-    /// Compares the downloads with those that were published last.
+    /// Compares the downloads with those that were published before.
     func run(in repository: ClusterRepository) async throws {
-        guard let published = try await published(repository.generations(of: commands.clusterName)) else { return }
+        let reader = try await repository.generations(of: commands.clusterName)
+        var locks = try await self.locks(reader, limit: 1)
+        // A file may come back from an earlier generation, as when a Kubernetes release is chosen again.
+        if !Set(lock.assets.map(\.path)).isSubset(of: locks.joined().map(\.path)) {
+            locks = try await self.locks(reader, limit: 100)
+        }
+        guard let published = locks.first else { return }
+        let earlier = locks.dropFirst().joined().filter { !AssetCatalogue.optionalImages.contains($0.name) }
         let gone = published.filter { old in
             AssetCatalogue.optionalImages.contains(old.name) && !lock.assets.contains { $0.name == old.name }
         }
         let reasons =
-            lock.assets.compactMap { change(to: $0, since: published) }
+            lock.assets.compactMap { change(to: $0, since: published + earlier) }
             + gone.map { "\($0.path) is no longer in the file repository" }
         guard !reasons.isEmpty else { return }
         throw CommandFailure(
             reasons: reasons,
             details: [
                 "check who can write to the file repository; if you expect this, as after installing another release:"
-                    + " \(commands.resume) --accept-new-digests"
+                    + " \(commands.retry) --accept-new-digests"
             ]
         )
     }
 
-    /// The downloads of the newest generation in which they can be verified.
-    private func published(_ reader: GenerationReader) async throws -> [AssetLock.Entry]? {
-        for limit in [1, 10] {
-            for generation in try await unlessDamaged({ try await reader.history(limit: limit) }) ?? [] {
-                let bytes = try await unlessDamaged { try await generation.object(named: AssetLock.objectName) }
-                if let bytes { return try JSONDecoder().decode(AssetLock.self, from: Data(bytes)).assets }
-            }
+    /// The downloads of the generations in which they can be verified, newest first.
+    private func locks(_ reader: GenerationReader, limit: Int) async throws -> [[AssetLock.Entry]] {
+        var locks: [[AssetLock.Entry]] = []
+        for generation in try await unlessDamaged({ try await reader.history(limit: limit) }) ?? [] {
+            let bytes = try await unlessDamaged { try await generation.object(named: AssetLock.objectName) }
+            if let bytes { locks.append(try JSONDecoder().decode(AssetLock.self, from: Data(bytes)).assets) }
         }
-        return nil
+        return locks
     }
 
     private func unlessDamaged<Value>(_ read: () async throws -> Value) async throws -> Value? {

@@ -56,6 +56,7 @@ struct GenerationRenderer {
         )
         let files = cluster.files(for: group)
         if !files.isEmpty { config.files = files }
+        config.hasMachineKeys = keys.hasMachineKeys
         config.secretDigests = keys.secretDigests[role]
         if role == .controlPlane {
             config.keysetRevisions = keys.keysetRevisions
@@ -78,6 +79,7 @@ struct GenerationRenderer {
                 upstreamNameservers: dns.upstreamNameservers
             )
         }
+        controlPlane.encryptsSecrets = cluster.cluster.spec.encryptionConfig
         var complete = config
         complete.controlPlane = controlPlane
         controlPlane.addons = try AddonSet.manifests(for: complete).map(\.name)
@@ -97,10 +99,10 @@ struct GenerationRenderer {
         }
     }
 
-    /// An etcd cluster with the recipients of its backups, if they are to be encrypted.
+    /// An etcd cluster with the recipients of its backups, unless the spec turns encryption off.
     private func sealing(_ etcd: EtcdClusterConfig) -> EtcdClusterConfig {
         let spec = cluster.cluster.spec.etcdClusters.first { $0.name == etcd.name }
-        guard spec?.backups?.encrypted == true else { return etcd }
+        guard spec?.backups?.encrypted != false else { return etcd }
         var etcd = etcd
         etcd.backupRecipients = keys.backupRecipients
         return etcd

@@ -92,7 +92,10 @@ extension ClusterUpdate {
             leavesMachines: request.leavesMachines,
             past: request.past?.number,
             deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
-            acceptsNewDigests: request.acceptsNewDigests
+            overrides: [
+                "--by-replacement": request.isByReplacement, "--accept-new-digests": request.acceptsNewDigests,
+                "--accept-rollback": request.acceptsRollback,
+            ].filter(\.value).keys.sorted()
         )
     }
 
@@ -180,6 +183,7 @@ extension ClusterUpdate {
         var first = desired
         first.retained = removal.retained
         try await cloud.apply(first, approved: plan.changes) { progress($0.description) }
+        try await recordAddresses(after: plan)
         if !removal.retained.isEmpty {
             try await MemberRemovalWait(
                 clusterName: cluster.name,

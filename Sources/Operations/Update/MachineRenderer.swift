@@ -16,6 +16,8 @@ struct MachineRenderer {
     let nodeup: AssetLock.Entry?
     /// The oldest generation that new machines may follow.
     var generation: Int?
+    /// The keys of the machines that may be launched, by name.
+    var keys: [String: MachineKey] = [:]
 
     func all() throws -> [DesiredMachine] { try cluster.machines.map(machine) }
 
@@ -46,6 +48,9 @@ struct MachineRenderer {
         var files: [ConfidentialFile] = []
         if let key = try keyring?.key(of: SecretReader(machine.role)) {
             files.append(ConfidentialFile(path: ReaderKey.path, bytes: try key.encoded()))
+        }
+        if let key = keys[machine.name] {
+            files.append(ConfidentialFile(path: MachineKey.path, bytes: try key.encoded()))
         }
         if let bytes = try credentials.bytes(for: machine) {
             files.append(ConfidentialFile(path: MachineCredentials.path, bytes: bytes))

@@ -8,9 +8,10 @@ import StateStore
 /// Creates the keys and secrets that every cluster needs, each only once.
 struct Provision {
     let repository: ClusterRepository
-    let layout: ClusterLayout
+    let cluster: ResolvedCluster
     let now: Date
 
+    private var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
     private var store: any StateStore { repository.store }
     private var place: KeyringLocation { repository.keyringPlace(of: layout.clusterName) }
 
@@ -22,7 +23,7 @@ struct Provision {
     /// - Throws: ``Failure`` `keyset-lost` if the store has lost a keyset, or has only an older copy.
     func missing() async throws -> [String] {
         guard let keyring = try await keyring() else {
-            return (["keyring", "secret/\(Self.bootstrapToken)"] + KeysetName.controlPlane.map { "keyset/\($0)" })
+            return (["keyring"] + KeysetName.controlPlane.map { "keyset/\($0)" })
                 .sorted()
         }
         let mine = try await secrets(keyring)
@@ -30,7 +31,8 @@ struct Provision {
         var names = Self.missing(from: keysets).map { "keyset/\($0)" }
         names += try await unpublished(keysets).map { "keyset/\($0.name) certificates" }
         if try await trust() != keyring.trust { names.append("keyset/signing certificates") }
-        if try await !tokenless(mine).isEmpty { names.append("secret/\(Self.bootstrapToken)") }
+        if try await hasReplacedOlderMachines(keyring) { names.append("requirement of machine keys") }
+        if try await !tokenless(keyring).isEmpty { names.append("secret/\(Self.token)") }
         if try await !endpoints().isPrepared() { names.append("discovery") }
         if keyring.requiresCodes != true { names.append("authentication codes") }
         return names.sorted()
@@ -49,13 +51,31 @@ struct Provision {
         for name in missing { try await Self.once { try await mine.write(try generate(name), when: .absent) } }
         // An interrupted run may have written only the sealed part of a keyset.
         for keyset in try await unpublished(mine.keysets()) { try await mine.publish(keyset) }
-        try await createBootstrapToken(mine)
+        for reader in try await tokenless(keyring) {
+            try await mine.write(["token": "unused.0000000000000000"], as: Self.token, for: reader, when: .always)
+        }
         try await endpoints().prepare()
-        return keyring
+        if try await hasReplacedOlderMachines(keyring) { try await repository.requireMachineKeys(of: cluster.name) }
+        return try await place.existing()
     }
 
-    private static let bootstrapToken = "bootstrap-token"
-    private var sealed: SecretStore { SecretStore(store: store, layout: layout) }
+    private func hasReplacedOlderMachines(_ keyring: Keyring) async throws -> Bool {
+        keyring.requiresMachineKeys == true ? false : try await repository.machinesWithoutKey(in: cluster).isEmpty
+    }
+
+    /// It grants nothing any more, but the nodeup of an older release follows no generation without it.
+    private static let token = "bootstrap-token"
+
+    private func tokenless(_ keyring: Keyring) async throws -> [SecretReader] {
+        guard keyring.requiresMachineKeys != true else { return [] }
+        var readers: [SecretReader] = []
+        for reader in [SecretReader.controlPlane, .node]
+        where try await store.read(layout.secret(Self.token, for: reader))?.isRejected != false {
+            readers.append(reader)
+        }
+        return readers
+    }
+
     private func endpoints() throws -> APIEndpoints { try APIEndpoints(store: store, layout: layout) }
     private func secrets(_ keyring: Keyring) async throws -> ClusterSecrets {
         try await ClusterSecrets(store: store, layout: layout, keyring: keyring)
@@ -74,41 +94,6 @@ struct Provision {
             if try await store.read(layout.keyset(name))?.bytes != wanted { unpublished.append(keyset) }
         }
         return unpublished
-    }
-
-    /// The roles whose bootstrap token is missing or damaged, each with the condition for writing it.
-    ///
-    /// Nodes join with the token, and the control plane registers it with the API server.
-    private func tokenless(_ mine: ClusterSecrets) async throws -> [(reader: SecretReader, found: WriteCondition)] {
-        var readers: [(SecretReader, WriteCondition)] = []
-        for reader in [SecretReader.controlPlane, .node] where try await token(of: reader, mine) == nil {
-            let there = try await store.read(layout.secret(Self.bootstrapToken, for: reader))
-            readers.append((reader, there.map { .version($0.version) } ?? .absent))
-        }
-        return readers
-    }
-
-    /// A role's token; `nil` if it is missing or damaged, but not if the store cannot be reached.
-    private func token(of reader: SecretReader, _ mine: ClusterSecrets) async throws -> BootstrapToken? {
-        do {
-            let found = try await sealed.read(Self.bootstrapToken, of: reader, with: mine.keyring.key(of: .admin))
-            let token = found.flatMap { try? JSONDecoder().decode(BootstrapToken.self, from: Data($0.bytes)) }
-            return token?.token.wholeMatch(of: /[a-z0-9]{6}\.[a-z0-9]{16}/) == nil ? nil : token
-        } catch StoreError.corrupt {
-            return nil
-        } catch is KeyringError {
-            return nil
-        }
-    }
-
-    /// Copies the token from the other role if it has one; a new token does not affect machines that have joined.
-    private func createBootstrapToken(_ mine: ClusterSecrets) async throws {
-        for (reader, found) in try await tokenless(mine) {
-            var known = try await token(of: .controlPlane, mine)
-            if known == nil { known = try await token(of: .node, mine) }
-            let token = known ?? BootstrapToken(token: Self.newToken())
-            try await Self.once { try await mine.write(token, as: Self.bootstrapToken, for: reader, when: found) }
-        }
     }
 
     /// The published trusted keys, for commands without the keyring; `nil` if they are missing or damaged.
@@ -140,15 +125,5 @@ struct Provision {
         name == KeysetName.serviceAccount
             ? KeysetGenerator.bareKey(name: name, now: now)
             : try KeysetGenerator.certificateAuthority(name: name, commonName: name, now: now, years: 10)
-    }
-
-    /// A bootstrap token as Kubernetes requires it, `<id>.<secret>`: 6 and 16 characters of a-z and 0-9.
-    private static func newToken() -> String {
-        var generator = SystemRandomNumberGenerator()
-        let letters = Array("abcdefghijklmnopqrstuvwxyz0123456789")
-        let random = { (count: Int) in
-            String((0..<count).map { _ in letters[Int.random(in: letters.indices, using: &generator)] })
-        }
-        return "\(random(6)).\(random(16))"
     }
 }

@@ -9,7 +9,8 @@ struct UpdateCommands: Sendable, Equatable {
     var past: Int?
     /// The instance groups that the update deletes.
     var deletedGroups: [String] = []
-    var acceptsNewDigests = false
+    /// The options with which the operator has overridden earlier refusals.
+    var overrides: [String] = []
 
     /// Applies the specs in the store.
     var update: String { "kopslite update cluster \(clusterName)\(target) --yes" }
@@ -27,8 +28,11 @@ struct UpdateCommands: Sendable, Equatable {
 
     /// Publishes a change that machines cannot apply in place, and leaves existing machines as they are.
     var byReplacement: String {
-        (past.map(revert(to:)) ?? update) + " --by-replacement" + (acceptsNewDigests ? " --accept-new-digests" : "")
+        (past.map(revert(to:)) ?? update) + ([" --by-replacement"] + overrides).joined(separator: " ")
     }
+
+    /// Repeats the update, so that another option can be added.
+    var retry: String { ([resume] + overrides).joined(separator: " ") }
 
     /// What to do instead of a change that is refused.
     ///

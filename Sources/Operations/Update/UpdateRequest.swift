@@ -18,6 +18,8 @@ public struct UpdateRequest: Sendable {
     public var isByReplacement = false
     /// Whether to publish files whose digests have changed in the file repository.
     public var acceptsNewDigests = false
+    /// Whether to publish specs, secrets and keys that come from an older copy of the store.
+    public var acceptsRollback = false
 
     /// Requests that a cluster match the specs that ``ClusterRepository/resolved(_:)`` has returned.
     public init(repository: ClusterRepository, cluster: ResolvedCluster) {
@@ -30,7 +32,11 @@ public struct UpdateRequest: Sendable {
         let history = try await repository.generations(of: name).history()
         // A generation also brings back specs that the store has lost.
         if history.isEmpty { _ = try await repository.existing(name) }
-        var past = try await PastGeneration(history.generation(generation, of: name))
+        let chosen = try history.generation(generation, of: name)
+        var past = try await PastGeneration(chosen)
+        if chosen.manifest.expires == nil, let current = history.first, current.manifest.expires != nil {
+            past.keepAgents(of: try await PastGeneration(current).lock)
+        }
         let cluster = try await past.resolved(name, store: repository.store.url)
         try await past.compare(with: repository, name, since: history)
         self.init(repository: repository, cluster: cluster)

@@ -59,7 +59,7 @@ struct ClusterObservation: Sendable {
                 result.storeFaults.append("\(path) is damaged; if a quorum runs, its machines write it again")
             }
         }
-        result.storeFaults += try await StoreFaults.find(of: cluster.name, in: repository).map(line)
+        result.storeFaults += try await StoreFaults.find(of: cluster.name, in: repository, now: world.now).map(line)
         // If the generation cannot be read, the reason is among the store's faults.
         if let manifest = try? await repository.generations(of: cluster.name).current().manifest {
             let since = try? Date(manifest.created, strategy: .iso8601)

@@ -12,7 +12,11 @@ extension ClusterValidation {
             report.phase == .failed || report.phase != .converged && report.failure != nil || report.takesNoWrites
         }
         let damaged = observation.board.damaged.map { key in
-            ValidationReport.Problem(kind: "Report", name: key, message: "the report in the state store cannot be read")
+            ValidationReport.Problem(
+                kind: "Report",
+                name: key,
+                message: "the report cannot be read, or was not written with the machine's key"
+            )
         }
         return failed.map { Self.row(of: $0, "failed") } + silentAgents() + speechlessMachines() + damaged
     }

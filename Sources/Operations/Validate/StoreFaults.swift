@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import FoundationEssentials
 import StateStore
 
 /// Lost objects that a cluster's machines need, each with its remedy.
 enum StoreFaults {
     /// Finds lost objects; there are none before the first generation.
-    static func find(of cluster: String, in repository: ClusterRepository) async throws -> [any Error] {
+    static func find(of cluster: String, in repository: ClusterRepository, now: Date) async throws -> [any Error] {
         let layout = ClusterLayout(clusterName: cluster)
         let isTrusted = try await repository.store.read(layout.trust()) != nil
         let isPublished = if isTrusted { true } else { try await !repository.store.list(layout.generations()).isEmpty }
         guard isPublished else { return [] }
         var faults: [any Error] = []
-        if let fault = try await repository.standing(of: cluster).fault { faults.append(fault) }
+        let standing = try await repository.standing(of: cluster)
+        if let fault = standing.fault ?? standing.generation?.followed.expiry(of: cluster, at: now) {
+            faults.append(fault)
+        }
+        if let replayed = try await ReplayCheck(of: cluster, in: repository).failure() { faults.append(replayed) }
         do {
             try await repository.refuseLostKeysets(of: cluster)
         } catch let failure as Failure where failure.code == "keyset-lost" {

@@ -49,12 +49,14 @@ extension ValidationReport {
     /// Checks a cluster's machines, nodes, agents and system pods.
     ///
     /// With `wait`, checks again until the cluster is valid and has applied the last update, only an operator can
-    /// help, or the time is up; `note` is told what is being waited for.
+    /// help, or the time is up; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
+    /// all generations and backups.
     public static func validating(
         _ cluster: ResolvedCluster,
         in repository: ClusterRepository,
         world: any World,
         wait: Duration? = nil,
+        checksWholeStore: Bool = false,
         note: (String) -> Void = { _ in }
     ) async throws -> ValidationReport {
         let elapsed = world.stopwatch()
@@ -62,9 +64,13 @@ extension ValidationReport {
         var said = ""
         while true {
             let observation = try await ClusterObservation.take(of: cluster, repository: repository, world: world)
-            let report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
+            var report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
             let left = limit - elapsed()
-            guard report.mayImprove, left > .zero else { return report }
+            guard report.mayImprove, left > .zero else {
+                let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore).findings()
+                report.warnings += findings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
+                return report
+            }
             let count = report.problems.count
             let names = Set(report.problems.map(\.name)).sorted().joined(separator: ", ")
             let line =

@@ -16,7 +16,10 @@ package struct StatusBoard: Sendable, Equatable {
         for key in try await store.list(ClusterLayout(clusterName: cluster).statuses())
         where key.parts.last?.hasSuffix(".json") == true && key.parts.last != DriftBoard.name {
             guard let object = try await store.read(key) else { continue }
-            if let report = try? AgentStatus(parsing: object.bytes) {
+            // A machine's key proves only where it wrote, not whom the report claims to be from.
+            if let report = try? AgentStatus(parsing: object.bytes),
+                key == (try? ClusterLayout(clusterName: cluster).status(of: report.agent, on: report.instance))
+            {
                 board.reports.append(report)
             } else {
                 board.damaged.append(key.description)

@@ -28,6 +28,12 @@ public struct LiveWorld: World {
         return "\(user)@\(ProcessInfo.processInfo.hostName)"
     }
 
+    /// `kopslite` in `$XDG_CONFIG_HOME`, or in `~/.config`.
+    public var keyringDirectory: String? {
+        func path(_ variable: String) -> String? { environment[variable].flatMap { $0.hasPrefix("/") ? $0 : nil } }
+        return (path("XDG_CONFIG_HOME") ?? (path("HOME") ?? NSHomeDirectory()) + "/.config") + "/kopslite"
+    }
+
     /// Opens a directory or bucket; a credentials file hides the operator's own credentials.
     public func store(at url: String, credentialsFile: String?) throws -> any StateStore {
         var context = StoreContext.live

@@ -17,6 +17,8 @@ public protocol World: Sendable {
     var environment: [String: String] { get }
     /// Who is recorded as the author of generations, as `user@host`.
     var author: String { get }
+    /// Where this operator's keyrings are kept by default; `nil` keeps them in the state store.
+    var keyringDirectory: String? { get }
     /// The client for file repositories.
     var http: any HTTPClient { get }
 

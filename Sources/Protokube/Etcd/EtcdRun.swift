@@ -4,7 +4,6 @@ import EtcdManager
 import HTTP
 import Logging
 import NodeOS
-import ObjectStores
 import StateStore
 import SystemPackage
 
@@ -18,7 +17,7 @@ struct EtcdRun: Sendable {
     let log: Logger
     var runner: any CommandRunner = SubprocessRunner()
     var filesystems: any FilesystemTools = FilesystemPrograms()
-    var open: @Sendable (String) throws -> any StateStore = { try openStore($0) }
+    var open: @Sendable (String) throws -> any StateStore = { try StoreConnection.shared($0) }
 
     /// Runs until the surrounding task is cancelled or, with `once`, until everything has converged or something has
     /// failed.

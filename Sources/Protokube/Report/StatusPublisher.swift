@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import NodeOS
+import Platform
 import StateStore
 import SystemPackage
 
@@ -34,7 +35,7 @@ struct StatusPublisher: Sendable {
     func run() async {
         for await status in inbox {
             await write(status)
-            // A good moment to release memory: a status is written at least every half minute.
+            // A good moment to release memory: a status is written at least once a minute.
             Heap.giveBack()
         }
     }
@@ -44,6 +45,6 @@ struct StatusPublisher: Sendable {
         guard let bytes = try? status.encoded() else { return }
         try? await node.makeDirectory(journal.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
         try? await node.write(bytes, to: journal, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))
-        try? await state.write(status: bytes)
+        try? await state.write(status: bytes, with: MachineKeyFile(on: node))
     }
 }

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import FoundationEssentials
+import Platform
 import StateStore
 
 /// Access to the cluster's part of the state store for one control-plane machine.
@@ -20,7 +21,7 @@ struct ClusterState: Sendable {
     /// The current generation, verified against the one that was followed last.
     func generation(after followed: FollowedGeneration) async throws -> Generation {
         try await reaching {
-            try await GenerationReader(store: $0, layout: layout, trust: HeadTrust(followed.trust))
+            try await GenerationReader(store: $0, layout: layout, trust: HeadTrust(boot.trust(after: followed.trust)))
                 .current(after: followed)
         }
     }
@@ -31,14 +32,28 @@ struct ClusterState: Sendable {
     }
 
     /// Replaces this machine's status report.
-    func write(status bytes: [UInt8]) async throws {
+    func write(status bytes: [UInt8], with key: MachineKeyFile) async throws {
         try await reaching {
-            try await $0.write(bytes, to: layout.status(of: "protokube", on: boot.instance), when: .always)
+            try await AuthenticatedStore($0, keys: key)
+                .write(bytes, to: layout.status(of: "protokube", on: boot.instance), when: .always)
         }
     }
 
+    /// Publishes this machine's API server, unless the store already has its address.
     func write(_ endpoint: EndpointRecord) async throws {
-        try await reaching { try await APIEndpoints(store: $0, layout: layout).publish(endpoint, of: boot.instance) }
+        try await reaching { store in
+            let endpoints = try APIEndpoints(store: store, layout: layout)
+            let found = try await endpoints.records()[boot.instance]
+            guard found?.address != endpoint.address || found?.port != endpoint.port else { return }
+            try await endpoints.publish(endpoint, of: boot.instance)
+        }
+    }
+
+    /// The addresses of the cluster's machines, by name.
+    func addresses(_ keys: NodeState) async throws -> [String: String] {
+        try await reaching {
+            try await MachineAddresses(store: AuthenticatedStore($0, keys: keys), layout: layout).all()
+        }
     }
 
     /// Uses the store and converts its errors to failures.

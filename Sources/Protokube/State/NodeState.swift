@@ -68,11 +68,16 @@ struct NodeState: Sendable {
 }
 
 extension NodeState: AuthenticationKeys {
-    func key(of writer: SecretReader, toRead place: StoreKey) async throws -> ReaderKey? {
-        writer == .controlPlane ? try await readerKey() : nil
+    func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication? {
+        guard kind == .etcdRecord || kind == .addresses, let key = try await readerKey() else { return nil }
+        let isRequired =
+            if kind == .addresses || key.authenticatesEtcd == true { true } else {
+                try await inputs().config.hasMachineKeys == true
+            }
+        return Authentication(by: [ObjectAuthenticator(key)], isRequired: isRequired)
     }
 
-    func key(of writer: SecretReader, toWrite place: StoreKey) async throws -> ReaderKey? {
-        try await key(of: writer, toRead: place)
+    func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator? {
+        kind == .etcdRecord ? try await readerKey().map { ObjectAuthenticator($0) } : nil
     }
 }

@@ -16,7 +16,6 @@ struct DiscoveryStep: Step {
     let name = "discovery"
     let activity = "publishing the API server's address"
     let patience: Duration = .seconds(60)
-    /// A record that is no longer renewed belongs to a machine that is gone.
     let cadence: Duration = .seconds(60)
     let isEssential = false
 

@@ -13,6 +13,7 @@ struct EtcdBackupStep: Step {
     let pass: BackgroundJob<BackupKeeper.Pass>
     /// Receives the state of the backups; `nil` on a machine that does not lead the cluster.
     let summarises: @Sendable (String, BackupSummary?) async -> Void
+    var cache: BackupCache?
     /// Failures of earlier passes.
     let attempts = BackupAttempts()
 
@@ -30,7 +31,7 @@ struct EtcdBackupStep: Step {
             return try await site.clearScratch()
         }
         pass.begin { [self] in
-            let pass = try await site.keepBackups(attempts)
+            let pass = try await site.keepBackups(attempts, cache: cache)
             await summarises(etcdCluster, pass.summary)
             return pass
         }

@@ -28,7 +28,7 @@ struct EtcdStep: Step {
         }
         // Later steps need only this machine's member; the other members may take their time.
         guard let awaited = outlook.member else {
-            if let applied { await generation.runs(applied) }
+            if let applied, !outlook.isWithoutStore { await generation.runs(applied) }
             return
         }
         throw Failure(
@@ -44,59 +44,6 @@ struct EtcdStep: Step {
 struct MemberGeneration: Sendable {
     var applied: @Sendable () async -> Int? = { nil }
     var runs: @Sendable (Int) async -> Void = { _ in }
-}
-
-/// Runs the agent of one member, and remembers between runs whether it leads.
-actor EtcdMemberRunner {
-    private let make: @Sendable () async throws -> EtcdAgent
-    private let spec: @Sendable () async throws -> EtcdSpec
-    private var agent: EtcdAgent?
-    private nonisolated let settled = SharedValue<Bool>()
-    /// The member that is being defragmented, which must be left alone meanwhile.
-    nonisolated let paused = SharedValue<String>()
-
-    /// The maximum number of steps per run, so that the pipeline's other steps get their turn.
-    private static let steps = 8
-
-    init(
-        make: @escaping @Sendable () async throws -> EtcdAgent,
-        spec: @escaping @Sendable () async throws -> EtcdSpec
-    ) {
-        self.make = make
-        self.spec = spec
-    }
-
-    /// Whether the last run found nothing left to wait for.
-    nonisolated var isSettled: Bool { settled.value == true }
-
-    /// Whether this machine leads the cluster.
-    var leads: Bool { agent?.leads == true }
-
-    /// The cluster as this machine last saw it; `nil` while another machine leads.
-    var sight: MembershipView? { leads ? agent?.sight : nil }
-    /// A problem of this machine's member that needs a person, although the member serves.
-    var warning: AgentFailure? { agent?.warning }
-
-    func look() async throws -> EtcdAgent.Outlook {
-        var agent: EtcdAgent
-        if let kept = self.agent { agent = kept } else { agent = try await make() }
-        defer { self.agent = agent }
-        settled.value = false
-        do {
-            var outlook = EtcdAgent.Outlook()
-            agent.paused = paused.value
-            for _ in 0..<Self.steps {
-                outlook = try await agent.tick(try await spec())
-                guard outlook.hasAdvanced else { break }
-            }
-            settled.value = outlook == EtcdAgent.Outlook()
-            return outlook
-        } catch let error as RegisterError {
-            throw Failure(error)
-        } catch let error as EtcdError {
-            throw Failure(error)
-        }
-    }
 }
 
 extension Failure {

@@ -25,9 +25,14 @@ struct EtcdSteps {
         log: String,
         sideline: BackgroundQueue,
         generation: MemberGeneration = MemberGeneration(),
+        idleStore: IdleStore? = nil,
         summarises: @escaping @Sendable (String, BackupSummary?) async -> Void
     ) {
-        let runner = EtcdMemberRunner(make: { try await site.agent() }, spec: { try await site.spec() })
+        let runner = EtcdMemberRunner(
+            make: { try await site.agent() },
+            spec: { try await site.spec() },
+            idling: idleStore.map { ($0, site.now) }
+        )
         member = [
             VolumeStep(site: site), VolumeGrowthStep(site: site),
             EtcdStep(etcdCluster: site.etcdCluster, member: runner, log: log, generation: generation),
@@ -35,7 +40,13 @@ struct EtcdSteps {
         upkeep = [
             EtcdSpaceStep(site: site, member: runner, pass: BackgroundJob(on: sideline)),
             EtcdProgramStep(site: site),
-            EtcdBackupStep(site: site, member: runner, pass: BackgroundJob(on: sideline), summarises: summarises),
+            EtcdBackupStep(
+                site: site,
+                member: runner,
+                pass: BackgroundJob(on: sideline),
+                summarises: summarises,
+                cache: BackupCache(now: site.now)
+            ),
             EtcdBackupRequestStep(site: site, member: runner, answer: BackgroundJob(on: sideline)),
         ]
     }

@@ -74,7 +74,7 @@ public struct StoreAccess: Sendable, Equatable {
         switch role {
         case .node:
             rules += [
-                rule([.read], "private", "node", "**", for: "join credentials and operators' secrets"),
+                rule([.read], "private", "node", "**", for: "operators' secrets"),
                 rule([.read], "discovery", "api.json", for: "the API servers' addresses"),
             ]
         case .controlPlane:

@@ -23,12 +23,14 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     public func read(_ key: StoreKey) async throws -> StoredObject? {
         guard let kind = ProtectedObject(at: key) else { return try await base.read(key) }
         // The key comes first: somebody may be adding codes, and requires them only afterwards.
-        let authenticator = kind.authenticator(try await keys.key(of: kind.writer, toRead: key))
+        let check = try await keys.authentication(toRead: kind, of: key.parts[0])
         guard let object = try await base.read(key) else { return nil }
-        if authenticator?.accepts(object.bytes, at: key) == false { return StoredObject(rejected: object.version) }
+        if check?.accepts(object.bytes, at: key) == false { return StoredObject(rejected: object.version) }
         // A generation names the digest of a secret as machines read it.
-        if kind == .secret { return object }
-        return StoredObject(bytes: ObjectAuthenticator.removingCode(from: object.bytes), version: object.version)
+        let bytes = kind == .secret ? object.bytes : ObjectAuthenticator.removingCode(from: object.bytes)
+        var authentic = StoredObject(bytes: bytes, version: object.version)
+        authentic.writtenAfter = ObjectAuthenticator.generation(of: object.bytes)
+        return authentic
     }
 
     /// See ``StateStore/write(_:to:when:)``.
@@ -36,7 +38,7 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
         guard let kind = ProtectedObject(at: key),
-            let authenticator = kind.authenticator(try await keys.key(of: kind.writer, toWrite: key))
+            let authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0])
         else { return try await base.write(bytes, to: key, when: condition) }
         return try await base.write(authenticator.adding(to: bytes, at: key), to: key, when: condition)
     }
@@ -52,8 +54,25 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
 
 /// The keys of whoever uses an ``AuthenticatedStore``.
 public protocol AuthenticationKeys: Sendable {
-    /// The key with which to check an object; `nil` if it is not at hand, or if codes are not required yet.
-    func key(of writer: SecretReader, toRead place: StoreKey) async throws -> ReaderKey?
-    /// The key with which to write an object; `nil` if there is none, and an error if it is merely not at hand.
-    func key(of writer: SecretReader, toWrite place: StoreKey) async throws -> ReaderKey?
+    /// How to check a cluster's object; `nil` if the key is not at hand.
+    func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication?
+    /// What to write a cluster's object with; `nil` if there is no key, and an error if it is merely not at hand.
+    func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator?
+}
+
+/// What a reader demands of an object.
+public struct Authentication: Sendable {
+    private let writers: [ObjectAuthenticator]
+    private let isRequired: Bool
+
+    /// Demands a code by one of the writers; unless it is required, an object without any code passes too.
+    public init(by writers: [ObjectAuthenticator], isRequired: Bool = true) {
+        self.writers = writers
+        self.isRequired = isRequired
+    }
+
+    /// Whether an object, as it is stored, passes.
+    public func accepts(_ bytes: [UInt8], at place: StoreKey) -> Bool {
+        writers.contains { $0.accepts(bytes, at: place) } || !isRequired && !ObjectAuthenticator.hasCode(bytes)
+    }
 }

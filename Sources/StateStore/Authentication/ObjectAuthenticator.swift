@@ -5,21 +5,30 @@ import FoundationEssentials
 /// Shows that a JSON object was written for its place in the store by somebody who has a key.
 ///
 /// - Shape: the object gets a first member `"mac"`, HMAC-SHA-256 (RFC 2104) of its place and its original bytes, so it
-///   remains JSON for readers without the key.
+///   remains JSON for readers without the key. A second member `"after"` may name the generation that was current.
 public struct ObjectAuthenticator: Sendable {
-    private let reader: ReaderKey
+    private let secret: Data
+    private var generation: Int?
 
     private static let opening = Array(#"{"mac" : ""#.utf8)
     private static let closing = Array(#"","#.utf8)
+    private static let stamp = Array(#"{"after" : "#.utf8)
     /// 32 bytes in Base64.
     private static let codeLength = 44
 
-    /// Derives its key from a reader's (HKDF, RFC 5869).
-    public init(_ reader: ReaderKey) { self.reader = reader }
+    /// Derives its key from a reader's; the generation lets readers tell a new object from an old copy.
+    public init(_ reader: ReaderKey, after generation: Int? = nil) {
+        secret = reader.derivedKey(for: "object authentication")
+        self.generation = generation
+    }
+
+    /// Uses a machine's key.
+    public init(_ machine: MachineKey) { secret = machine.reportKey }
 
     /// The object with its code, in place of any earlier one.
     public func adding(to bytes: [UInt8], at place: StoreKey) -> [UInt8] {
-        let original = Self.removingCode(from: bytes)
+        var original = Self.removingCode(from: bytes)
+        if let generation { original = Self.stamp + Array("\(generation),".utf8) + original.dropFirst() }
         let code = HMAC<SHA256>.authenticationCode(for: Self.message(original, place), using: key)
         return Self.opening + Array(Data(code).base64EncodedData()) + Self.closing + original.dropFirst()
     }
@@ -34,15 +43,22 @@ public struct ObjectAuthenticator: Sendable {
     public static func hasCode(_ bytes: [UInt8]) -> Bool { split(bytes) != nil }
 
     /// The object as it was before a code was added, without checking the code.
-    public static func removingCode(from bytes: [UInt8]) -> [UInt8] { split(bytes)?.original ?? bytes }
-
-    private var key: SymmetricKey {
-        HKDF<SHA256>.deriveKey(
-            inputKeyMaterial: SymmetricKey(data: reader.privateKey),
-            info: Array("kopslite object authentication".utf8),
-            outputByteCount: 32
-        )
+    public static func removingCode(from bytes: [UInt8]) -> [UInt8] {
+        guard let original = split(bytes)?.original else { return bytes }
+        guard let digits = stampDigits(in: original) else { return original }
+        return [UInt8(ascii: "{")] + original.dropFirst(digits.endIndex + 1)
     }
+
+    /// The generation after which the object was written, without checking the code.
+    static func generation(of bytes: [UInt8]) -> Int? {
+        split(bytes).flatMap { stampDigits(in: $0.original) }.flatMap { Int(String(decoding: $0, as: UTF8.self)) }
+    }
+
+    private static func stampDigits(in bytes: [UInt8]) -> ArraySlice<UInt8>? {
+        bytes.starts(with: stamp) ? bytes.dropFirst(stamp.count).prefix { $0 != UInt8(ascii: ",") } : nil
+    }
+
+    private var key: SymmetricKey { SymmetricKey(data: secret) }
 
     private static func message(_ bytes: [UInt8], _ place: StoreKey) -> [UInt8] {
         Array(place.description.utf8) + [0] + bytes

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The kinds of objects in a ``ClusterLayout`` that carry an authentication code.
-public enum ProtectedObject: Sendable {
+public enum ProtectedObject: Sendable, Equatable {
     case spec
     /// The public part of a keyset.
     case certificates
@@ -9,6 +9,10 @@ public enum ProtectedObject: Sendable {
     case secret
     /// Anything below `etcd/` except the chunks of a backup, whose digests are in its record.
     case etcdRecord
+    /// The ``MachineAddresses``.
+    case addresses
+    /// A machine's report, which is written with its ``MachineKey``.
+    case report(machine: String)
 
     /// The kind of object at a place; `nil` if it carries no code.
     public init?(at key: StoreKey) {
@@ -17,17 +21,11 @@ public enum ProtectedObject: Sendable {
         switch key.parts[1] {
         case "spec": self = .spec
         case "pki" where key != (try? layout.trust()): self = .certificates
+        case "status": self = .report(machine: key.parts[2])
+        case "private" where key == (try? layout.addresses()): self = .addresses
         case "private" where key != (try? layout.keyring()): self = .secret
         case "etcd" where key.description.hasSuffix(".json"): self = .etcdRecord
         default: return nil
         }
-    }
-
-    /// Whose key it takes to write one; operators have all keys.
-    public var writer: SecretReader { self == .etcdRecord ? .controlPlane : .admin }
-
-    func authenticator(_ key: ReaderKey?) -> ObjectAuthenticator? {
-        guard let key, self != .etcdRecord || key.authenticatesEtcd == true else { return nil }
-        return ObjectAuthenticator(key)
     }
 }

@@ -23,7 +23,7 @@ public struct Generation: Sendable {
     public var number: Int { manifest.generation }
     /// What a machine that follows this generation remembers.
     public var followed: FollowedGeneration {
-        FollowedGeneration(number: number, manifest: digest, trust: manifest.trust)
+        FollowedGeneration(number: number, manifest: digest, trust: manifest.trust, expires: manifest.expires)
     }
 
     /// An object's bytes, verified against the manifest.

@@ -18,6 +18,8 @@ public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible
     case forged(cluster: String, generation: Int, key: String)
     /// All trusted keys that signed the head have expired.
     case keyExpired(cluster: String, key: String, notAfter: String)
+    /// The generation was not renewed in time.
+    case expired(cluster: String, generation: Int, expires: String)
     /// The manifest that the head refers to is missing.
     case manifestMissing(cluster: String, generation: Int)
     /// The manifest does not match the head's digest, or belongs to another generation.
@@ -46,6 +48,7 @@ public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible
         case .untrusted: "generation-untrusted"
         case .forged: "generation-forged"
         case .keyExpired: "generation-key-expired"
+        case .expired: "generation-expired"
         case .manifestMissing: "generation-manifest-missing"
         case .manifestMismatch: "generation-manifest-mismatch"
         case .objectUnlisted: "generation-object-unlisted"
@@ -69,6 +72,8 @@ public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible
         case .objectUnlisted(let cluster, _, _): "publish again with this release: \(Self.publishing(cluster))"
         case .objectMissing(let cluster, _, _), .objectAltered(let cluster, _, _, _, _):
             "someone changed it without kopslite; publish again with \(Self.publishing(cluster))"
+        case .expired(let cluster, _, _):
+            "renew it with \(Self.publishing(cluster)); if that was done, check who can write to the store"
         case .newer: "use the kopslite and nodeup release that wrote it, or a newer one"
         case .foreign(let cluster, _), .unsigned(let cluster, _), .forged(let cluster, _, _), .forked(let cluster, _):
             "someone changed the head without kopslite: check who can write to the store, then publish again with"
@@ -106,6 +111,8 @@ public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible
             "the head of cluster \(cluster), generation \(generation), has an invalid signature by key \(key)"
         case .keyExpired(let cluster, let key, let notAfter):
             "the head of cluster \(cluster) is signed by key \(key), which expired at \(notAfter)"
+        case .expired(let cluster, let generation, let expires):
+            "generation \(generation) of cluster \(cluster) expired at \(expires)"
         case .manifestMissing(let cluster, let generation):
             "the manifest of generation \(generation) of cluster \(cluster) is missing"
         case .manifestMismatch(let cluster, let generation, let expected, let found):

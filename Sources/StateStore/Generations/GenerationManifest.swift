@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
+public import FoundationEssentials
 
 /// The list of a generation's objects.
 ///
@@ -21,6 +22,13 @@ public struct GenerationManifest: Codable, Sendable, Equatable {
     public let trust: [TrustedKey]
     /// The SHA-256 of each object by name.
     public let objects: [String: String]
+    /// When it expires, ISO 8601 in UTC, so that nobody can withhold its successors forever; `nil` for never.
+    public var expires: String?
+    /// The revision of the keyring that published it; `nil` if that was never changed.
+    public var keyringRevision: Int?
+
+    /// How long a generation is valid, in seconds.
+    public static let lifetime: TimeInterval = 180 * 86400
 
     /// Creates a manifest from its parts.
     public init(
@@ -52,9 +60,18 @@ public struct FollowedGeneration: Codable, Sendable, Equatable {
     public var manifest: String
     /// The keys trusted to sign later heads.
     public var trust: [TrustedKey]
+    /// As in its manifest.
+    public var expires: String?
+
+    /// Why the generation is no longer valid at a time; `nil` if it is.
+    public func expiry(of cluster: String, at now: Date) -> GenerationError? {
+        guard let expires, now >= (try? Date(expires, strategy: .iso8601)) ?? .distantPast else { return nil }
+        return .expired(cluster: cluster, generation: number, expires: expires)
+    }
 
     /// Creates a value from its parts.
-    public init(number: Int, manifest: String, trust: [TrustedKey]) {
+    public init(number: Int, manifest: String, trust: [TrustedKey], expires: String? = nil) {
+        self.expires = expires
         self.number = number
         self.manifest = manifest
         self.trust = trust

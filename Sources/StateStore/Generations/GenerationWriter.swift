@@ -12,6 +12,7 @@ public struct GenerationWriter: Sendable {
     private let layout: ClusterLayout
     private let signers: [SigningKey]
     private let author: String
+    private var keyring: Keyring?
 
     /// Creates a publisher of a cluster's generations.
     ///
@@ -25,6 +26,17 @@ public struct GenerationWriter: Sendable {
         self.layout = layout
         self.signers = signers
         self.author = author
+    }
+
+    /// Creates a publisher whose generations expire, and pass on the trust of a keyring.
+    public init(store: any StateStore, keyring: Keyring, author: String) {
+        self.init(
+            store: store,
+            layout: ClusterLayout(clusterName: keyring.cluster),
+            signers: keyring.signing,
+            author: author
+        )
+        self.keyring = keyring
     }
 
     /// Publishes a generation.
@@ -72,18 +84,19 @@ public struct GenerationWriter: Sendable {
                 guard try StoreKey(name).description == name else { throw StoreError.badKey(name) }
                 try await store.write(bytes, to: layout.object(name, in: number), when: .absent)
             }
-            let manifest = try encodeForStore(
-                GenerationManifest(
-                    cluster: layout.clusterName,
-                    generation: number,
-                    parent: place.manifest,
-                    created: now.formatted(.iso8601),
-                    author: author,
-                    message: message,
-                    trust: signers.map(\.trusted),
-                    objects: Dictionary(uniqueKeysWithValues: objects.map { ($0.key, $0.value.sha256) })
-                )
+            var list = GenerationManifest(
+                cluster: layout.clusterName,
+                generation: number,
+                parent: place.manifest,
+                created: now.formatted(.iso8601),
+                author: author,
+                message: message,
+                trust: keyring?.trust ?? signers.map(\.trusted),
+                objects: Dictionary(uniqueKeysWithValues: objects.map { ($0.key, $0.value.sha256) })
             )
+            list.keyringRevision = keyring?.revision
+            if keyring != nil { list.expires = (now + GenerationManifest.lifetime).formatted(.iso8601) }
+            let manifest = try encodeForStore(list)
             try await store.write(manifest, to: layout.manifest(number), when: .absent)
             let head = try GenerationHead(
                 cluster: layout.clusterName,

@@ -1,25 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
+import Crypto
 public import FoundationEssentials
 
 /// The operators' keys: they sign generations and open secrets.
 ///
-/// - Shape: JSON, in a file of the operator's choice or at `private/admin/keyring.json` in the store.
+/// - Shape: JSON, in a file on the operator's machine; older releases kept it in the store.
 public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, CustomReflectable {
     /// The cluster it belongs to.
     public let cluster: String
     /// The keys that sign every head, oldest first.
     public var signing: [SigningKey]
-    /// One key per reader of secrets.
-    public let readers: [ReaderKey]
+    /// The public half of the key that is kept offline; `nil` if there is none.
+    public private(set) var recovery: TrustedKey?
+    /// The keys that open secrets, oldest first; a reader has several during a rotation.
+    public var readers: [ReaderKey]
     /// Whether specs, keysets and secrets need an authentication code; `nil` until an update has added them.
     public var requiresCodes: Bool?
+    /// Whether reports need the code of their ``MachineKey``; `nil` while machines of an older release remain.
+    public var requiresMachineKeys: Bool?
+    /// Counts changes of the keys, so that an outdated copy is noticed; `nil` before the first.
+    public var revision: Int?
 
     /// Creates the keyring of a new cluster.
     public init(cluster: String, notAfter: Date) {
         self.cluster = cluster
         signing = [SigningKey(notAfter: notAfter)]
         readers = SecretReader.allCases.map { ReaderKey(reader: $0) }
+        requiresMachineKeys = true
+    }
+
+    /// Adds a recovery key, and returns the only keyring that can sign with it.
+    public mutating func makeRecoveryKeyring() -> Keyring {
+        let key = SigningKey(notAfter: .distantFuture)
+        recovery = key.trusted
+        recovery?.isRecovery = true
+        var offline = self
+        offline.signing = [key]
+        return offline
+    }
+
+    /// Whether it can sign with the recovery key.
+    public var isRecovering: Bool { signing.contains { $0.id == recovery?.id } }
+
+    /// The successor of a reader's key; it is derived, so that an older copy of the keyring arrives at the same one.
+    ///
+    /// - Throws: ``KeyringError/damaged(reason:)``.
+    public func nextKey(of reader: SecretReader) throws -> ReaderKey {
+        let seed = try key(of: .admin).derivedKey(for: "successor of \(key(of: reader).id)")
+        return ReaderKey(reader: reader, key: try .init(rawRepresentation: seed))
     }
 
     /// Decodes a keyring.
@@ -37,13 +66,15 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
     public func encoded() throws -> [UInt8] { try encodeForStore(self) }
 
     /// The keys that machines trust.
-    public var trust: [TrustedKey] { signing.map(\.trusted) }
+    public var trust: [TrustedKey] {
+        signing.map(\.trusted).filter { $0.id != recovery?.id } + [recovery].compactMap(\.self)
+    }
 
-    /// A reader's key.
+    /// A reader's newest key.
     ///
     /// - Throws: ``KeyringError/damaged(reason:)`` if it is missing.
     public func key(of reader: SecretReader) throws(KeyringError) -> ReaderKey {
-        guard let key = readers.first(where: { $0.reader == reader }) else {
+        guard let key = readers.last(where: { $0.reader == reader }) else {
             throw .damaged(reason: "the \(reader.rawValue) key is missing")
         }
         return key
@@ -83,8 +114,8 @@ public enum KeyringError: Error, Sendable, Equatable, CustomStringConvertible {
     public var hint: String {
         switch self {
         case .missing:
-            "pass the file it is kept in with --keyring FILE or KOPSLITE_KEYRING, or restore it from a copy: machines"
-                + " do not have it, and without it nothing new can be published"
+            "pass the file it is kept in with --keyring FILE or KOPSLITE_KEYRING, or restore it from a copy; if all"
+                + " copies are lost, use the recovery keyring as the threat model describes"
         case .unmade(let cluster):
             "create it, without creating machines: kopslite update cluster \(cluster) --target store --yes"
         case .damaged: "restore it from a copy; without it nothing can be published that machines accept"

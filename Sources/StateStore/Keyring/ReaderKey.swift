@@ -41,20 +41,30 @@ public struct ReaderKey: Codable, Sendable, Equatable, CustomStringConvertible, 
     public let privateKey: Data
     /// The public half, to which secrets are sealed.
     public let publicKey: Data
-    /// Whether the objects below `etcd/` carry a code made with this key; `nil` in clusters whose machines write none.
+    /// Whether the objects below `etcd/` have always carried a code made with this key; `nil` in older clusters.
     public let authenticatesEtcd: Bool?
 
     /// Where a machine finds the key of its role.
     public static let path = "/etc/kopslite/reader-key.json"
 
     /// Creates a new key.
-    public init(reader: SecretReader) {
-        let key = Curve25519.KeyAgreement.PrivateKey()
+    public init(reader: SecretReader) { self.init(reader: reader, key: .init()) }
+
+    init(reader: SecretReader, key: Curve25519.KeyAgreement.PrivateKey) {
         self.reader = reader
         authenticatesEtcd = reader == .controlPlane ? true : nil
         privateKey = key.rawRepresentation
         publicKey = key.publicKey.rawRepresentation
         id = keyIdentifier(publicKey)
+    }
+
+    /// A key of 32 bytes for another purpose, which reveals nothing about this one (HKDF, RFC 5869).
+    public func derivedKey(for purpose: String) -> Data {
+        HKDF<SHA256>.deriveKey(
+            inputKeyMaterial: SymmetricKey(data: privateKey),
+            info: Array("kopslite \(purpose)".utf8),
+            outputByteCount: 32
+        ).withUnsafeBytes { Data($0) }
     }
 
     /// The public half.

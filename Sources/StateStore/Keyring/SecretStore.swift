@@ -54,7 +54,7 @@ public struct SecretStore: Sendable {
         return digests
     }
 
-    /// The stored name of an operators' secret, which keeps it apart from keysets and tokens.
+    /// The stored name of an operators' secret, which keeps it apart from keysets.
     public static func fileName(_ name: String) -> String { filePrefix + name }
     static let filePrefix = "file-"
 
@@ -98,7 +98,7 @@ public struct SecretStore: Sendable {
     ) async throws {
         let place = try layout.secret(name, for: reader)
         var keys = [try keyring.key(of: .admin)]
-        if reader != .admin { keys.append(try keyring.key(of: reader)) }
+        if reader != .admin { keys += keyring.readers.filter { $0.reader == reader } }
         try await store.write(
             encodeForStore(try SealedSecret(bytes, at: place, to: keys.map(\.recipient))),
             to: place,

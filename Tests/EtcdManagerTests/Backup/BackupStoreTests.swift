@@ -14,6 +14,25 @@ import Testing
 @Suite struct BackupStoreTests {
     private static let keyring = Keyring(cluster: "a.example.com", notAfter: .distantFuture)
 
+    @Test func aCacheSparesKnownRecordsButSeesNewAndDeletedBackups() async throws {
+        try await BackupScene.run { scene in
+            let clock = SimulatedClock()
+            var backups = scene.backups()
+            backups.cache = BackupCache { clock.now.offset }
+            var names: [BackupName] = []
+            for revision in [Int64(1), 2] {
+                let (file, record) = try await scene.snapshot(revision: revision)
+                names.append(try await backups.upload(file, as: record).name)
+                #expect(try await backups.list().map(\.name) == names)
+            }
+            try await backups.delete(names[0])
+            try await scene.memory.write([], to: backups.key(names[1], "meta.json"), when: .always)
+            #expect(try await backups.list().map { $0.record?.name } == [names[1]])
+            clock.advance(by: .seconds(7 * 86400))
+            #expect(try await backups.list().map { $0.record?.name } == [nil])
+        }
+    }
+
     @Test(arguments: [1, 999, 1000, 1001, 4500]) func whatWasUploadedIsFetched(_ size: Int) async throws {
         try await BackupScene.run { scene in
             let (file, draft) = try await scene.snapshot(size)

@@ -14,6 +14,7 @@ public struct BackupStore: Sendable {
     let store: any StateStore
     let layout: ClusterLayout
     let etcdCluster: String
+    var cache: BackupCache?
     private let chunkSize: Int
 
     static let recordName = "meta.json"
@@ -45,7 +46,7 @@ public struct BackupStore: Sendable {
             let proof = found[name]?.contains(Self.proofName) == true
             return [try key(name, Self.recordName)] + (proof ? [try key(name, Self.proofName)] : [])
         }
-        let objects = try await store.read(keys)
+        let objects = if let cache { try await cache.read(keys, in: store) } else { try await store.read(keys) }
         return try names.compactMap { name in
             guard let record = objects[try key(name, Self.recordName)] else { return nil }
             return try stored(name, record.bytes, proof: objects[try key(name, Self.proofName)]?.bytes)
@@ -184,6 +185,7 @@ public struct BackupStore: Sendable {
     /// - Throws: ``StoreError``, a conflict if another machine tested the same backup at the same time.
     public func write(_ proof: BackupProof, of name: BackupName) async throws {
         let place = try key(name, Self.proofName)
+        cache?.forget(place)
         let found = try await store.read(place)
         try await store.write(try proof.encoded(), to: place, when: found.map { .version($0.version) } ?? .absent)
     }

@@ -9,8 +9,8 @@ struct RevertCommand: ContextCommand {
         commandName: "revert",
         abstract: "Go back to an earlier generation; without --yes, only show what would change.",
         discussion: """
-            The specs and files of that generation are published as a new one. Keys are not reverted. Instance groups \
-            that were never published stay, unless they are not valid together with that generation.
+            The specs and files of that generation are published as a new one. Keys and secrets are not reverted. \
+            Instance groups that were never published stay, unless they are not valid together with that generation.
             """
     )
 
@@ -21,6 +21,7 @@ struct RevertCommand: ContextCommand {
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
     @OptionGroup var scope: TargetOption
+    @OptionGroup var rollback: RollbackOption
     @OptionGroup var replacement: ReplacementOption
 
     func run(in context: CommandContext) async throws {
@@ -28,6 +29,7 @@ struct RevertCommand: ContextCommand {
         let name = try nameOption.resolve(nil, in: context)
         var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
         request.leavesMachines = scope.leavesMachines
+        request.acceptsRollback = rollback.acceptRollback
         request.isByReplacement = replacement.byReplacement
         try await context.update(request, isConfirmed: yes)
     }

@@ -11,7 +11,7 @@ struct CreateKeypairCommand: ContextCommand {
         commandName: "keypair",
         abstract: "Add a keypair to a keyset. It is trusted, but signs only once it is promoted.",
         discussion: "A new signing key needs no promotion: it signs all generations from the next one on, together with"
-            + " the old key."
+            + " the old key. A new \(KeysetChange.nodeReader) key goes to the workers that are launched from then on."
     )
 
     @OptionGroup var options: KeypairOptions
@@ -23,13 +23,21 @@ struct CreateKeypairCommand: ContextCommand {
         guard (1...100).contains(years) else {
             throw ValidationError("--years must be between 1 and 100, not \(years)")
         }
-        guard options.keyset != KeysetName.serviceAccount else {
+        guard ![KeysetName.serviceAccount, KeysetChange.nodeReader].contains(options.keyset) else {
             throw ValidationError("--years is not valid for \(options.keyset), whose keys do not expire; leave it out")
         }
     }
 
     func run(in context: CommandContext) async throws {
         let work = try await options.open(in: context)
+        if work.isNodeReader {
+            let next = "Only new workers get it: replace each worker, then distrust the old keypair."
+            return work.tell(
+                "Created keypair \(work.name)/\(try await work.createReaderKey())",
+                consequence: next,
+                context.console
+            )
+        }
         let years = years ?? 10
         if work.isSigning {
             let key = SigningKey(notAfter: context.world.now.addingTimeInterval(Double(years) * 365 * 86400))
@@ -62,10 +70,10 @@ struct PromoteKeypairCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let work = try await options.open(in: context)
-        guard !work.isSigning else {
+        guard !work.isSigning, !work.isNodeReader else {
             throw CommandFailure(
-                "signing keys are not promoted: each signs as soon as it is created",
-                remedy: "to retire the old one: kopslite distrust keypair signing ID --name \(work.cluster.name)"
+                "\(work.name) keys are not promoted: each is used as soon as it is created",
+                remedy: "to retire the old one: kopslite distrust keypair \(work.name) ID --name \(work.cluster.name)"
             )
         }
         try await work.checkPodsTrust(id, context.world)
@@ -94,10 +102,10 @@ struct TrustKeypairCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let work = try await options.open(in: context)
-        guard !work.isSigning else {
+        guard !work.isSigning, !work.isNodeReader else {
             throw CommandFailure(
-                "a distrusted signing key is deleted and cannot be trusted again",
-                remedy: "create a new one with kopslite create keypair signing --name \(work.cluster.name)"
+                "a distrusted \(work.name) key is deleted and cannot be trusted again",
+                remedy: "create a new one with kopslite create keypair \(work.name) --name \(work.cluster.name)"
             )
         }
         try await work.apply(.trust(id))
@@ -127,6 +135,8 @@ struct DistrustKeypairCommand: ContextCommand {
         let work = try await options.open(in: context)
         if work.isSigning {
             try await work.distrustSigningKey(id)
+        } else if work.isNodeReader {
+            try await work.distrustReaderKey(id)
         } else {
             try await work.checkTokens(of: id, context.world)
             try await work.apply(.distrust(id))
@@ -162,6 +172,10 @@ struct GetKeypairs: ContextCommand {
             }
         }
         rows += secrets.keyring.signing.map { [KeysetChange.signing, $0.id, "signs", $0.notAfter] }
+        if let recovery = secrets.keyring.recovery { rows.append(["recovery", recovery.id, "trusted", "-"]) }
+        rows += secrets.keyring.readers.filter { $0.reader == .node }.map {
+            [KeysetChange.nodeReader, $0.id, "opens", "-"]
+        }
         context.console.output(Table(["KEYSET", "ID", "STATE", "EXPIRES"], rows: rows, isSorted: false).text)
         if let progress = try await FollowProgress(of: cluster, in: repository) {
             context.console.output("\n" + progress.text)

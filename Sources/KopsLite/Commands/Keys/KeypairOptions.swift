@@ -5,7 +5,7 @@ import Operations
 
 /// The options of all keypair commands.
 struct KeypairOptions: ParsableArguments {
-    @Argument(help: "The keyset: \((KeysetName.controlPlane + [KeysetChange.signing]).joined(separator: ", ")).")
+    @Argument(help: "The keyset: \(KeysetChange.names.joined(separator: ", ")).")
     var keyset: String
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
@@ -14,11 +14,11 @@ struct KeypairOptions: ParsableArguments {
 
     /// Opens the keyset, and checks that machines have applied its last change.
     func open(in context: CommandContext) async throws -> KeysetChange {
-        guard (KeysetName.controlPlane + [KeysetChange.signing]).contains(keyset) else {
+        guard KeysetChange.names.contains(keyset) else {
             throw CommandFailure(
                 "there is no keyset \(keyset)",
                 remedy:
-                    "existing keysets: \((KeysetName.controlPlane + [KeysetChange.signing]).joined(separator: ", "))"
+                    "existing keysets: \(KeysetChange.names.joined(separator: ", "))"
             )
         }
         let repository = try state.repository(in: context)
@@ -37,6 +37,7 @@ extension KeysetChange {
     func tell(_ done: String, consequence: String? = nil, _ console: Console) {
         console.line(done)
         console.line()
+        if isSigning || isNodeReader { console.line("The keyring has changed: replace your other copies of it.") }
         if let consequence { console.line(consequence) }
         console.line("To apply the change, run: kopslite update cluster \(cluster.name) --yes")
         console.line(

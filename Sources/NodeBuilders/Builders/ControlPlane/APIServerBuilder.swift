@@ -19,7 +19,9 @@ struct APIServerBuilder: NodeBuilder {
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         guard context.isControlPlane else { return [] }
-        let files = try authorities(context) + serviceAccountKeys(context) + certificates(context)
+        let files =
+            try authorities(context) + serviceAccountKeys(context) + certificates(context)
+            + APIServerPolicies(context: context).files()
         let needed = files.map(\.id) + ImagesBuilder.imports(["pause", Self.name], in: context)
         let manifest = Declare.file(
             NodePaths.deferredManifests.appending(NodePaths.apiServerManifest),
@@ -36,6 +38,7 @@ struct APIServerBuilder: NodeBuilder {
     private func authorities(_ context: NodeContext) throws -> [any NodeTask] {
         [
             Declare.file(Self.path("client-ca.crt"), text: try context.authority(KeysetName.kubernetes)),
+            Declare.file(Self.path("kubelet-ca.crt"), text: try context.authority(KeysetName.kubernetes)),
             Declare.file(Self.path("etcd-ca.crt"), text: try context.authority(KeysetName.etcdClients)),
             Declare.file(Self.path("front-proxy-ca.crt"), text: try context.authority(KeysetName.frontProxy)),
         ]
@@ -105,7 +108,7 @@ struct APIServerBuilder: NodeBuilder {
     }
 
     private func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
-        let flags = flags(context).overridden(by: context.config.flags[Self.name])
+        let flags = flags(context).overridden(by: try APIServerPolicies(context: context).flags())
         let policy = try flags["audit-policy-file"].flatMap { try FileAssetsBuilder.task(of: $0, in: context) }
         let readOnce = StartupFiles(by: .apiServer, among: files).adding(policy)
         return StaticPod(
@@ -125,7 +128,7 @@ struct APIServerBuilder: NodeBuilder {
     /// The mounts for an audit log; it needs the whole directory, because the API server renames full files.
     private static func auditMounts(_ flags: FlagList) -> [StaticPod.Mount] {
         var mounts: [StaticPod.Mount] = []
-        if let policy = flags["audit-policy-file"] {
+        if let policy = flags["audit-policy-file"], !FilePath(policy).starts(with: directory) {
             mounts.append(StaticPod.Mount(name: "audit-policy", path: policy, type: "File", isReadOnly: true))
         }
         if let log = flags["audit-log-path"], log != "-" {
@@ -144,8 +147,6 @@ struct APIServerBuilder: NodeBuilder {
             "allow-privileged": "true",
             "authorization-mode": "Node,RBAC",
             "client-ca-file": Self.path("client-ca.crt").string,
-            "enable-admission-plugins": "NodeRestriction",
-            "enable-bootstrap-token-auth": "true",
             "etcd-cafile": Self.path("etcd-ca.crt").string,
             "etcd-certfile": Self.path("etcd-client.crt").string,
             "etcd-keyfile": Self.path("etcd-client.key").string,

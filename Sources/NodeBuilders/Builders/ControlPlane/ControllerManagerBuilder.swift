@@ -60,13 +60,14 @@ struct ControllerManagerBuilder: NodeBuilder {
             "cluster-name": context.config.clusterName,
             "cluster-signing-cert-file": Self.path("signing-ca.crt").string,
             "cluster-signing-key-file": Self.path("signing-ca.key").string,
-            "controllers": "*,bootstrapsigner,tokencleaner",
             "kubeconfig": kubeconfig,
             "leader-elect": "true",
+            "profiling": "false",
             "requestheader-client-ca-file": Self.path("front-proxy-ca.crt").string,
             "root-ca-file": Self.path("root-ca.crt").string,
             "service-account-private-key-file": Self.path("service-account.key").string,
             "service-cluster-ip-range": network.serviceCIDR,
+            "terminated-pod-gc-threshold": "1000",
             "use-service-account-credentials": "true",
         ]
         if context.release.hasInsecureComponentPort { flags["port"] = "0" }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import NodeTasks
 
-/// The timer that renews the certificates of a control-plane machine; on a worker, kubelet renews its only one by
-/// itself.
+/// The timer that renews the certificates of a control-plane machine; on a worker, kubelet renews its own.
 struct RenewBuilder: NodeBuilder {
     static let service = "nodeup-renew.service"
     static let timer = "nodeup-renew.timer"

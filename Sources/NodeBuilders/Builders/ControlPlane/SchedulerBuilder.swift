@@ -34,6 +34,7 @@ struct SchedulerBuilder: NodeBuilder {
             "bind-address": "127.0.0.1",
             "kubeconfig": kubeconfig,
             "leader-elect": "true",
+            "profiling": "false",
         ]
         if context.release.hasInsecureComponentPort { flags["port"] = "0" }
         return StaticPod(

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import NodeTasks
+import SystemPackage
+
+/// The files and flags that harden the API server: audit, admission, anonymous requests and encryption at rest.
+///
+/// - Source: the CIS Kubernetes Benchmark, section 1.2; see <doc:CISBenchmark>.
+struct APIServerPolicies {
+    let context: NodeContext
+
+    /// The suites of TLS 1.2 with forward secrecy and authenticated encryption.
+    static let cipherSuites = ["ECDSA", "RSA"].flatMap { key in
+        ["AES_128_GCM_SHA256", "AES_256_GCM_SHA384", "CHACHA20_POLY1305"].map { "TLS_ECDHE_\(key)_WITH_\($0)" }
+    }
+
+    private var declared: [String: String] { context.config.flags["kube-apiserver"] ?? [:] }
+    private static func path(_ name: String) -> FilePath { NodePaths.apiServer.appending(name) }
+
+    func files() throws -> [any NodeTask] {
+        try documents.map { Declare.file(Self.path($0.file), json: try $0.contents.encoded(), mode: 0o600) }
+            + (encryption().map { [Declare.secretFile(Self.path("encryption.yaml"), bytes: $0)] } ?? [])
+    }
+
+    /// The flags, including those that the spec declares.
+    func flags() throws -> [String: String] {
+        var flags = [
+            "audit-log-maxage": "30",
+            "audit-log-maxbackup": "10",
+            "audit-log-maxsize": "100",
+            "audit-log-path": "/var/log/kubernetes/audit/audit.log",
+            "profiling": "false",
+            "service-account-extend-token-expiration": "false",
+            "tls-cipher-suites": Self.cipherSuites.joined(separator: ","),
+        ]
+        for document in documents { flags[document.flag] = Self.path(document.file).string }
+        if try encryption() != nil { flags["encryption-provider-config"] = Self.path("encryption.yaml").string }
+        if context.release.hasInsecurePortFlag { flags["insecure-port"] = "0" }
+        if context.config.hasMachineKeys == true {
+            flags["kubelet-certificate-authority"] = Self.path("kubelet-ca.crt").string
+        }
+        flags.merge(declared) { $1 }
+        flags["enable-admission-plugins"] = admissionPlugins.joined(separator: ",")
+        return flags
+    }
+
+    /// Declared plugins add to the defaults: without NodeRestriction, one worker could change every node and pod.
+    private var admissionPlugins: [String] {
+        func list(_ flag: String) -> [String] { declared[flag]?.split(separator: ",").map(String.init) ?? [] }
+        let enabled = list("enable-admission-plugins")
+        let named = enabled + list("disable-admission-plugins")
+        return ["EventRateLimit", "NodeRestriction"].filter { !named.contains($0) } + enabled
+    }
+
+    private var documents: [(flag: String, file: String, contents: JSONValue)] {
+        [
+            ("audit-policy-file", "audit-policy.json", Self.audit),
+            ("admission-control-config-file", "admission.json", Self.admission),
+        ]
+            + (authentication.map { [("authentication-config", "authentication.json", $0)] } ?? [])
+    }
+
+    /// Records who did what, but never an object's contents, and not the routine of the cluster's own components.
+    private static let audit: JSONValue = {
+        let reads: JSONValue = ["get", "list", "watch"]
+        let components: JSONValue = ["system:apiserver", "system:kube-controller-manager", "system:kube-scheduler"]
+        let rules: [JSONValue] = [
+            ["level": "Metadata", "resources": [["group": "", "resources": ["secrets"]]]],
+            ["level": "None", "nonResourceURLs": ["/healthz*", "/livez*", "/readyz*", "/version"]],
+            ["level": "None", "resources": [["group": "coordination.k8s.io"]], "verbs": ["get", "update"]],
+            ["level": "None", "resources": [["group": "", "resources": ["events"]], ["group": "events.k8s.io"]]],
+            ["level": "None", "resources": [["group": "certificates.k8s.io"]], "verbs": reads],
+            ["level": "None", "userGroups": ["system:nodes"], "verbs": reads],
+            ["level": "None", "users": components, "verbs": reads],
+            ["level": "Metadata"],
+        ]
+        return [
+            "apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"],
+            "rules": .array(rules),
+        ]
+    }()
+
+    /// Keeps one client from filling etcd with events.
+    private static let admission: JSONValue = {
+        let limits: JSONValue = [
+            "apiVersion": "eventratelimit.admission.k8s.io/v1alpha1", "kind": "Configuration",
+            "limits": [["type": "User", "qps": 100, "burst": 1000]],
+        ]
+        return [
+            "apiVersion": "apiserver.config.k8s.io/v1", "kind": "AdmissionConfiguration",
+            "plugins": [["name": "EventRateLimit", "configuration": limits]],
+        ]
+    }()
+
+    /// Allows anonymous requests only for kubelet's probes; the API server refuses this file beside the older flags.
+    private var authentication: JSONValue? {
+        guard let api = context.release.authenticationAPI,
+            !declared.keys.contains(where: { $0 == "anonymous-auth" || $0.hasPrefix("oidc-") })
+        else { return .none }
+        let paths: JSONValue = [["path": "/healthz"], ["path": "/livez"], ["path": "/readyz"]]
+        return [
+            "apiVersion": .string(api), "kind": "AuthenticationConfiguration",
+            "anonymous": ["enabled": true, "conditions": paths],
+        ]
+    }
+
+    /// The first provider writes and all of them read, so encryption can be turned on and off one API server at a time.
+    private func encryption() throws -> [UInt8]? {
+        guard let key = context.inputs.encryptionKey else { return nil }
+        var providers: [JSONValue] = [
+            ["secretbox": ["keys": [["name": "kopslite", "secret": .string(key)]]]], ["identity": [:]],
+        ]
+        if context.config.controlPlane?.encryptsSecrets != true { providers.reverse() }
+        let document: JSONValue = [
+            "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
+            "resources": [["resources": ["secrets"], "providers": .array(providers)]],
+        ]
+        return try document.encoded()
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+package import StateStore
+
+/// What this operator's machine knows about a cluster, whatever the store says now.
+extension ClusterRepository {
+    func memory(of cluster: String) async throws -> OperatorFiles.Memory {
+        let location = keyringPlace(of: cluster)
+        guard let own = location.own, let keyring = try await location.available() else { return .init() }
+        return try own.memory(for: keyring)
+    }
+
+    func remember(of cluster: String, _ change: (inout OperatorFiles.Memory) -> Void) async throws {
+        let location = keyringPlace(of: cluster)
+        guard let own = location.own, let keyring = try await location.available() else { return }
+        try own.remember(for: keyring, change)
+    }
+
+    func remember(_ manifest: GenerationManifest) async throws {
+        try await remember(of: manifest.cluster) {
+            if manifest.generation > $0.newest?.generation ?? 0 { $0.newest = manifest }
+        }
+    }
+
+    /// The newest generation that was seen in the store, or that is there now.
+    func newestKnown(of cluster: String) async throws -> GenerationManifest? {
+        let seen = try await memory(of: cluster).newest
+        let current = try? await generations(of: cluster).current().manifest
+        return current?.generation ?? 0 > seen?.generation ?? 0 ? current : seen
+    }
+
+    /// Changes keysets or secrets, and remembers the objects that this replaces.
+    func superseding(in cluster: String, _ change: () async throws -> Void) async throws {
+        let before = Set(try await sealedDigests(of: cluster).values)
+        try await change()
+        let gone = before.subtracting(try await sealedDigests(of: cluster).values)
+        try await remember(of: cluster) { $0.superseded.formUnion(gone) }
+    }
+
+    /// The replaced objects that are in the store again, with their digests.
+    func superseded(in cluster: String) async throws -> [StoreKey: String] {
+        let superseded = try await memory(of: cluster).superseded
+        return superseded.isEmpty ? [:] : try await sealedDigests(of: cluster).filter { superseded.contains($1) }
+    }
+
+    private func sealedDigests(of cluster: String) async throws -> [StoreKey: String] {
+        let layout = ClusterLayout(clusterName: cluster)
+        let keys = try await store.list(layout.secrets(for: .controlPlane)) + store.list(layout.secrets(for: .node))
+        return try await authenticated.base.read(keys.filter { ProtectedObject(at: $0) == .secret }).mapValues(
+            \.bytes.sha256
+        )
+    }
+
+    /// The keyring, unless it is a copy from before the last change of keys, which would undo that change.
+    ///
+    /// The recovery keyring is always such a copy, and catches up instead.
+    @discardableResult
+    package func currentKeyring(of cluster: String) async throws -> Keyring {
+        let keyring = try await keyringPlace(of: cluster).existing()
+        let newer = try await NodeReaderKeys(store: store, keyring: keyring).newer()
+        if keyring.isRecovering {
+            if let newer {
+                try await changeKeyring(of: cluster) { $0.readers = $0.readers.filter { $0.reader != .node } + newer }
+            }
+            return try await keyringPlace(of: cluster).existing()
+        }
+        guard try await newestKnown(of: cluster)?.keyringRevision ?? 0 <= keyring.revision ?? 0, newer == nil else {
+            throw CommandFailure(
+                "this copy of the keyring of \(cluster) is older than the one that last changed its keys",
+                remedy: "get the current one from the operator who changed them"
+            )
+        }
+        return keyring
+    }
+}

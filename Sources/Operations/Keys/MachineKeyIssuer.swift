@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+package import Foundation
+import PKI
+package import StateStore
+
+/// Issues the keys that machines are launched with.
+package struct MachineKeyIssuer {
+    /// How long a worker has to join.
+    private static let lifetime = Duration.seconds(86400)
+
+    private let keyring: Keyring
+    private let authority: Keyset
+    private let now: Date
+
+    package init(_ secrets: ClusterSecrets, now: Date) async throws {
+        keyring = secrets.keyring
+        authority = try await secrets.keyset(KeysetName.kubernetes).keyset
+        self.now = now
+    }
+
+    package func key(of machine: ResolvedMachine) throws -> MachineKey {
+        var key = try keyring.key(ofMachine: machine.name, with: keyring.key(of: SecretReader(machine.role)))
+        guard machine.role == .node else { return key }
+        let profile = CertificateProfile(
+            commonName: "system:node:\(machine.name)",
+            organizations: ["system:nodes"],
+            usages: [.client],
+            lifetime: Self.lifetime
+        )
+        let issued = try CertificateIssuer(keyset: authority).issue(profile, now: now)
+        key.joinCertificate = issued.certificate + issued.privateKey
+        return key
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Machines that have to be replaced to get new keys.
+struct MachineReplacement {
+    private let machines: [String]
+    private let cluster: String
+
+    /// Returns `nil` if there are none.
+    init?(of machines: [String], in cluster: String) {
+        guard !machines.isEmpty else { return nil }
+        self.machines = machines
+        self.cluster = cluster
+    }
+
+    /// Names the machines with their problem, in words that follow "these machines".
+    func failure(_ problem: String) -> CommandFailure {
+        CommandFailure(
+            "these machines \(problem): \(machines.joined(separator: ", "))",
+            remedy: "replace them one at a time: kopslite delete instance \(machines[0]) --name \(cluster) --yes;"
+                + " kopslite update cluster \(cluster) --yes; without a cloud, set each up again with new key files"
+        )
+    }
+
+    func refuse(_ problem: String) throws { throw failure(problem) }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Foundation
+import StateStore
+
+/// What an operator's own machine keeps about a cluster, out of reach of whoever can read or write the store.
+///
+/// - Shape: `<directory>/<cluster>/<digest of the store's URL>.keyring.json`, since clusters in different stores may have
+///   the same name; and `<ID of the operators' key>.seen.json`, which stays valid if the store moves.
+struct OperatorFiles: Sendable {
+    private let directory: String
+    private let store: Substring
+
+    init(in directory: String, cluster: String, store url: String) {
+        self.directory = "\(directory)/\(cluster)"
+        store = url.utf8.sha256.prefix(8)
+    }
+
+    var keyring: String { "\(directory)/\(store).keyring.json" }
+
+    /// The keyrings of all clusters with this name, one of which fits if the store has moved.
+    var allKeyrings: [String] {
+        ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
+            .filter { $0.hasSuffix(".keyring.json") }.map { "\(directory)/\($0)" }
+    }
+
+    /// Creates the directory; if that fails, writing a file there tells why.
+    func prepare() {
+        try? FileManager.default.createDirectory(
+            atPath: directory,
+            withIntermediateDirectories: true,
+            attributes: [.posixPermissions: 0o700]
+        )
+    }
+
+    /// What has been seen of a store, by which old copies are recognized.
+    struct Memory: Codable, Equatable {
+        /// The newest generation that was verified.
+        var newest: GenerationManifest?
+        /// The digests of the sealed objects that were replaced or deleted from this machine.
+        var superseded: Set<String> = []
+    }
+
+    func memory(for keyring: Keyring) throws -> Memory {
+        let bytes = Data(try seen(keyring).read() ?? [])
+        return (try? JSONDecoder().decode(Memory.self, from: bytes)) ?? Memory()
+    }
+
+    /// Changes the memory; commands also work where nothing can be written.
+    func remember(for keyring: Keyring, _ change: (inout Memory) -> Void) throws {
+        let before = try memory(for: keyring)
+        var memory = before
+        change(&memory)
+        guard memory != before else { return }
+        prepare()
+        try? seen(keyring).write(encodeForStore(memory), isNew: false)
+    }
+
+    private func seen(_ keyring: Keyring) throws -> PrivateFile {
+        PrivateFile("\(directory)/\(try keyring.key(of: .admin).id).seen.json")
+    }
+
+    /// Makes way for a new cluster of the same name, and returns where the keyring is kept for copies of the store.
+    @discardableResult
+    func retire() throws -> String? {
+        guard let bytes = try PrivateFile(keyring).read() else { return nil }
+        let former = "\(directory)/former-\(bytes.sha256.prefix(8)).keyring.json"
+        try PrivateFile(former).write(bytes, isNew: false)
+        try FileManager.default.removeItem(atPath: keyring)
+        return former
+    }
+}

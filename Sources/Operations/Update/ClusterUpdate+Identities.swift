@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+import StateStore
+
+/// The keys and addresses by which a cluster knows its machines.
+extension ClusterUpdate {
+    private static let addressesKind = "addresses"
+
+    private var addresses: MachineAddresses { MachineAddresses(store: store, layout: layout) }
+
+    /// Keys for the machines that a plan may launch.
+    func machineKeys(for plan: UpdatePlan) async throws -> [String: MachineKey] {
+        let names = Set(plan.changes.map(\.name))
+        let machines = cluster.machines.filter { names.contains($0.name) }
+        guard !machines.isEmpty else { return [:] }
+        let issuer = try await MachineKeyIssuer(repository.secrets(of: cluster.name), now: now)
+        return try Dictionary(uniqueKeysWithValues: machines.map { ($0.name, try issuer.key(of: $0)) })
+    }
+
+    /// The existing machines whose addresses the store lacks.
+    func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [ResourceChange] {
+        let known = try await addresses.all()
+        let lines = launched.filter { known[$0.name] != $0.address }.map { "+ \($0.name) \($0.address)" }
+        return lines.isEmpty ? [] : [ResourceChange(.modify, Self.addressesKind, details: lines.sorted())]
+    }
+
+    /// Records the addresses that the cloud has given to machines, and forgets those of machines that are deleted.
+    func recordAddresses(after plan: UpdatePlan) async throws {
+        guard plan.changes.contains(where: { ["machine", Self.addressesKind].contains($0.kind) }) else { return }
+        let launched = try await cloud.inventory(of: cluster.name).machines
+        try await addresses.change { known in
+            for machine in launched { known[machine.name] = machine.address }
+            for machine in plan.removal.machines { known[machine] = nil }
+        }
+    }
+
+    /// An older nodeup would ignore the setting, and its API server could not read what the others write.
+    func refuseEncryptionBesideOlderMachines() async throws {
+        guard cluster.cluster.spec.encryptionConfig == true else { return }
+        let controlPlanes = cluster.machines.filter { $0.role == .controlPlane }.map(\.name)
+        var older: [String] = []
+        for name in try await repository.machinesWithoutKey(in: cluster) where controlPlanes.contains(name) {
+            if try await !store.list(layout.statuses(on: name)).isEmpty { older.append(name) }
+        }
+        try MachineReplacement(of: older, in: cluster.name)?
+            .refuse("are too old for spec.encryptionConfig, so leave it out until they are replaced")
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import StateStore
+
+/// Finds authentic objects that somebody has put back from an older copy of the store, before they are signed again.
+struct ReplayCheck {
+    private let repository: ClusterRepository
+    private let commands: UpdateCommands
+    private var name: String { commands.clusterName }
+
+    init(of cluster: String, in repository: ClusterRepository) {
+        self.init(UpdateCommands(clusterName: cluster), in: repository)
+    }
+
+    init(_ commands: UpdateCommands, in repository: ClusterRepository) {
+        self.repository = repository
+        self.commands = commands
+    }
+
+    /// Refuses to publish objects that are older than the last published ones, or that cannot be compared with them.
+    func run(publishing objects: [String: [UInt8]], over standing: GenerationHealth) async throws {
+        let found = try await repository.keyringPlace(of: name).load()
+        // Whoever can change a store with the keyring in it needs no old copies.
+        guard let fault = standing.fault, let found, found.path != nil else {
+            if let failure = try await failure() { throw failure }
+            return
+        }
+        if let failure = try await superseded() { throw failure }
+        if standing.place == PublicationBase(nil) {
+            // The first publication may have been interrupted.
+            let remains = try await repository.store.list(ClusterLayout(clusterName: name).generations())
+            if remains.allSatisfy({ $0.parts[2] == "1" }) { return }
+        }
+        if case .untrusted = fault, !found.keyring.isRecovering {
+            throw refusal("\(fault); your copy of the keyring may be outdated")
+        }
+        guard let newest = try await repository.newestKnown(of: name), newest.generation >= standing.place.number else {
+            throw refusal("\(fault), so there is nothing to compare the specs and keys in the store with")
+        }
+        let changed = Set(newest.objects.keys).union(objects.keys).filter { newest.objects[$0] != objects[$0]?.sha256 }
+        guard !changed.isEmpty else { return }
+        throw refusal(
+            "\(repository.store.url) no longer has generation \(newest.generation) of \(name) intact, and the next one"
+                + " would differ from it in \(changed.sorted().joined(separator: ", "))"
+        )
+    }
+
+    /// Names the specs and secrets that are older than the current generation; `nil` if there are none.
+    func failure() async throws -> CommandFailure? {
+        if let failure = try await superseded() { return failure }
+        var current: Generation?
+        do { current = try await repository.generations(of: name).current() } catch is GenerationError {}
+        // Older releases did not note when an object was written.
+        guard let current, current.manifest.expires != nil else { return nil }
+        let replayed = try await replayed(since: current)
+        guard !replayed.isEmpty else { return nil }
+        let remedy =
+            replayed.contains { ProtectedObject(at: $0) == .secret }
+            ? "create such a secret again with --force, or delete it" : commands.undo(current: current.number)
+        return CommandFailure(
+            reasons: replayed.map {
+                "\(repository.store.url)/\($0) was written before generation \(current.number), but is not part of it"
+            },
+            details: ["somebody may have put back an old copy: \(remedy)", acceptance]
+        )
+    }
+
+    /// Names the keysets and secrets that this operator has replaced, and that are back; `nil` if there are none.
+    func superseded() async throws -> CommandFailure? {
+        let keys = try await repository.superseded(in: name).keys.sorted().map(\.description)
+        return keys.isEmpty
+            ? nil : refusal("somebody has put back what you replaced or deleted: \(keys.joined(separator: ", "))")
+    }
+
+    private var acceptance: String { "if this is the state that you want: \(commands.retry) --accept-rollback" }
+
+    private func refusal(_ reason: String) -> CommandFailure {
+        CommandFailure(
+            reasons: [reason],
+            details: ["an old copy of the store or the keyring would bring back revoked keys", acceptance]
+        )
+    }
+
+    /// The specs and secrets that differ from the published ones, but are not newer.
+    private func replayed(since current: Generation) async throws -> [StoreKey] {
+        let layout = ClusterLayout(clusterName: name)
+        var published: [StoreKey: String] = [:]
+        // A revert publishes none of the specs in the store.
+        for key in commands.past == nil ? try await repository.store.list(layout.declared()) : [] {
+            published[key] = current.manifest.objects[key.parts.dropFirst().joined(separator: "/")] ?? ""
+        }
+        for role in InstanceRole.allCases {
+            let files = try await SecretStore(store: repository.store, layout: layout).files(for: SecretReader(role))
+            guard !files.isEmpty,
+                let config = await CurrentConfiguration(of: name, in: repository)?.nodes.values.first(where: {
+                    $0.role == role
+                })
+            else { continue }
+            for file in files.map(SecretStore.fileName) {
+                published[try layout.secret(file, for: SecretReader(role))] = config.secretDigests?[file] ?? ""
+            }
+        }
+        return try await repository.store.read(Array(published.keys)).filter { key, object in
+            !object.isRejected && object.bytes.sha256 != published[key] && object.writtenAfter ?? 0 < current.number
+        }.keys.sorted()
+    }
+}

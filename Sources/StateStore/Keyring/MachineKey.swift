@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+import FoundationEssentials
+
+/// The secrets with which one machine proves its name. See <doc:0006-machine-keys>.
+///
+/// - Shape: JSON; the cloud places it at ``path``, outside of user-data.
+public struct MachineKey: Codable, Sendable, Equatable, CustomStringConvertible, CustomReflectable {
+    /// The machine's name.
+    public let machine: String
+    /// Authenticates its reports; 32 bytes, in Base64.
+    let reportKey: Data
+    /// A short-lived certificate for the machine's node and its private key, PEM; `nil` on the control plane.
+    public var joinCertificate: String?
+
+    /// Where a machine finds its key.
+    public static let path = "/etc/kopslite/machine-key.json"
+
+    /// The key's JSON.
+    public func encoded() throws -> [UInt8] { try encodeForStore(self) }
+
+    /// Never contains the key.
+    public var description: String { "key of machine \(machine)" }
+    /// Empty, since `dump` ignores `description`.
+    public var customMirror: Mirror { Mirror(self, children: [:]) }
+}
+
+extension Keyring {
+    /// The key of a machine that is launched with a reader key; revoking that one revokes this one too.
+    ///
+    /// - Throws: ``KeyringError/damaged(reason:)``.
+    public func key(ofMachine name: String, with reader: ReaderKey) throws(KeyringError) -> MachineKey {
+        MachineKey(machine: name, reportKey: try key(of: .admin).derivedKey(for: "reports \(reader.id) \(name)"))
+    }
+
+    /// The authenticators that a machine's reports may have been written with.
+    ///
+    /// - Throws: ``KeyringError/damaged(reason:)``.
+    public func authenticators(ofMachine name: String) throws -> [ObjectAuthenticator] {
+        try readers.filter { $0.reader != .admin }.map { ObjectAuthenticator(try key(ofMachine: name, with: $0)) }
+    }
+}
