@@ -55,7 +55,8 @@ check: prerequisites
 	@packaging/check
 
 fuzz: prerequisites
-	@Tests/fuzz/run
+	@Tests/fuzz/run tasks
+	@Tests/fuzz/run store
 
 # The etcd manager among faults: first without each safety rule in turn, then with all of them.
 sim: prerequisites
@@ -67,6 +68,7 @@ bench: release assets
 	@bench/run
 	@bench/state
 	@bench/etcd
+	@bench/requests
 
 fmt:
 	swift format --in-place --recursive Sources Tests Package.swift

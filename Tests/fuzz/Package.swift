@@ -6,7 +6,11 @@ let package = Package(
     name: "fuzz",
     dependencies: [.package(name: "kopslite", path: "../..")],
     targets: [
-        .executableTarget(name: "FuzzTasks", dependencies: [.product(name: "NodeTasks", package: "kopslite")])
+        .executableTarget(name: "FuzzTasks", dependencies: [.product(name: "NodeTasks", package: "kopslite")]),
+        .executableTarget(
+            name: "FuzzStore",
+            dependencies: ["EtcdManager", "StateStore"].map { .product(name: $0, package: "kopslite") }
+        ),
     ],
     swiftLanguageModes: [.v6]
 )
