@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import FoundationEssentials
 
-/// The secrets with which one machine proves its name. See <doc:0006-machine-keys>.
+/// The secrets with which one machine proves its name; see <doc:0006-machine-keys>.
 ///
 /// - Shape: JSON; the cloud places it at ``path``, outside of user-data.
 public struct MachineKey: Codable, Sendable, Equatable, CustomStringConvertible, CustomReflectable {
