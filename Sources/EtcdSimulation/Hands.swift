@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 import EtcdManager
 
 /// One life of a machine's process; everything it does to the world waits for its turn.
@@ -50,7 +49,9 @@ struct SimulatedRegisters: Registers {
             [machine = hands.machine] world in
             guard world.machines[machine].reachesStore else { throw Self.lost }
             guard let found = world.store.slots[path] else { return nil }
-            guard let value = found.value as? Value else { throw Self.lost }
+            guard let value = found.value as? Value else {
+                throw RegisterError.damaged(path: path, version: SlotVersion("\(found.version)"))
+            }
             return Held(value, version: SlotVersion("\(found.version)"))
         }
     }
@@ -208,42 +209,6 @@ extension World {
             }
             configuration.learners.remove(id)
             configuration.voters.insert(id)
-        }
-    }
-}
-
-/// The backups, as seen from a machine.
-struct SimulatedBackups: BackupVault {
-    let hands: Hands
-
-    private static let lost = RegisterError.unavailable(reason: "no answer")
-
-    func isEmpty() async throws -> Bool {
-        try await hands.take("list backups", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
-            guard world.machines[machine].reachesStore else { throw Self.lost }
-            return world.backups.isEmpty
-        }
-    }
-
-    func take(before step: String, from endpoint: String) async throws {
-        try await hands.take("back up before \(step)", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
-            guard world.machines[machine].reachesStore, let target = Machine.number(of: endpoint),
-                world.answers(target, to: machine)
-            else { throw Self.lost }
-            let before = world.backups.count
-            world.backUp(target)
-            if world.backups.count == before { throw Self.lost }
-        }
-    }
-
-    func fault(of backup: String) async throws -> Failure? {
-        try await hands.take("test \(backup)", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
-            guard world.machines[machine].reachesStore else { throw Self.lost }
-            guard world.isRotten(backup) else { return nil }
-            return Failure(.permanent, code: "backup-differs", "\(backup) cannot be restored")
         }
     }
 }

@@ -49,8 +49,23 @@ public struct Schedule: Sendable {
 
     /// Runs it.
     public func run() async -> Outcome {
-        let turns = Turns()
         var world = World(seed: seed, traced: traced)
+        await withPrograms(in: &world) { await drive(&$0, $1) }
+        return outcome(world)
+    }
+
+    /// Runs the manager in a prepared world, which `isDone` sees, and may change, before each turn.
+    func run(_ world: inout World, until isDone: (inout World) -> Bool) async {
+        await withPrograms(in: &world) { world, turns in
+            while !isDone(&world) {
+                let waiting = await turns.settled()
+                step(&world, turns, waiting)
+            }
+        }
+    }
+
+    private func withPrograms(in world: inout World, _ drive: (inout World, Turns) async -> Void) async {
+        let turns = Turns()
         await withTaskGroup(of: Void.self) { group in
             turns.began(world.machines.count)
             for machine in world.machines.indices {
@@ -64,7 +79,6 @@ public struct Schedule: Sendable {
             turns.finish()
             await group.waitForAll()
         }
-        return outcome(world)
     }
 
     private func drive(_ world: inout World, _ turns: Turns) async {
