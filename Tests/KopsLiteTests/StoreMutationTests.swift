@@ -24,6 +24,17 @@ import Testing
         case swap
     }
 
+    /// What cannot be told from a legitimate state, as the threat model says.
+    private static let unnoticed: [String: [Mutation]] = [
+        // The note of a secret's readers has no meaning once a generation has been published.
+        "deleted-login.json": [.delete, .older],
+        // Nothing else records that these were written.
+        "claims.json": [.delete, .older], "backup-request.json": [.delete, .older],
+        "proof.json": [.delete, .older], "drift.json": [.delete, .older],
+        // Its content means nothing.
+        "changed": Mutation.allCases,
+    ]
+
     /// Gives a cluster two versions of each kind of object, and returns the older ones.
     private func live(_ bench: inout Bench, address: String) async throws -> Objects {
         var older: Objects = [:]
@@ -62,7 +73,14 @@ import Testing
             chunks: [BackupChunk(name: "0", size: snapshot.count, sha256: snapshot.sha256)],
             encryption: nil
         )
-        for (object, bytes) in ["0": snapshot, "meta.json": try record.encoded()] {
+        let proof = BackupProof(
+            tried: bench.now,
+            etcdRelease: "3.4.23",
+            record: try record.digest(),
+            comparedHash: true,
+            damage: nil
+        )
+        for (object, bytes) in try ["0": snapshot, "meta.json": record.encoded(), "proof.json": proof.encoded()] {
             let key = try ClusterLayout(clusterName: name).backup("\(record.name)", object, of: "main")
             try await bench.authenticated.write(bytes, to: key, when: .absent)
         }
@@ -82,6 +100,7 @@ import Testing
         )
         var record = ClusterRecord(clusterName: name, etcdCluster: "main", id: "0123", founder: "a")
         record.members["a"] = MemberRecord(incarnation: generation, state: .voter, etcdID: 1)
+        (record.fence, record.commandNumber) = (generation, generation)
         let member = MemberReport(
             machine: machine,
             address: address,
@@ -92,6 +111,53 @@ import Testing
         )
         try await store.write(encodeForStore(record), to: layout.etcdIdentity("main"), when: .always)
         try await store.write(encodeForStore(member), to: layout.etcdRegister("main", "reports/a.json"), when: .always)
+        try await writeOtherObjects(number: generation, to: store, at: bench.now)
+    }
+
+    private func writeOtherObjects(number: Int, to store: any StateStore, at now: Date) async throws {
+        let (layout, machine) = (ClusterLayout(clusterName: name), TestMachine.name)
+        func write<Value>(_ value: Value, to slot: Slot<Value>) async throws {
+            try await store.write(encodeForStore(value), to: layout.etcdRegister("main", slot.path), when: .always)
+        }
+        var command = OperatorCommand(id: "\(number)", restore: nil)
+        command.number = number
+        try await write(command, to: .command)
+        try await write(LeaderLease(holder: "\(machine)-1", token: number, renewals: 0), to: .lease)
+        try await write(
+            VolumeClaims(epoch: number, holders: ["a": .init(machine: machine, epoch: number)]),
+            to: .claims
+        )
+        try await write(BackupRequest(asked: number, answered: number), to: .backupRequest)
+        try await store.write(Array("\(number)".utf8), to: layout.changeMarker(), when: .always)
+        let drift = DriftReport(
+            instance: "nodes-1",
+            instanceGroup: "nodes",
+            role: .node,
+            generation: number,
+            checked: now,
+            total: 1,
+            digest: "",
+            differences: []
+        )
+        try await store.write(drift.encoded(), to: layout.drift(on: drift.instance), when: .always)
+    }
+
+    @Test func anAlteredBackupFailsTheCheckOfTheWholeStore() async throws {
+        let bench = try await Bench.withGeneration()
+        try await backUp([1], in: bench)
+        let chunk = try ClusterLayout(clusterName: name).backup(
+            "\(BackupName(taken: bench.now, revision: 1))",
+            "0",
+            of: "main"
+        )
+        try await bench.store.write([2], to: chunk, when: .always)
+        let report = try await ValidationReport.validating(
+            bench.repository.resolved(name),
+            in: bench.repository,
+            world: bench,
+            checksWholeStore: true
+        )
+        #expect(report.problems.map(\.message).contains("\(chunk) is missing or altered"))
     }
 
     @Test(arguments: Mutation.allCases) func everyObject(_ mutation: Mutation) async throws {
@@ -123,8 +189,11 @@ import Testing
                 mutated[key] = bytes.map { StoredObject(bytes: $0, version: ObjectVersion("mutated")) }
                 await bench.store.restore(mutated)
                 let news = await lines(of: bench).subtracting(before).joined(separator: "\n")
-                // The note of a secret's readers has no meaning once a generation has been published.
-                let isMoot = key.parts.last == "deleted-login.json" && [.delete, .older].contains(mutation)
+                if ProtectedObject(at: key) == .etcdRecord, [.flip, .swap].contains(mutation) {
+                    let found = try await bench.authenticated.read(key)
+                    #expect(found?.isRejected == true, "\(key)")
+                }
+                let isMoot = Self.unnoticed[key.parts.last ?? ""]?.contains(mutation) == true
                 #expect(isMoot || words(for: key).contains { news.contains($0) }, "\(key): \(news)")
                 let isUnmoved = try await machine.run(sealed: sealed, clock: SimulatedClock()).inputs == sealed
                 #expect(isUnmoved, "a machine follows \(key)")
@@ -188,7 +257,7 @@ import Testing
         case "head": ["the head of", "no published generation", "older than generation 3"]
         case "generations" where file == "manifest": ["the manifest"]
         case "generations": ["\(parts[3...].joined(separator: "/")) of generation \(parts[1])"]
-        case "status": [parts[1]]
+        case "status" where file != "drift": [parts[1]]
         default: [key.description, "private keys of \(file)", "instance group \(file)", "spec of \(name)"]
         }
     }

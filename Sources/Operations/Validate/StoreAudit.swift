@@ -44,15 +44,31 @@ package struct StoreAudit {
     }
 
     /// All findings, one line each; none if there is no generation to compare with.
-    func findings() async throws -> [String] {
+    ///
+    /// Machines need neither history nor backups to run, so damage there is a problem only for a check of the whole store.
+    func findings() async throws -> (problems: [String], warnings: [String]) {
         guard let history = try? await repository.generations(of: cluster.name).history(limit: depth),
             let current = history.first, current.manifest.objects[AssetLock.objectName] != nil
-        else { return [] }
+        else { return ([], []) }
         guard try await repository.keyringPlace(of: cluster.name).available() != nil else {
-            return ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"]
+            return ([], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"])
         }
-        return try await weaknesses() + missing() + certificates() + trust(current) + endpoints() + damage(in: history)
-            + etcd()
+        var warnings = try await weaknesses() + missing() + certificates() + trust(current) + endpoints()
+        warnings += try await etcd() + drift()
+        var damage = try await damage(in: history)
+        guard isWhole else { return ([], warnings + damage) }
+        for etcd in cluster.etcdClusters {
+            let found = try await backups(of: EtcdPlace(cluster.name, etcd.name, in: store))
+            damage += found.damaged
+            warnings += found.unfinished
+        }
+        return (damage, warnings)
+    }
+
+    private func drift() async throws -> [String] {
+        try await DriftBoard.read(of: cluster.name, in: store).damaged.sorted().map {
+            "\(try layout.drift(on: $0)) cannot be read, or was not written with the machine's key"
+        }
     }
 
     private func missing() async throws -> [String] {
@@ -132,7 +148,7 @@ package struct StoreAudit {
                         + " running members write it again"
                 )
             }
-            if isWhole { lines += try await backups(of: place) }
+            if let record { lines += try await registers(of: place, behind: record) }
             var expected = try members.map { try layout.etcdRegister(name, Slot.report(of: $0).path) }
             if try await !place.reporting().isEmpty { expected.append(try layout.etcdIdentity(name)) }
             lines += expected.filter { !keys.contains($0) }.map { "\($0) is missing; running members write it again" }
@@ -140,7 +156,23 @@ package struct StoreAudit {
         return lines
     }
 
-    private func backups(of place: EtcdPlace) async throws -> [String] {
+    /// The record notes the last lease and the last command that were acted on.
+    private func registers(of place: EtcdPlace, behind record: ClusterRecord) async throws -> [String] {
+        var paths: [String] = []
+        if try await place.registers.readReplaceable(.lease).value?.token ?? 0 < record.fence {
+            paths.append(Slot.lease.path)
+        }
+        if let last = record.commandNumber,
+            try await place.registers.readReplaceable(.command).value?.number ?? 0 < last
+        {
+            paths.append(Slot.command.path)
+        }
+        return try paths.map {
+            "\(try layout.etcdRegister(place.etcdCluster, $0)) is missing or an older copy; check who can write to the store"
+        }
+    }
+
+    private func backups(of place: EtcdPlace) async throws -> (damaged: [String], unfinished: [String]) {
         var strays = Set(try await store.list(layout.backups(of: place.etcdCluster)).map { $0.parts[4] })
         var damaged: [StoreKey] = []
         for backup in try await place.backups.list() {
@@ -152,12 +184,13 @@ package struct StoreAudit {
             if try await store.read(key("proof.json"))?.isRejected == true { damaged.append(try key("proof.json")) }
             for chunk in backup.record?.chunks ?? []
             where try await store.read(key(chunk.name))?.bytes.sha256 != chunk.sha256 {
-                damaged.append(try key(chunk.name))
+                // A backup that is pruned meanwhile loses its record first.
+                if try await store.read(key("meta.json")) != nil { damaged.append(try key(chunk.name)) }
             }
         }
-        return try damaged.map { "\($0) is missing or altered" }
-            + strays.sorted().map {
-                "\(try layout.backup($0, "meta.json", of: place.etcdCluster)) is missing, or not written yet"
-            }
+        let unfinished = try strays.sorted().map {
+            "\(try layout.backup($0, "meta.json", of: place.etcdCluster)) is missing, or not written yet"
+        }
+        return (damaged.map { "\($0) is missing or altered" }, unfinished)
     }
 }

@@ -68,7 +68,10 @@ extension ValidationReport {
             let left = limit - elapsed()
             guard report.mayImprove, left > .zero else {
                 let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore).findings()
-                report.warnings += findings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
+                report.problems += findings.problems.map {
+                    Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
+                }
+                report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
                 return report
             }
             let count = report.problems.count
