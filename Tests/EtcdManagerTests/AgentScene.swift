@@ -187,4 +187,5 @@ private struct NoBackups: BackupVault {
     func isEmpty() -> Bool { true }
     func take(before step: String, from endpoint: String) throws { throw ScriptedMembers.Unasked() }
     func fault(of backup: String) -> Failure? { nil }
+    func digest(of backup: String) async throws -> String? { "stored" }
 }

@@ -256,6 +256,8 @@ import Testing
         #expect(record.voters == ["a", "b", "c"])
         guard case .restore(let restore)? = record.operation else { return #expect(Bool(false)) }
         #expect(restore.backup == names[2].description && restore.lost == ["c"] && restore.served == record.epoch)
+        let digest = try await place.backups.record(of: names[2]).digest()
+        #expect(restore.digest == digest)
         #expect(restore.isTried == false, "no member stops before the backup has been tested")
         // The restore waits for the members that have to stop.
         let view = MembershipView(record: record)

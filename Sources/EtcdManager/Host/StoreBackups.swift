@@ -79,6 +79,9 @@ public struct StoreBackups: BackupVault {
         }.map(\.name).max()?.description
     }
 
+    /// The digest of a backup's record; `nil` if that cannot be read.
+    public func digest(of backup: String) async throws -> String? { try await store.named(backup).record?.digest() }
+
     /// Why a backup cannot be restored; if nobody has tested it yet, that is done in the background.
     public func fault(of backup: String) async throws -> Failure? {
         let store = try store

@@ -125,6 +125,10 @@ extension EtcdAgent {
             if let fault = try await means.backups.fault(of: command.restore ?? "") {
                 return .refuseRestore(command, AgentFailure(of: fault))
             }
+            let (backup, commands) = (command.restore ?? "", view.record.commands)
+            if let mismatch = try await means.backups.mismatch(of: backup, with: command.digest, commands) {
+                return .refuseRestore(command, AgentFailure(of: mismatch))
+            }
         } catch let failure as Failure where failure.kind == .permanent {
             // If no member is healthy, nothing is lost by going on: the founder tests the backup before restoring it.
             guard view.healthyVoters.isEmpty else { return .refuseRestore(command, AgentFailure(of: failure)) }
@@ -147,6 +151,7 @@ extension EtcdAgent {
         }
         var command = command
         command.restore = kept
+        command.digest = try await means.backups.digest(of: kept)
         return command
     }
 

@@ -40,6 +40,9 @@ extension EtcdAgent {
     ) async throws {
         let record = round.record
         try rules.check(.prepare(member: place.member, machine: place.machine, sight: sight, record: record))
+        if let mismatch = try await means.backups.mismatch(of: restore.backup, with: restore.digest, record.commands) {
+            throw mismatch
+        }
         try await clear(sight, for: record)
         let start = EtcdStart(
             state: .new,

@@ -10,6 +10,7 @@ extension LeaderStep {
         case .beginRestore(let command):
             guard let backup = command.restore else { return nil }
             var restore = Operation.Restore(command: command.id, backup: backup, lost: command.lost)
+            restore.digest = command.digest
             restore.served = record.epoch
             if case .restore(let before)? = record.operation { restore.served = before.served }
             record.operation = .restore(restore)
@@ -21,7 +22,7 @@ extension LeaderStep {
             record.refusal = RestoreRefusal(command: command.id, backup: backup, reason: reason)
             // A record that was rebuilt for a restore has nothing to fall back on, so it waits for another command.
             if case .restore(var restore)? = record.operation, restore.isTried == false {
-                (restore.command, restore.backup) = (command.id, backup)
+                (restore.command, restore.backup, restore.digest) = (command.id, backup, command.digest)
                 record.operation = .restore(restore)
             }
         case .abandonRestore(let command):

@@ -96,7 +96,9 @@ public enum LeaderStep: Sendable, Equatable {
     ) -> LeaderStep? {
         if restore.isTried == false {
             guard restore.command != view.record.refusal?.command else { return nil }
-            return .beginRestore(OperatorCommand(id: restore.command, restore: restore.backup, lost: restore.lost))
+            var command = OperatorCommand(id: restore.command, restore: restore.backup, lost: restore.lost)
+            command.digest = restore.digest
+            return .beginRestore(command)
         }
         if let founder = restore.founder {
             if view.record.members[founder]?.state == .voter { return .endRestore(restore) }

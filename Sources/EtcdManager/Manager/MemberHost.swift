@@ -194,9 +194,22 @@ public protocol BackupVault: Sendable {
     ///
     /// - Throws: `Failure` `etcd-backup-under-way` (waiting) during the test, and whatever prevents testing it here.
     func fault(of backup: String) async throws -> Failure?
+    /// The digest of a backup's record; `nil` if that cannot be read.
+    func digest(of backup: String) async throws -> String?
 }
 
 extension BackupVault {
     /// None: this vault does not tell.
     public func taken(before step: String) async throws -> String? { nil }
+    /// None, so that this vault refuses every restore that names a digest.
+    public func digest(of backup: String) async throws -> String? { nil }
+
+    /// The failure if a backup is not the one that an operator has chosen; `nil` if it is, or if no digest was named.
+    func mismatch(of backup: String, with wanted: String?, _ commands: OperatorCommands) async throws -> Failure? {
+        guard let wanted, try await digest(of: backup) != wanted else { return nil }
+        return BackupDamage("backup-replaced", "its record does not have the digest that the command names").failure(
+            of: backup,
+            commands
+        )
+    }
 }

@@ -107,6 +107,8 @@ public enum Operation: Codable, Sendable, Equatable {
         public var command: String
         /// The backup's name.
         public var backup: String
+        /// The digest of the backup's record, if the command named it.
+        public var digest: String?
         /// The members that will not come back as they were, according to the operator.
         public var lost: [String]
         /// The member that restores the backup; `nil` while the old members are being stopped.

@@ -10,6 +10,8 @@ public struct OperatorCommand: Codable, Sendable, Equatable {
     public var id: String
     /// The backup to restore; `nil` abandons a restore that is still stopping members, which then continue as before.
     public var restore: String?
+    /// The digest of the backup's record, which covers its data; `nil` in commands of older releases.
+    public var digest: String?
     /// The members that will never come back as they were, according to the operator: nothing waits for them.
     public var lost: [String]
     /// Whether the operator wants the newest data there is, rather than this very backup.

@@ -71,6 +71,7 @@ package struct EtcdRestore {
             isNewest: plan.isNewest
         )
         command.epoch = plan.record?.epoch
+        command.digest = try plan.chosen.record?.digest()
         if plan.record == nil {
             try await rebuild(
                 plan.chosen,
@@ -136,7 +137,7 @@ package struct EtcdRestore {
     ) async throws {
         let last = try await place.registers.readReplaceable(.command).value
         let lost = chosen.record.flatMap {
-            RebuiltRecord($0, among: backups, members: members, lost: command.lost, command: command.id, last: last)
+            RebuiltRecord($0, among: backups, members: members, command: command, last: last)
         }
         guard let lost else {
             throw CommandFailure(

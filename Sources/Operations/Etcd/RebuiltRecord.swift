@@ -17,15 +17,13 @@ struct RebuiltRecord: Sendable {
     ///   - chosen: The backup to restore, which has the cluster's identity.
     ///   - backups: All backups.
     ///   - members: The members that have reported.
-    ///   - lost: The members that will not come back.
-    ///   - command: The ID of the restore.
+    ///   - command: The restore.
     ///   - last: The previous command in the store, which must not run again.
     init?(
         _ chosen: BackupRecord,
         among backups: [StoredBackup],
         members: [String],
-        lost: [String],
-        command: String,
+        command: OperatorCommand,
         last: OperatorCommand?
     ) {
         guard let first = members.first else { return nil }
@@ -41,15 +39,15 @@ struct RebuiltRecord: Sendable {
             uniqueKeysWithValues: members.enumerated().map { ($1, MemberRecord(incarnation: $0 + 1, state: .voter)) }
         )
         record.lastCommand = last?.id
-        record.operation = .restore(
-            Operation.Restore(
-                command: command,
-                backup: chosen.name.description,
-                lost: lost,
-                served: record.epoch,
-                isTried: false
-            )
+        var restore = Operation.Restore(
+            command: command.id,
+            backup: chosen.name.description,
+            lost: command.lost,
+            served: record.epoch,
+            isTried: false
         )
+        restore.digest = command.digest
+        record.operation = .restore(restore)
         self.record = record
     }
 }
