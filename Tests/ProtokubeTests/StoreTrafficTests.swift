@@ -71,6 +71,8 @@ import Testing
         _ = await reads(within: 160)
         #expect(await reads(within: 240) == ["changed"])
         #expect(await member.leads, "somebody takes backups")
+        _ = try await site.neededBackups()
+        #expect(store.reads.withLock { $0.contains("command.json") }, "pruning must see a command at once")
         #expect(await reads(within: 320).contains("identity.json"), "a change that touches no marker is found too")
 
         _ = try await RequestedBackups(

@@ -92,13 +92,13 @@ public struct BackupKeeper: Sendable {
     /// - Parameters:
     ///   - members: The members to take a backup from.
     ///   - source: The cluster that the data belongs to.
-    ///   - needed: Backups that are in use and must be kept.
+    ///   - needed: Backups that are in use and must be kept; asked last, since a pass may take minutes.
     /// - Returns: What was done, and what failed.
     /// - Throws: ``StoreError`` if the backups cannot be listed.
     public func pass(
         of members: [BackupMember],
         source: BackupSource,
-        needed: Set<BackupName> = []
+        needed: () async throws -> Set<BackupName> = { [] }
     ) async throws -> Pass {
         var pass = Pass(summary: BackupSummary(of: []))
         if policy.isBackupDue(try await backups.list(), now: now()) {
@@ -116,7 +116,10 @@ public struct BackupKeeper: Sendable {
             }
         }
         await attempt(&pass) {
-            let expired = policy.retention.expired(try await backups.list(), now: now(), needed: needed)
+            let all = try await backups.list()
+            var expired = policy.retention.expired(all, now: now(), needed: [])
+            // Asking costs requests, which most passes can save.
+            if !expired.isEmpty { expired = policy.retention.expired(all, now: now(), needed: try await needed()) }
             for name in expired {
                 try await backups.delete(name)
                 $0.removed.append(name)

@@ -27,8 +27,15 @@ extension EtcdSite {
         return try await keeper.pass(
             of: try await running(in: record),
             source: BackupSource(of: record),
-            needed: BackupName.needed(by: record, command: try await registers.readReplaceable(.command).value)
+            needed: neededBackups
         )
+    }
+
+    /// The backups that a restore needs right now, even if this machine is idle and has not noticed the command.
+    package func neededBackups() async throws -> Set<BackupName> {
+        try await refresh(layout.etcdRegister(etcdCluster, Slot.command.path))
+        let command = try await registers.readReplaceable(.command).value
+        return BackupName.needed(by: try await record(), command: command)
     }
 
     /// Removes the leftovers of killed runs from the member's volume, which may include snapshots as large as the

@@ -19,6 +19,8 @@ public protocol EtcdSite: Sendable {
     func runInBackground(_ work: @escaping @Sendable () async -> Void)
     /// Opens the state store, which may be unavailable at times.
     func openStore() throws -> any StateStore
+    /// Makes the next read of an object reach the store, if answers are cached.
+    func refresh(_ key: StoreKey) async throws
     /// How an operator makes a member's volume larger, such as `make the volume larger`.
     var growth: String { get }
     /// The current declaration of the cluster.
@@ -50,6 +52,8 @@ public protocol EtcdSite: Sendable {
 extension EtcdSite {
     /// The default; whoever runs the machine knows where its volume comes from.
     public var growth: String { "make the volume larger" }
+    /// Does nothing: no answers are cached by default.
+    public func refresh(_ key: StoreKey) async throws {}
     /// Does nothing: users manage their own host names.
     public func resolve(_ addresses: [String: String]) async throws {}
     /// Does nothing: unknown clients look after themselves.

@@ -31,6 +31,7 @@ struct EtcdPlace: EtcdSite {
     var clusterName: String { clusterState.boot.clusterName }
     private var pki: FilePath { NodePaths.etcdPKI(of: etcdCluster) }
     func openStore() throws -> any StateStore { AuthenticatedStore(try clusterState.open(), keys: nodeState) }
+    func refresh(_ key: StoreKey) async throws { try await (clusterState.open() as? IdleStore)?.forget(key) }
     var growth: String {
         "declare a larger volumeSize for it in spec.etcdClusters (kopslite replace -f FILE), then run kopslite"
             + " update cluster \(clusterName) --yes"

@@ -89,7 +89,8 @@ actor IdleStore: StateStore {
         return !idleMembers.isEmpty && idleMembers.values.allSatisfy(\.self) && now() - read < Self.lifetime
     }
 
-    private func forget(_ key: StoreKey) {
+    /// Makes the next read of an object reach the store.
+    func forget(_ key: StoreKey) {
         objects[key] = nil
         lists = lists.filter { !key.parts.starts(with: $0.key.parts) }
         revision += 1

@@ -76,6 +76,23 @@ import Testing
         retention: Retention(hourly: 4, daily: 2, monthly: 1)
     )
 
+    @Test func aBackupThatIsNamedDuringAPassStays() async throws {
+        try await BackupScene.run { scene in
+            let days = Days(scene)
+            let keeper = days.keeper(ScriptedEtcd(), Self.policy)
+            let members = [BackupMember(name: "a", endpoint: "https://a:2379")]
+            for _ in 0..<24 {
+                let pass = try await keeper.pass(of: members, source: BackupScene.source) {
+                    Set(try await scene.backups().list().map(\.name))
+                }
+                #expect(pass.removed.isEmpty)
+                days.time.withLock { $0 += 3600 }
+            }
+            let unneeded = try await days.pass(keeper).removed
+            #expect(!unneeded.isEmpty)
+        }
+    }
+
     @Test func daysGoByAndTheStoreStaysSmall() async throws {
         try await BackupScene.run { scene in
             let days = Days(scene)
