@@ -16,4 +16,16 @@ import Testing
         for time in [Duration.zero, LeaderLease.length] { try await leadership.pursue(registers) { time } }
         #expect(leadership.token == 4)
     }
+
+    @Test func anAddressWithASecondLineIsDamage() async throws {
+        let registers = try await AgentScene(data: nil, cluster: nil, process: .stopped).registers
+        let report = MemberReport(
+            machine: "m",
+            address: "10.0.0.1 a\n10.0.0.2",
+            clientURL: "https://a:2379",
+            data: .good
+        )
+        try await registers.write(report, to: .report(of: "a"), replacing: nil)
+        await #expect(throws: RegisterError.self) { try await registers.read(.report(of: "a")) }
+    }
 }

@@ -107,4 +107,11 @@ import Testing
         #expect(error?.code == "store-object-damaged")
         #expect(try await store.read(Self.layout.endpoints())?.bytes == [1], "unknown content must not be replaced")
     }
+
+    @Test(arguments: [("10.0.0.1 a\n10.0.0.2", 443), ("evil.example.com", 443), ("10.0.0.1", 65_536)])
+    func anythingButAnAddressIsDamage(address: String, port: Int) async throws {
+        let endpoints = try APIEndpoints(store: MemoryStore(), layout: Self.layout)
+        try await endpoints.publish(EndpointRecord(address: address, port: port, updated: Self.now), of: "a")
+        await #expect(throws: StoreError.self) { try await endpoints.records() }
+    }
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 public import FoundationEssentials
 
 /// The address of a machine's API server.
@@ -15,6 +16,21 @@ public struct EndpointRecord: Codable, Sendable, Equatable {
         self.address = address
         self.port = port
         self.updated = updated
+    }
+
+    /// Decodes a record, unless it has anything but an IPv4 address and a port.
+    public init(from decoder: any Decoder) throws {
+        let values = try decoder.container(keyedBy: CodingKeys.self)
+        address = try values.decode(String.self, forKey: .address)
+        port = Int(try values.decode(UInt16.self, forKey: .port))
+        updated = try values.decode(Date.self, forKey: .updated)
+        guard IPv4Address(address) != nil else {
+            throw DecodingError.dataCorruptedError(
+                forKey: .address,
+                in: values,
+                debugDescription: "not an IPv4 address"
+            )
+        }
     }
 }
 

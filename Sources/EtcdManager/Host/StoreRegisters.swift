@@ -23,7 +23,9 @@ public struct StoreRegisters: Registers {
         let object = try await reaching(slot.path) { store, key in try await store.read(key) }
         guard let object else { return nil }
         // A damaged record means that a cluster existed, so it must never be mistaken for a missing one.
-        guard let value = try? JSONDecoder().decodeBounded(Value.self, from: object.bytes) else {
+        guard let value = try? JSONDecoder().decodeBounded(Value.self, from: object.bytes),
+            (value as? MemberReport)?.hasPlainAddresses != false
+        else {
             let path = "etcd/\(etcdCluster)/\(slot.path)"
             throw RegisterError.damaged(path: path, version: SlotVersion(object.version.text))
         }

@@ -51,6 +51,11 @@ public struct MemberReport: Codable, Sendable, Equatable {
     /// Whether etcd is running, or restarting again and again, without responding.
     public var isSilent: Bool { isRunning && MemberProblem.silences.contains(trouble?.code ?? "") }
 
+    /// Whether the address and the URL have only characters that are safe in `/etc/hosts` and in lists of endpoints.
+    var hasPlainAddresses: Bool {
+        (address + clientURL).allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".:-/[]".contains($0)) }
+    }
+
     /// Creates a report.
     public init(
         machine: String,
