@@ -47,4 +47,15 @@ import Testing
         let forged = text.replacing(/"updated":"[^"]*"/, with: #""updated":-1e300"#)
         #expect(throws: DecodingError.self) { try AgentStatus(parsing: Array(forged.utf8)) }
     }
+
+    @Test func theOutputOfACommandIsRawOnlyInAPipe() async throws {
+        let text = "\u{1B}[0;32mok\r\n\u{1B}]0;owned\u{7}"
+        var bench = try await Bench.withGeneration()
+        bench.cloud = TestCloud(outputs: ["nodes-1 id": Array(text.utf8)], isReal: true)
+        try await bench.succeed("update cluster demo.example.com --yes")
+        let line = "toolbox exec nodes-1 --name demo.example.com -- id"
+        #expect(await bench.run(line).output == text)
+        bench.isTerminal = true
+        #expect(await bench.run(line).output == "ok\n\u{FFFD}]0;owned\u{FFFD}")
+    }
 }

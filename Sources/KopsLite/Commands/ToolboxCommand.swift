@@ -99,8 +99,7 @@ struct ToolboxExec: ContextCommand {
         guard !program.isEmpty else { throw CommandFailure("no command given", remedy: "put it after --") }
         let (cloud, cluster) = try await argument.find(in: context)
         let end = try await cloud.execute(program, in: argument.machine, of: cluster)
-        context.console.rawOutput(String(decoding: end.standardOutput, as: UTF8.self))
-        context.console.rawError(String(decoding: end.standardError, as: UTF8.self))
+        context.console.relay(end.standardOutput, errors: end.standardError)
         if end.status != 0 { throw CommandFailure(reasons: [], exitCode: Int32(end.status)) }
     }
 }
@@ -114,8 +113,6 @@ struct ToolboxConsole: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let (cloud, cluster) = try await argument.find(in: context)
-        context.console.rawOutput(
-            String(decoding: try await cloud.console(of: argument.machine, of: cluster), as: UTF8.self)
-        )
+        context.console.relay(try await cloud.console(of: argument.machine, of: cluster))
     }
 }

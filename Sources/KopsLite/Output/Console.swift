@@ -19,6 +19,18 @@ struct Console: Sendable {
     /// Prints a line to standard error.
     func note(_ text: String) { rawError(Self.printable(text) + "\n") }
 
+    /// Passes on what a machine has printed; output to a file or a pipe may be data, so it keeps its control characters.
+    func relay(_ output: [UInt8], errors: [UInt8] = []) {
+        let text = String(decoding: output, as: UTF8.self)
+        rawOutput(isTerminal ? Self.plain(text) : text)
+        rawError(Self.plain(String(decoding: errors, as: UTF8.self)))
+    }
+
+    /// Boot logs are full of colours and carriage returns, which would be unreadable as replacement characters.
+    private static func plain(_ text: String) -> String {
+        printable(text.replacing("\r\n", with: "\n").replacing(/\e\[[0-9;]*m/, with: ""))
+    }
+
     private static func printable(_ text: String) -> String {
         let scalars = text.unicodeScalars.map { scalar -> Unicode.Scalar in
             switch scalar {
