@@ -128,6 +128,10 @@ import Testing
             let recovery = try #require(lost.recovery?.id)
             try FileManager.default.removeItem(atPath: path)
             try FileManager.default.copyItem(atPath: "\(path).recovery-\(recovery.prefix(8))", toPath: path)
+            let copy = try PrivateFile(path).read()
+            _ = await bench.run("update cluster \(name)")
+            let isUntouched = try PrivateFile(path).read() == copy
+            #expect(isUntouched, "a preview changes no keyring")
             for step in ["create keypair signing", "distrust keypair signing \(recovery)"] {
                 try await bench.succeed("\(step) --name \(name) --force")
                 try await bench.succeed(update)

@@ -61,7 +61,7 @@ struct CreateClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         template.takenNetworks = try await repository.networks(besides: name)
         let declaration = Declaration(clusterName: name, objects: template.objects)
-        let resolved = try ResolvedCluster(template.cluster, groups: template.groups, store: repository.store.url)
+        _ = try ResolvedCluster(template.cluster, groups: template.groups, store: repository.store.url)
         if dryRun {
             return try ObjectPrinter(console: context.console).documents(
                 template.objects,
@@ -74,6 +74,7 @@ struct CreateClusterCommand: ContextCommand {
         context.console.line("Cluster configuration has been created.")
         guard yes else { return suggest(name, context.console) }
         context.console.line()
+        let resolved = try await repository.resolved(name)
         try await context.update(UpdateRequest(repository: repository, cluster: resolved), isConfirmed: true)
     }
 

@@ -54,7 +54,7 @@ struct PastGeneration: Sendable {
         try await Self.resolved(declared, cluster, store: url)
     }
 
-    private static func resolved(
+    static func resolved(
         _ specs: [String: [UInt8]],
         _ cluster: String,
         store url: String

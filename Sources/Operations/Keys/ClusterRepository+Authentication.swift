@@ -14,7 +14,11 @@ extension ClusterRepository {
 
     /// Requires codes on reports and on etcd's records from now on, which every machine writes by now.
     func requireMachineKeys(of cluster: String) async throws {
-        if try await keyringPlace(of: cluster).existing().key(of: .controlPlane).authenticatesEtcd != true {
+        let keyring = try await keyringPlace(of: cluster).existing()
+        // Once another operator has done this, a record without a code is a forgery.
+        if try keyring.key(of: .controlPlane).authenticatesEtcd != true,
+            await !authenticated.keys.hasMachineKeys(keyring)
+        {
             let keys = try await store.list(ClusterLayout(clusterName: cluster).etcd())
             try await addCodes(to: keys.filter { ProtectedObject(at: $0) != nil })
         }

@@ -53,16 +53,17 @@ extension ClusterRepository {
 
     /// The keyring, unless it is a copy from before the last change of keys, which would undo that change.
     ///
-    /// The recovery keyring is always such a copy, and catches up instead.
+    /// The recovery keyring is always such a copy, and catches up instead; a preview leaves its file as it is.
     @discardableResult
-    package func currentKeyring(of cluster: String) async throws -> Keyring {
-        let keyring = try await keyringPlace(of: cluster).existing()
+    package func currentKeyring(of cluster: String, isPreview: Bool = false) async throws -> Keyring {
+        var keyring = try await keyringPlace(of: cluster).existing()
         let newer = try await NodeReaderKeys(store: store, keyring: keyring).newer()
         if keyring.isRecovering {
             if let newer {
-                try await changeKeyring(of: cluster) { $0.readers = $0.readers.filter { $0.reader != .node } + newer }
+                keyring.readers = keyring.readers.filter { $0.reader != .node } + newer
+                if !isPreview { try await changeKeyring(of: cluster) { $0.readers = keyring.readers } }
             }
-            return try await keyringPlace(of: cluster).existing()
+            return keyring
         }
         guard try await newestKnown(of: cluster)?.keyringRevision ?? 0 <= keyring.revision ?? 0, newer == nil else {
             throw CommandFailure(

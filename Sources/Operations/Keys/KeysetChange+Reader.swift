@@ -35,7 +35,8 @@ extension KeysetChange {
 
     private func rotate(_ change: (inout Keyring) async throws -> Void) async throws {
         // Sealing an old copy again would make it look new.
-        if let fault = try await repository.standing(of: cluster.name).fault { throw fault }
+        let standing = try await repository.standing(of: cluster.name)
+        if let fault = standing.fault, !standing.isOnlyClaimedByWorkers { throw fault }
         if let replayed = try await ReplayCheck(of: cluster.name, in: repository).failure() { throw replayed }
         try await applyToKeyring { keyring in
             try await change(&keyring)

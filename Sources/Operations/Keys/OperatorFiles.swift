@@ -42,8 +42,15 @@ struct OperatorFiles: Sendable {
     }
 
     func memory(for keyring: Keyring) throws -> Memory {
-        let bytes = Data(try seen(keyring).read() ?? [])
-        return (try? JSONDecoder().decode(Memory.self, from: bytes)) ?? Memory()
+        let file = try seen(keyring)
+        guard let bytes = try file.read() else { return Memory() }
+        guard let memory = try? JSONDecoder().decode(Memory.self, from: Data(bytes)) else {
+            throw CommandFailure(
+                "\(file.path) is damaged, so an old copy of the store would not be recognized",
+                remedy: "restore it from a backup; or delete it, and read the next plan with care"
+            )
+        }
+        return memory
     }
 
     /// Changes the memory; commands also work where nothing can be written.

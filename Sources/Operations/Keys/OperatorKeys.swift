@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import StateStore
 
 /// Finds an operator's keys for each cluster in a store.
@@ -8,6 +9,8 @@ actor OperatorKeys: AuthenticationKeys {
     private let directory: String?
     /// By cluster.
     private var known: [String: Keyring] = [:]
+    /// Whether the current generation says that machines have their own keys, by cluster.
+    private var publishesMachineKeys: [String: Bool] = [:]
 
     init(store: any StateStore, keyringFile: String?, directory: String?) {
         self.directory = directory
@@ -26,11 +29,12 @@ actor OperatorKeys: AuthenticationKeys {
 
     func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication? {
         guard let keyring = try await keyring(of: cluster) else { return nil }
-        let hasMachineKeys = keyring.requiresMachineKeys == true
         switch kind {
         case .report(let machine):
+            let hasMachineKeys = await hasMachineKeys(keyring)
             return Authentication(by: try keyring.authenticators(ofMachine: machine), isRequired: hasMachineKeys)
         case .etcdRecord, .addresses:
+            let hasMachineKeys = await hasMachineKeys(keyring)
             let key = try keyring.key(of: .controlPlane)
             let isRequired = kind == .addresses || key.authenticatesEtcd == true || hasMachineKeys
             return Authentication(by: [ObjectAuthenticator(key)], isRequired: isRequired)
@@ -51,10 +55,29 @@ actor OperatorKeys: AuthenticationKeys {
         }
     }
 
+    /// Another operator, with another copy of the keyring, may have started to require them.
+    func hasMachineKeys(_ keyring: Keyring) async -> Bool {
+        if keyring.requiresMachineKeys == true { return true }
+        if let known = publishesMachineKeys[keyring.cluster] { return known }
+        guard let current = try? await generations(signedWith: keyring).current(),
+            let name = current.manifest.objects.keys.filter({ $0.hasPrefix("nodes/") }).min(),
+            let config = try? await NodeConfig(name, in: current)
+        else { return false }
+        publishesMachineKeys[keyring.cluster] = config.hasMachineKeys == true
+        return config.hasMachineKeys == true
+    }
+
+    private func generations(signedWith keyring: Keyring) -> GenerationReader {
+        GenerationReader(
+            store: store,
+            layout: ClusterLayout(clusterName: keyring.cluster),
+            trust: HeadTrust(keyring.trust)
+        )
+    }
+
     /// The current generation; `nil` if there is none.
     private func generation(signedWith keyring: Keyring) async throws -> Int? {
-        let layout = ClusterLayout(clusterName: keyring.cluster)
-        let reader = GenerationReader(store: store, layout: layout, trust: HeadTrust(keyring.trust))
+        let reader = generations(signedWith: keyring)
         do { return try await reader.head()?.head.generation } catch is GenerationError { return nil }
     }
 

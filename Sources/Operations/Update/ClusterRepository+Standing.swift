@@ -15,6 +15,13 @@ extension ClusterRepository {
         if standing.fault == nil, board.hasOther(generation: number) || seen?.generation == number && seen != manifest {
             standing.fault = .forked(cluster: name, generation: number)
         }
+        let isAsSeen = seen == manifest || seen?.generation ?? 0 < number
+        if standing.fault != nil, isAsSeen, let cluster = try? await resolved(name) {
+            // By the specs, since a report may claim any role.
+            let controlPlanes = cluster.machines.filter { $0.role == .controlPlane }.map(\.name)
+            let trusted = StatusBoard(reports: board.reports.filter { controlPlanes.contains($0.instance) })
+            standing.isOnlyClaimedByWorkers = trusted.followed == number && !trusted.hasOther(generation: number)
+        }
         return standing
     }
 }

@@ -49,10 +49,8 @@ extension ClusterUpdate {
         }
         let writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
         let message = request.past?.message ?? "update cluster"
-        let head = try await writer.publish(objects: objects, over: standing.place, message: message, now: now).head
-        if let published = try? await repository.generations(of: cluster.name).current() {
-            try await repository.remember(published.manifest)
-        }
-        return head.generation
+        let published = try await writer.publish(objects: objects, over: standing.place, message: message, now: now)
+        try await repository.remember(published.manifest)
+        return published.manifest.generation
     }
 }

@@ -30,7 +30,8 @@ public struct ClusterUpdate: Sendable {
     /// The changes, without making any.
     public func plan() async throws -> UpdatePlan {
         let missing = try await provision.missing()
-        let keyring = try await provision.keyring() == nil ? nil : repository.currentKeyring(of: cluster.name)
+        let keyring =
+            try await provision.keyring() == nil ? nil : repository.currentKeyring(of: cluster.name, isPreview: true)
         let standing = try await repository.standing(of: cluster.name)
         if let current = standing.generation {
             try await EtcdVersionCheck(cluster: cluster, store: store).run(against: current)
@@ -39,7 +40,9 @@ public struct ClusterUpdate: Sendable {
         if request.past == nil, !request.acceptsNewDigests {
             try await DigestCheck(lock: lock, commands: commands).run(in: repository)
         }
-        let desired = try await desired(lock, keyring)
+        let specs = try await validatedSpecs()
+        let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]
+        let desired = try await desired(declared, lock, keyring)
         var changes = missing.map { ResourceChange(.create, $0) }
         if let change = try await generationChange(desired.objects, standing, keyring) {
             changes.append(change)
@@ -54,7 +57,10 @@ public struct ClusterUpdate: Sendable {
             let older = try await repository.superseded(in: cluster.name).keys.sorted().map { "+ \($0)" }
             if !older.isEmpty { changes.append(ResourceChange(.modify, "accepted older copies", details: older)) }
         } else {
-            try await ReplayCheck(commands, in: repository).run(publishing: desired.objects, over: standing)
+            try await ReplayCheck(commands, specs: specs, in: repository).run(
+                publishing: desired.objects,
+                over: standing
+            )
         }
         changes += try await found?.plan(desired.cloud) ?? []
         changes += try await addressChanges(of: found?.inventory.machines ?? [])
@@ -73,8 +79,10 @@ public struct ClusterUpdate: Sendable {
         try await StoreMarker.ensure(in: store, now: now)
         try await request.edit?.changes.apply(in: store)
         for name in plan.missing { progress("create \(name)") }
+        if try await provision.keyring()?.isRecovering == true { try await repository.currentKeyring(of: cluster.name) }
         let keyring = try await provision.create()
-        let desired = plan.missing.isEmpty ? plan.desired : try await desired(plan.lock, keyring)
+        let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
+        let desired = plan.missing.isEmpty ? plan.desired : try await desired(declared, plan.lock, keyring)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
         if request.acceptsRollback {
@@ -109,6 +117,7 @@ public struct ClusterUpdate: Sendable {
 
     /// The objects for nodes and the resources in the cloud; without a keyring, as far as they do not depend on keys.
     private func desired(
+        _ declared: [String: [UInt8]],
         _ lock: AssetLock,
         _ keyring: Keyring?
     ) async throws -> (objects: [String: [UInt8]], cloud: DesiredCloud) {
@@ -119,7 +128,7 @@ public struct ClusterUpdate: Sendable {
         }
         let renderer = GenerationRenderer(
             cluster: cluster.keeping(apiAddress: inForce?.apiAddress(for: cluster)),
-            declared: try await declared(),
+            declared: declared,
             keys: keys,
             lock: lock
         )
@@ -154,10 +163,18 @@ public struct ClusterUpdate: Sendable {
         }
     }
 
-    private func declared() async throws -> [String: [UInt8]] {
-        if let past = request.past { return past.declared }
-        if let edit = request.edit { return edit.declared }
-        return try await repository.authenticSpecs(cluster.name).mapValues(\.bytes)
+    /// The one copy of the store's specs that is checked and published; `nil` if the request brings its own.
+    private func validatedSpecs() async throws -> [String: StoredObject]? {
+        guard request.past == nil, request.edit == nil else { return nil }
+        let specs = try await repository.authenticSpecs(cluster.name)
+        guard try await PastGeneration.resolved(specs.mapValues(\.bytes), cluster.name, store: store.url) == cluster
+        else {
+            throw CommandFailure(
+                "the specs of \(cluster.name) changed while they were being read",
+                remedy: "review the changes with kopslite update cluster \(cluster.name)"
+            )
+        }
+        return specs
     }
 
     /// Whether the specs in the store will change.

@@ -7,22 +7,25 @@ import StateStore
 struct ReplayCheck {
     private let repository: ClusterRepository
     private let commands: UpdateCommands
+    /// The specs to judge, if they have been read already: a second read might be shown other ones.
+    private let specs: [String: StoredObject]?
     private var name: String { commands.clusterName }
 
     init(of cluster: String, in repository: ClusterRepository) {
         self.init(UpdateCommands(clusterName: cluster), in: repository)
     }
 
-    init(_ commands: UpdateCommands, in repository: ClusterRepository) {
+    init(_ commands: UpdateCommands, specs: [String: StoredObject]? = nil, in repository: ClusterRepository) {
         self.repository = repository
         self.commands = commands
+        self.specs = specs
     }
 
     /// Refuses to publish objects that are older than the last published ones, or that cannot be compared with them.
     func run(publishing objects: [String: [UInt8]], over standing: GenerationHealth) async throws {
         let found = try await repository.keyringPlace(of: name).load()
         // Whoever can change a store with the keyring in it needs no old copies.
-        guard let fault = standing.fault, let found, found.path != nil else {
+        guard let fault = standing.fault, !standing.isOnlyClaimedByWorkers, let found, found.path != nil else {
             if let failure = try await failure() { throw failure }
             return
         }
@@ -86,10 +89,6 @@ struct ReplayCheck {
     private func replayed(since current: Generation) async throws -> [StoreKey] {
         let layout = ClusterLayout(clusterName: name)
         var published: [StoreKey: String] = [:]
-        // A revert publishes none of the specs in the store.
-        for key in commands.past == nil ? try await repository.store.list(layout.declared()) : [] {
-            published[key] = current.manifest.objects[key.parts.dropFirst().joined(separator: "/")] ?? ""
-        }
         for role in InstanceRole.allCases {
             let files = try await SecretStore(store: repository.store, layout: layout).files(for: SecretReader(role))
             guard !files.isEmpty,
@@ -101,7 +100,16 @@ struct ReplayCheck {
                 published[try layout.secret(file, for: SecretReader(role))] = config.secretDigests?[file] ?? ""
             }
         }
-        return try await repository.store.read(Array(published.keys)).filter { key, object in
+        var objects = try await repository.store.read(Array(published.keys))
+        // A revert publishes none of the specs in the store.
+        if commands.past == nil {
+            let specs = if let specs { specs } else { try await repository.declared(name) }
+            for (path, object) in specs {
+                let key = try StoreKey("\(name)/\(path)")
+                (objects[key], published[key]) = (object, current.manifest.objects[path])
+            }
+        }
+        return objects.filter { key, object in
             !object.isRejected && object.bytes.sha256 != published[key] && object.writtenAfter ?? 0 < current.number
         }.keys.sorted()
     }

@@ -8,6 +8,8 @@ public struct GenerationHealth: Sendable {
     public let generation: Generation?
     /// Why a machine would refuse it now; `nil` if it would not.
     public var fault: GenerationError?
+    /// Whether control planes follow this generation, and only workers, which may lie, report another one.
+    public var isOnlyClaimedByWorkers = false
 }
 
 /// What the next head replaces.

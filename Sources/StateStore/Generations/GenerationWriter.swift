@@ -56,7 +56,7 @@ public struct GenerationWriter: Sendable {
         message: String,
         now: Date
     ) async throws -> PublishedHead {
-        try await publish(objects: objects, over: PublicationBase(previous), message: message, now: now)
+        try await publish(objects: objects, over: PublicationBase(previous), message: message, now: now).head
     }
 
     /// Publishes a generation in place of the current one, even if that is damaged.
@@ -66,7 +66,7 @@ public struct GenerationWriter: Sendable {
     ///   - place: What the objects were planned against, as ``GenerationReader/standing(followed:)`` returned it.
     ///   - message: The reason, in one line.
     ///   - now: The publication time.
-    /// - Returns: The new head.
+    /// - Returns: The new head and its manifest.
     /// - Throws: ``GenerationError/raced(cluster:expected:found:)`` if it has been replaced since; ``StoreError``.
     @discardableResult
     public func publish(
@@ -74,7 +74,7 @@ public struct GenerationWriter: Sendable {
         over place: PublicationBase,
         message: String,
         now: Date
-    ) async throws -> PublishedHead {
+    ) async throws -> (head: PublishedHead, manifest: GenerationManifest) {
         let number = try await nextNumber(after: place.number)
         let objects = objects.sorted { $0.key < $1.key }
         do {
@@ -109,7 +109,7 @@ public struct GenerationWriter: Sendable {
                 to: layout.head(),
                 when: place.version.map { .version($0) } ?? .absent
             )
-            return PublishedHead(head: head, version: version)
+            return (PublishedHead(head: head, version: version), list)
         } catch StoreError.conflict {
             throw try await raced(place)
         }
