@@ -2,6 +2,7 @@
 import Core
 import EtcdManager
 import NodeOS
+import NodeTesting
 import SystemPackage
 import Testing
 
@@ -68,6 +69,19 @@ import Testing
         #expect(key.status.mode == 0o400)
         #expect(key.status.uid == uid)
         #expect(await machine.files["/mnt/kopslite/etcd-main/data"]?.status.mode == 0o700)
+    }
+
+    /// What `Tests/cis/check` judges.
+    @Test func theDataDirectoryIsAsReviewed() async throws {
+        await provision()
+        try await service().ensureRunning(Self.start(.new))
+        let status = try #require(await machine.files["/mnt/kopslite/etcd-main/data"]?.status)
+        let user = await machine.users.first { $0.value.uid == status.uid }?.key ?? ""
+        let group = await machine.groups.first { $0.value.gid == status.gid }?.key ?? ""
+        try Golden.check(
+            "etcd data directory 0\(String(status.mode, radix: 8)) \(user):\(group)\n",
+            "data-directory.txt"
+        )
     }
 
     @Test func aSecondPassChangesNothing() async throws {
