@@ -79,14 +79,17 @@ let package = Package(
         library("Platform", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
         library(
             "Clouds",
-            ["CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", subprocess, system]
+            [
+                "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", "StateStore", subprocess,
+                system,
+            ]
         ),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
         library(
             "NodeBuilders",
             ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [
-                .embedInCode("Builders/ControlPlane/protokube.service"),
+                .embedInCode("Builders/ControlPlane/protokube.service"), .embedInCode("Builders/nodeup.service"),
                 .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
                 .embedInCode("Builders/nodeup-follow.service"), .embedInCode("Builders/nodeup-follow.timer"),
                 .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
@@ -101,7 +104,7 @@ let package = Package(
                 "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
                 "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
             ],
-            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/nodeup.service")]
+            resources: [.embedInCode("Update/user-data.sh")]
         ),
         library(
             "NodeTesting",

@@ -55,6 +55,8 @@ public struct DesiredCloud: Sendable, Equatable {
     public var volumes: [DesiredVolume]
     /// Existing machines that are not desired but are kept for now.
     public var retained: Set<String>
+    /// The names of the instance groups, including those without machines.
+    public var groups: Set<String> = []
 
     /// Creates a value from its parts.
     public init(

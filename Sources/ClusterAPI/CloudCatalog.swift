@@ -5,27 +5,29 @@ public import Core
 public struct CloudCatalog: Sendable, Equatable {
     /// The name in specifications.
     public let name: String
-    /// The names of the zones.
+    /// The default zones.
     public let zones: [String]
-    /// The default network for machines.
-    public let networkCIDR: IPv4CIDR
-    /// Whether all machines share an Ethernet segment, so that an address can move between them by ARP.
-    public let sharesSegment: Bool
+    /// The default network for machines; `nil` if the operator has to name it.
+    public let networkCIDR: IPv4CIDR?
 
     /// Runs machines as containers on this host.
     public static let local = Self(
         name: "local",
         zones: ["local-a", "local-b", "local-c"],
-        networkCIDR: IPv4CIDR(containing: IPv4Address(number: 10 << 24 | 64 << 16), prefix: 24),
-        sharesSegment: true
+        networkCIDR: IPv4CIDR(containing: IPv4Address(number: 10 << 24 | 64 << 16), prefix: 24)
     )
 
+    /// Machines that exist already, and that an operator enrolls one by one.
+    public static let metal = Self(name: "metal", zones: ["a", "b", "c"], networkCIDR: nil)
+
+    /// Whether the cloud has a zone; on bare metal, operators name their own.
+    public func hasZone(_ zone: String) -> Bool { self == .metal ? DNSName.isLabel(zone) : zones.contains(zone) }
+
     /// The supported clouds.
-    public static let supported = [local]
+    public static let supported = [local, metal]
     /// The names of clouds that kops supports, or that are planned here.
     public static let reserved = [
-        "alicloud", "aws", "azure", "baremetal", "digitalocean", "gce", "hetzner", "metal", "openstack", "scaleway",
-        "vsphere",
+        "alicloud", "aws", "azure", "baremetal", "digitalocean", "gce", "hetzner", "openstack", "scaleway", "vsphere",
     ]
 
     /// The supported cloud with a name; `nil` if there is none.

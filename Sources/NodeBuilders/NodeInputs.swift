@@ -69,6 +69,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     public var isContainer: Bool
     /// Whether conntrack's limits can be set; they are read-only in a network namespace.
     public var conntrackWritable: Bool
+    /// The file with the name servers for pods, if `/etc/resolv.conf` names a stub that they cannot reach.
+    public var resolverFile: String?
 
     /// Makes facts from their parts.
     public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {

@@ -19,7 +19,7 @@ struct FollowRun: Sendable {
         var began: Date
     }
 
-    static let service = "nodeup.service"
+    static let service = NodeupService.name
     /// The last attempt; below `/run`, because nodeup.service runs at every boot anyway.
     static let memory: FilePath = "/run/kopslite/follow.json"
 

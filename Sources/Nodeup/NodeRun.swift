@@ -19,6 +19,9 @@ struct NodeRun {
     /// Whether an operator is present, who has drained the node if necessary.
     var isAttended = true
 
+    /// The name under which a cluster's tasks are recorded.
+    static func list(of cluster: String) -> String { "cluster \(cluster)" }
+
     /// Plans from the store or from the sealed inputs, without changing anything.
     func plan(_ request: ListRun.Request) async throws -> Plan {
         let node = LiveNode()
@@ -83,7 +86,7 @@ struct NodeRun {
 
         let run = try run(outcome.inputs, on: node)
         await reporter.enter(.converging, "planning", inputs: outcome.inputs)
-        let report = try await converge(run)
+        let report = try await Baseline.keep(during: run.tasks, on: node) { try await converge(run) }
         if let root = report.rootFailures.first {
             await reporter.end(.failed, root.id.name, failure: root.failure)
         } else {
@@ -121,7 +124,7 @@ struct NodeRun {
 
     private func run(_ inputs: NodeInputs, on node: LiveNode) throws -> ListRun {
         try ListRun(
-            list: "cluster \(inputs.boot.clusterName)",
+            list: Self.list(of: inputs.boot.clusterName),
             tasks: try NodeGraph.tasks(for: inputs),
             on: node
         )

@@ -14,7 +14,7 @@ struct Nodeup: AsyncParsableCommand {
         version: Release.version,
         subcommands: [
             ApplyCommand.self, PlanCommand.self, FollowCommand.self, DriftCommand.self, RenewCommand.self,
-            PauseCommand.self, StatusCommand.self,
+            PauseCommand.self, StatusCommand.self, PreflightCommand.self, JoinCommand.self, ResetCommand.self,
         ]
     )
 
@@ -37,6 +37,11 @@ struct Nodeup: AsyncParsableCommand {
             )
             Self.exit(withError: ExitCode.failure)
         }
+    }
+
+    /// Throws `needs-root` before a command meets the first thing that it may not see or change.
+    static func requireRoot() throws {
+        if geteuid() != 0 { throw Failure(.permanent, code: "needs-root", "only root can do this", hint: "use sudo") }
     }
 
     /// Parses the program's arguments.

@@ -33,14 +33,7 @@ struct TasksRun {
             let descriptor = try FileDescriptor.open(FilePath(file), .readOnly, options: [.closeOnExec, .nonBlocking])
             _ = fcntl(descriptor.rawValue, F_SETFL, O_RDONLY)
             return try descriptor.closeAfter {
-                var bytes: [UInt8] = []
-                var piece = [UInt8](repeating: 0, count: 1 << 16)
-                while bytes.count <= TasksFile.sizeLimit {
-                    let count = try piece.withUnsafeMutableBytes { try descriptor.read(into: $0) }
-                    guard count > 0 else { break }
-                    bytes += piece[..<count]
-                }
-                return bytes
+                try descriptor.read(beyond: TasksFile.sizeLimit)
             }
         } catch {
             throw Failure(
@@ -51,5 +44,19 @@ struct TasksRun {
                 cause: error
             )
         }
+    }
+}
+
+extension FileDescriptor {
+    /// Reads to the end, or until there are more bytes than a limit.
+    func read(beyond limit: Int) throws -> [UInt8] {
+        var bytes: [UInt8] = []
+        var piece = [UInt8](repeating: 0, count: 1 << 16)
+        while bytes.count <= limit {
+            let count = try piece.withUnsafeMutableBytes { try read(into: $0) }
+            guard count > 0 else { break }
+            bytes += piece[..<count]
+        }
+        return bytes
     }
 }

@@ -18,7 +18,7 @@ extension BootConfig {
                 .permanent,
                 code: "no-boot-config",
                 "\(file) does not exist, so this machine does not know its cluster",
-                hint: "user-data creates it" + (otherwise.map { "; \($0)" } ?? "")
+                hint: "user-data creates it, or `nodeup join`" + (otherwise.map { "; \($0)" } ?? "")
             )
         }
         let boot: BootFile

@@ -12,6 +12,7 @@
 /// <cluster>/private/<reader>/<keyset or secret>.json                        sealed to that reader
 /// <cluster>/private/control-plane/machines/addresses.json                   the address of each machine
 /// <cluster>/private/admin/keyring.json                                      only in clusters of older releases
+/// <cluster>/join/<instance>.json                                            a host's keys, until it has joined
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
 /// <cluster>/discovery/api.json                                              where the API servers answer
@@ -88,6 +89,10 @@ public struct ClusterLayout: Sendable, Equatable {
     }
     /// The ``ChangeMarker``, where control planes can write it.
     public func changeMarker() throws(StoreError) -> StoreKey { try key("etcd", "changed") }
+    /// All ``JoinTicket``s.
+    public func joinTickets() throws(StoreError) -> StoreKey { try key("join") }
+    /// A machine's ``JoinTicket``.
+    public func joinTicket(of instance: String) throws(StoreError) -> StoreKey { try key("join", instance + ".json") }
     /// The reports of all machines.
     public func statuses() throws(StoreError) -> StoreKey { try key("status") }
     /// An agent's report.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension ClusterCheck {
-    /// Access restrictions, which the local cloud cannot enforce: its machines are reachable from wherever the host is.
+    /// Access restrictions, which no supported cloud has a firewall to enforce.
     func accessProblems() -> [SpecProblem] {
         let stated = [("kubernetesApiAccess", cluster.spec.kubernetesApiAccess), ("sshAccess", cluster.spec.sshAccess)]
         return stated.flatMap { name, sources in
@@ -9,8 +9,8 @@ extension ClusterCheck {
                 guard !["0.0.0.0/0", "::/0"].contains(source) else { return nil }
                 return SpecProblem(
                     SpecPath("spec", name).index(number),
-                    "the local cloud cannot restrict access to \(source)",
-                    remedy: "remove it, and use this host's firewall instead"
+                    "the \(full.cloudProvider) cloud cannot restrict access to \(source)",
+                    remedy: "remove it, and use \(cluster.isMetal ? "your own" : "this host's") firewall instead"
                 )
             }
         }

@@ -92,9 +92,9 @@ extension ClusterCheck {
     func subnetProblems() -> [SpecProblem] {
         let path = SpecPath("spec", "subnets")
         let subnets = cluster.spec.subnets
-        let zones = CloudCatalog.named(full.cloudProvider)?.zones
+        let cloud = CloudCatalog.named(full.cloudProvider)
         guard !subnets.isEmpty else {
-            let example = zones?.first ?? "a"
+            let example = cloud?.zones.first ?? "a"
             return [SpecProblem(path, "is empty", remedy: "use - {name: \(example), zone: \(example)}")]
         }
         var problems: [SpecProblem] = []
@@ -104,9 +104,9 @@ extension ClusterCheck {
             if before.contains(where: { $0.name == subnet.name }) {
                 problems.append(SpecProblem(here.key("name"), "\"\(subnet.name)\" is used twice"))
             }
-            if let zones, !zones.contains(subnet.zone) {
+            if let cloud, !cloud.hasZone(subnet.zone) {
                 problems.append(
-                    Self.unknownZone(subnet.zone, zones: zones, cloud: full.cloudProvider, at: here.key("zone"))
+                    Self.unknownZone(subnet.zone, zones: cloud.zones, cloud: cloud.name, at: here.key("zone"))
                 )
             }
             guard let cidr = subnet.cidr else { continue }
@@ -120,7 +120,7 @@ extension ClusterCheck {
                 problems.append(
                     SpecProblem(
                         here.key("cidr"),
-                        "all subnets of the local cloud share the network \(machines)",
+                        "all subnets of the \(full.cloudProvider) cloud share the network \(machines)",
                         remedy: "remove it"
                     )
                 )

@@ -8,6 +8,7 @@ struct GroupCheck {
     func problems() -> [SpecProblem] {
         guard group.written.problems.isEmpty else { return group.written.problems }
         return identityProblems() + sizeProblems() + placeProblems() + taintProblems() + labelProblems()
+            + cluster.problems(ofCloudLabels: group.spec.cloudLabels)
             + group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) }
     }
 

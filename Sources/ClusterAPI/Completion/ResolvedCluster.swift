@@ -13,6 +13,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public let networkCIDR: IPv4CIDR
     /// The etcd cluster `main`.
     public let etcd: EtcdClusterSpec
+    /// The machines of a bare-metal cluster, which its specs do not name.
+    public var hosts: [EnrolledHost] = []
     /// All etcd clusters as in machines' configurations, `main` first.
     public var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in
@@ -48,9 +50,9 @@ public struct ResolvedCluster: Sendable, Equatable {
         self.networkCIDR = networkCIDR
         self.etcd = etcd
         self.network = network
-        if machines.count(where: { $0.role == .controlPlane }) > 1,
-            CloudCatalog.named(full.spec.cloudProvider)?.sharesSegment == true
-        {
+        if full.isMetal {
+            self.network.apiAddress = full.metadata.annotations[Cluster.apiAddressAnnotation]
+        } else if machines.count(where: { $0.role == .controlPlane }) > 1 {
             self.network.apiAddress = networkCIDR.lastUsable?.description
         }
     }
@@ -76,21 +78,28 @@ public struct ResolvedCluster: Sendable, Equatable {
         cluster.spec.containerRuntime?.runtime ?? kubernetesVersion.standardRuntime
     }
 
-    /// All declared machines, sorted by group and number.
+    /// Whether operators enroll the machines, instead of a cloud launching them.
+    public var isMetal: Bool { cluster.isMetal }
+
+    /// All declared or enrolled machines, sorted by group.
     public var machines: [ResolvedMachine] { groups.flatMap(machines(of:)) }
 
     /// The machines of a group, distributed over its subnets in turn.
     public func machines(of group: InstanceGroup) -> [ResolvedMachine] {
+        let (name, role) = (group.metadata.name, group.spec.role.role)
+        if isMetal {
+            return hosts.filter { $0.group == name }.map { ResolvedMachine(name: $0.name, group: name, role: role) }
+        }
         let zones = group.spec.subnets.compactMap { name in cluster.spec.subnets.first { $0.name == name }?.zone }
         guard let size = group.spec.minSize, size > 0, !zones.isEmpty else { return [] }
-        return (1...size).map { number in
-            ResolvedMachine(
-                name: "\(group.metadata.name)-\(number)",
-                group: group.metadata.name,
-                role: group.spec.role.role,
-                zone: zones[(number - 1) % zones.count]
-            )
+        return (0..<size).map {
+            ResolvedMachine(name: "\(name)-\($0 + 1)", group: name, role: role, zone: zones[$0 % zones.count])
         }
+    }
+
+    /// The names of the groups in which fewer machines are enrolled than their `minSize`.
+    public var incompleteGroups: [String] {
+        groups.filter { machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
     }
 
     /// The component flags for a group, by component and flag name without dashes.
@@ -141,14 +150,21 @@ public struct ResolvedCluster: Sendable, Equatable {
 
 /// A declared machine.
 public struct ResolvedMachine: Sendable, Equatable {
-    /// The name, unique in the cluster: the group's name and a number starting at 1.
+    /// The name, unique in the cluster; a cloud uses the group's name and a number starting at 1.
     public let name: String
     /// The instance group's name.
     public let group: String
     /// The machine's role.
     public let role: InstanceRole
-    /// The machine's zone.
+    /// The machine's zone; empty on bare metal.
     public let zone: String
+
+    package init(name: String, group: String, role: InstanceRole, zone: String = "") {
+        self.name = name
+        self.group = group
+        self.role = role
+        self.zone = zone
+    }
 }
 
 /// All problems of a cluster that cannot be used.

@@ -8,6 +8,8 @@ public struct AnnouncedVolume: Codable, Sendable, Equatable {
     public var device: String?
     /// The disk's serial number, such as `vol-0123456789abcdef0`; it takes precedence over the device.
     public var serial: String?
+    /// A directory that takes the place of a disk.
+    public var directory: String?
     /// The size in bytes; `nil` if the cloud does not say.
     public var size: Int64?
     /// Whether the cloud guarantees that no other machine has it at the same time; `nil` means `false`.
@@ -35,14 +37,17 @@ public struct AnnouncedVolume: Codable, Sendable, Equatable {
     /// Whether no other machine can have it at the same time.
     public var isExclusive: Bool { exclusive == true }
     /// The volume for people, such as `a.etcd-main (/dev/loop7)`.
-    package var text: String { "\(name) (\(serial.map { "serial \($0)" } ?? device ?? "no device"))" }
+    package var text: String { "\(name) (\(serial.map { "serial \($0)" } ?? device ?? directory ?? "no device"))" }
 }
 
 /// All volumes attached to a machine, which clouds without a metadata service list in a file on it.
 ///
 /// - Shape: JSON, `/etc/kopslite/volumes.json`,
-///   `{"volumes": [{"name", "device", "serial", "size", "exclusive", "labels"}]}`.
+///   `{"volumes": [{"name", "device", "serial", "directory", "size", "exclusive", "labels"}]}`.
 public struct VolumeAnnouncement: Codable, Sendable, Equatable {
+    /// Where a machine finds the file.
+    public static let path = "/etc/kopslite/volumes.json"
+
     /// The volumes in any order.
     public var volumes: [AnnouncedVolume]
 

@@ -21,6 +21,8 @@ public struct BootConfig: Codable, Sendable, Equatable {
 
     /// Where user-data writes the file.
     public static let path = "/etc/kopslite/boot.json"
+    /// Where a machine finds credentials for the store, if its cloud provides none.
+    public static let credentialsPath = "/etc/kopslite/credentials"
 
     /// Creates a boot configuration from its parts.
     public init(

@@ -11,6 +11,8 @@ public struct MemberVolume: Sendable {
         case disk(MemberDisk)
         /// A directory on a file system that is managed elsewhere.
         case directory
+        /// Such a directory with a label, which tells its member.
+        case labelledDirectory(EtcdMembership)
     }
 
     /// The name of the note next to the data.
@@ -40,12 +42,15 @@ public struct MemberVolume: Sendable {
     private func directory(of kind: DisplacedData) -> FilePath { directory.appending("data.\(kind.rawValue)") }
     private var notePath: FilePath { directory.appending(Self.noteFile) }
 
-    /// The member that the attached volume belongs to, according to its label; `nil` for a directory, which has none.
+    /// The member that the attached volume belongs to, according to its label; `nil` if it has none.
     ///
     /// - Throws: `Failure` as ``VolumeFinder`` and ``EtcdMembership``.
     public func membership() async throws -> EtcdMembership? {
-        guard case .disk(let disk) = source else { return nil }
-        return try await disk.membership()
+        switch source {
+        case .disk(let disk): try await disk.membership()
+        case .labelledDirectory(let membership): membership
+        case .directory: nil
+        }
     }
 
     /// Looks at the volume, and mounts it if it belongs to this machine.

@@ -20,7 +20,7 @@ public protocol VolumeFinder: Sendable {
 /// - Shape: ``VolumeAnnouncement`` at `/etc/kopslite/volumes.json`.
 public struct AnnouncementFile: VolumeFinder {
     /// The file in which the local cloud announces volumes.
-    public static let path: FilePath = "/etc/kopslite/volumes.json"
+    public static let path = FilePath(VolumeAnnouncement.path)
 
     private let node: any NodeReader
     private let path: FilePath

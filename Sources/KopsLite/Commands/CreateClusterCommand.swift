@@ -15,7 +15,7 @@ struct CreateClusterCommand: ContextCommand {
     var clusterName: String?
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
-    @Option(help: "The cloud to run in.")
+    @Option(help: "local for containers on this host, or metal for machines that you enroll.")
     var cloud = "local"
     @Option(help: "Zones for the machines, comma-separated; defaults to all zones of the cloud.")
     var zones: String?
@@ -34,9 +34,11 @@ struct CreateClusterCommand: ContextCommand {
     var containerRuntime: String?
     @Option(
         name: .customLong("network-cidr"),
-        help: "The network of the machines; defaults to the first free one of the cloud."
+        help: "The network of the machines; required on bare metal, otherwise the first free one."
     )
     var networkCIDR: String?
+    @Option(help: "On bare metal: an unused address in that network, which several control planes share.")
+    var apiAddress: String?
     @Option(help: "The pod network.")
     var networking = "kubenet"
     @Option(
@@ -110,6 +112,7 @@ struct CreateClusterCommand: ContextCommand {
         template.fileRepository = fileRepository
         template.preloadImages = preloadImages
         template.chosenNetwork = try chosenNetwork()
+        template.apiAddress = apiAddress
         return template
     }
 
@@ -117,7 +120,7 @@ struct CreateClusterCommand: ContextCommand {
         guard let zones else { return catalog.zones }
         let names = zones.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
         for (number, zone) in names.enumerated() {
-            guard catalog.zones.contains(zone) else {
+            guard catalog.hasZone(zone) else {
                 throw CommandFailure(
                     ClusterCheck.unknownZone(
                         zone,

@@ -43,9 +43,11 @@ struct DeleteClusterCommand: ContextCommand {
             let console = context.console
             try await cloud.delete(name) { change in console.line("\(change.kind):\(change.name)\tok") }
         }
+        let hosts = try await repository.hosts(of: name)
         try await repository.forget(name)
         try Kubeconfig.File(environment: context.world.environment)?.remove(name)
         context.console.line("Deleted cluster: \"\(name)\"")
+        for host in hosts { context.console.line(host.resetAdvice) }
     }
 
     /// The cloud in the cluster's spec, or every supported one if the spec is gone.
@@ -55,7 +57,9 @@ struct DeleteClusterCommand: ContextCommand {
         _ context: CommandContext
     ) async throws -> [any Cloud] {
         let declared = (try? await repository.cluster(name))?.spec.cloudProvider
-        return try (declared.map { [$0] } ?? CloudCatalog.supported.map(\.name)).map(context.world.cloud)
+        return try (declared.map { [$0] } ?? CloudCatalog.supported.map(\.name)).map {
+            try context.world.cloud(named: $0, for: repository)
+        }
     }
 
     private func preview(_ name: String, _ clouds: [any Cloud], objects: Int, _ context: CommandContext) async throws {

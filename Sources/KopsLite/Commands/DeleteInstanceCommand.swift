@@ -12,7 +12,7 @@ struct DeleteInstanceCommand: ContextCommand {
         discussion: """
             If the machine is part of the cluster's spec, the next update cluster --yes creates it again. If it no \
             longer exists, its reports and its Node are cleaned up. A machine whose etcd members are needed for a \
-            quorum is not deleted.
+            quorum is not deleted. A bare-metal machine only leaves the cluster: clean it up with nodeup reset.
             """
     )
 
@@ -27,6 +27,7 @@ struct DeleteInstanceCommand: ContextCommand {
         let machine = argument.machine
         let deletion = try await MachineDeletion(of: machine, among: launched, cluster, in: repository, context.world)
         guard let deletion else { throw argument.missing(among: launched.map(\.name), of: cluster) }
+        let host = try await repository.hosts(of: cluster).first { $0.name == machine }
         guard yes else {
             context.console.line(
                 deletion.isThere ? "machine/\(machine)" : "leftovers of machine/\(machine), which no longer exists"
@@ -37,5 +38,6 @@ struct DeleteInstanceCommand: ContextCommand {
         }
         for line in try await deletion.apply(in: cloud) { context.console.note("warning: \(line)") }
         context.console.line("Deleted machine/\(machine)")
+        if let host { context.console.line(host.resetAdvice) }
     }
 }

@@ -22,9 +22,10 @@ struct GetTimings: ContextCommand {
         let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
         let ready = try await readyTimes(of: cluster, repository, context)
-        let machines = try await context.world.cloud(named: cluster.cluster.spec.cloudProvider).inventory(
-            of: cluster.name
-        ).machines
+        let machines = try await context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
+            .inventory(
+                of: cluster.name
+            ).machines
         let rows = machines.sorted { $0.name < $1.name }.compactMap { machine -> Waterfall.Machine? in
             guard let launched = machine.launched else { return nil }
             return Waterfall.Machine(

@@ -12,6 +12,7 @@ struct ToolboxCommand: ParsableCommand {
         subcommands: [
             ToolboxStop.self, ToolboxStart.self, ToolboxExec.self, ToolboxConsole.self, ToolboxPolicy.self,
             ToolboxReaderKey.self, ToolboxMachineKey.self, ToolboxBootConfig.self, ToolboxMoveKeyring.self,
+            ToolboxEnroll.self,
         ]
     )
 }
@@ -51,7 +52,10 @@ struct MachineArgument: ParsableArguments {
     func cloud(in context: CommandContext) async throws -> (cloud: any MachineControl, cluster: String) {
         let repository = try state.repository(in: context)
         let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
-        guard let cloud = try context.world.cloud(named: cluster.spec.cloudProvider) as? any MachineControl else {
+        guard
+            let cloud = try context.world.cloud(named: cluster.spec.cloudProvider, for: repository)
+                as? any MachineControl
+        else {
             throw CommandFailure("the cloud \(cluster.spec.cloudProvider) cannot control single machines")
         }
         return (cloud, cluster.metadata.name)

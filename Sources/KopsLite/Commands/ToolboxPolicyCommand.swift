@@ -35,14 +35,17 @@ struct ToolboxPolicy: ContextCommand {
         let repository = try state.repository(in: context)
         let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         let known = cluster.machines.first { $0.name == machine }
-        guard machine == nil || known?.role == role else {
+        // A host needs its credentials before it is enrolled.
+        let isNewHost = cluster.isMetal && known == nil && DNSName.isLabel(machine ?? "")
+        guard machine == nil || known?.role == role || isNewHost else {
             throw CommandFailure("there is no machine \(machine ?? "") with role \(role.rawValue) in \(cluster.name)")
         }
         let access = StoreAccess(
             of: role,
             in: ClusterLayout(clusterName: cluster.name),
             group: known?.group,
-            instance: machine
+            instance: machine,
+            joins: cluster.isMetal
         )
         guard format != .table else {
             let rows = access.rules.map { rule in

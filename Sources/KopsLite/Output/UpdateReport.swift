@@ -31,7 +31,8 @@ struct UpdateReport {
         console.line()
         let progress = try await FollowProgress(of: update.cluster, in: update.repository)
         for line in progress?.outlook ?? [] { console.line(line) }
-        guard !update.request.leavesMachines else {
+        let isMetal = update.cluster.isMetal
+        guard !update.request.leavesMachines || isMetal else {
             console.line("Cluster changes have been published, but no machines were created.")
             console.line()
             console.line("Each machine needs:")
@@ -43,9 +44,12 @@ struct UpdateReport {
             console.line(" * the key of its role: kopslite toolbox reader-key \(name) --role ROLE")
             return
         }
-        console.line("Cluster changes have been applied to the cloud.")
+        console.line("Cluster changes have been \(isMetal ? "published" : "applied to the cloud").")
         console.line()
         console.line("Suggestions:")
+        for group in update.cluster.incompleteGroups {
+            console.line(" * add a machine: \(Enrollment.command(for: group, of: name))")
+        }
         console.line(" * watch the machines: kopslite watch cluster \(name)")
         console.line(" * validate cluster: kopslite validate cluster \(name) --wait 10m")
         console.line(" * get a kubeconfig: kopslite export kubeconfig \(name) --admin")

@@ -3,7 +3,7 @@ import Core
 import SystemPackage
 
 /// The distribution according to os-release(5).
-struct OSRelease: Sendable, Equatable {
+package struct OSRelease: Sendable, Equatable {
     /// Distributions that share a package manager.
     enum Family: Sendable {
         case debian
@@ -12,7 +12,9 @@ struct OSRelease: Sendable, Equatable {
     }
 
     /// `ID`, such as `debian`; empty if missing.
-    private(set) var id = ""
+    package private(set) var id = ""
+    /// `VERSION_ID`, such as `24.04`; empty for a rolling release.
+    package private(set) var version = ""
     /// `ID_LIKE`, closest relative first.
     private(set) var like: [String] = []
 
@@ -30,12 +32,13 @@ struct OSRelease: Sendable, Equatable {
     }
 
     /// Parses an os-release file; lines without an assignment are skipped.
-    init(parsing text: String) {
+    package init(parsing text: String) {
         for line in text.split(whereSeparator: \.isNewline) {
             guard let equals = line.firstIndex(of: "=") else { continue }
             let value = Self.unquoted(line[line.index(after: equals)...])
             switch line[..<equals] {
             case "ID": id = value
+            case "VERSION_ID": version = value
             case "ID_LIKE": like = value.split(separator: " ").map(String.init)
             default: continue
             }

@@ -2,6 +2,7 @@
 public import Convergence
 import Core
 public import NodeOS
+package import SystemPackage
 
 /// Runs a list of tasks, with a journal and a record of what it creates.
 ///
@@ -22,7 +23,7 @@ public struct ListRun: Sendable {
     }
 
     let list: String
-    let tasks: [any NodeTask]
+    package let tasks: [any NodeTask]
     let node: any NodeWriter
     let graph: NodeTaskGraph
     /// The tasks' ownership keys.
@@ -57,6 +58,9 @@ public struct ListRun: Sendable {
             return user.sparingGroup(in: needed)
         }
     }
+
+    /// The file that records what the runs of a list have created.
+    package static func record(of list: String) -> FilePath { OwnershipRecord.path(of: list) }
 
     var declared: Set<ByteString> { Set(keys.values.map { ByteString($0) }) }
 

@@ -87,24 +87,7 @@ struct Acquisition {
     }
 
     private func fresh(sealed: NodeInputs?, clock: some Clock<Duration>) async throws -> NodeInputs {
-        let followed = followed(sealed)
-        let trust = HeadTrust(boot.trust(after: followed?.trust), now: now)
-        let generation = try await GenerationReader(store: store, layout: layout, trust: trust)
-            .current(after: followed)
-        if let minimum = boot.minimumGeneration, generation.number < minimum {
-            throw GenerationError.older(cluster: boot.clusterName, found: generation.number, required: minimum)
-        }
-        if let expiry = generation.followed.expiry(of: boot.clusterName, at: now()) { throw expiry }
-        let config: NodeConfig = try await decode(generation.object(named: "nodes/\(boot.instanceGroup).json"))
-        guard config.clusterName == boot.clusterName, config.instanceGroup == boot.instanceGroup else {
-            throw Failure(
-                .permanent,
-                code: "config-of-another-group",
-                "generation \(generation.number) is for \(config.clusterName)/\(config.instanceGroup), but this machine"
-                    + " is \(boot.clusterName)/\(boot.instanceGroup)",
-                hint: "run `kopslite update cluster \(boot.clusterName) --yes` again"
-            )
-        }
+        let (generation, config) = try await boot.configuration(in: store, after: followed(sealed), now: now())
         let secrets = MachineSecrets(store: store, layout: layout, config: config, key: try await readerKey())
         return NodeInputs(
             boot: boot,
@@ -149,20 +132,6 @@ struct Acquisition {
             }
             try await clock.sleep(until: clock.now.advanced(by: pause), tolerance: nil)
             pause = min(pause * 3 / 2, .seconds(2))
-        }
-    }
-
-    private func decode<Value: Decodable>(_ bytes: [UInt8]) throws -> Value {
-        do {
-            return try JSONDecoder().decode(Value.self, from: Data(bytes))
-        } catch {
-            throw Failure(
-                .permanent,
-                code: "config-damaged",
-                "the node configuration cannot be read: \(error)",
-                hint:
-                    "nodeup and kopslite must be of the same release; run `kopslite update cluster \(boot.clusterName) --yes` again"
-            )
         }
     }
 }

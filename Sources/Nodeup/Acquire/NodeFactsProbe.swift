@@ -6,13 +6,18 @@ import SystemPackage
 /// Reads the facts about the machine that influence its declaration.
 enum NodeFactsProbe {
     static func observe(_ node: any NodeReader) async throws -> NodeFacts {
-        NodeFacts(
+        var facts = NodeFacts(
             cgroupVersion: try await node.mounts().contains {
                 $0.path == "/sys/fs/cgroup" && $0.filesystem == "cgroup2"
             } ? 2 : 1,
             isContainer: try await node.status(of: "/run/systemd/container") != nil,
             conntrackWritable: try await isWritable("/proc/sys/net/netfilter/nf_conntrack_max", on: node)
         )
+        // With systemd-resolved's stub, the cluster's DNS would forward queries to itself.
+        if await node.table("/etc/resolv.conf").contains(["nameserver", "127.0.0.53"]) {
+            facts.resolverFile = "/run/systemd/resolve/resolv.conf"
+        }
+        return facts
     }
 
     /// The kernel removes the write permission, even for root, from settings that belong to another namespace.

@@ -22,7 +22,7 @@ struct PauseCommand: AsyncParsableCommand {
 
     func run() async throws {
         let node = LiveNode()
-        let restarts = try await node.restarts(of: "nodeup.service")
+        let restarts = try await node.restarts(of: NodeupService.name)
         guard restarts > 0 else { return }
         let clock = ContinuousClock()
         let pause = RetryPause(node: node, clock: clock, now: { Date() })

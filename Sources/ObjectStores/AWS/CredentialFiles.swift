@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import FoundationEssentials
 
 /// Files with sections of `name = value` lines: this project's own on machines, and the shared files of AWS tools.
@@ -6,7 +7,7 @@ import FoundationEssentials
 /// - Source: "Shared config and credentials files" of the AWS SDKs and Tools Reference Guide.
 struct CredentialFiles: CredentialProvider {
     /// The file on machines in clouds without a metadata service.
-    static let machine = "/etc/kopslite/credentials"
+    static let machine = BootConfig.credentialsPath
 
     var name: String { "\(Self.machine), ~/.aws/credentials, ~/.aws/config" }
 

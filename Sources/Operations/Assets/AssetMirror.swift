@@ -21,7 +21,6 @@ struct AssetMirror {
         if let directory = (target as? FileStore)?.directory {
             try FileManager.default.createDirectory(atPath: directory.string, withIntermediateDirectories: true)
         }
-        let fetcher = AssetFetcher(cache: cache, http: http)
         for entry in lock.assets {
             let key = try StoreKey(entry.path)
             let mark = try StoreKey(entry.path + ".sha256")
@@ -31,15 +30,8 @@ struct AssetMirror {
                 progress("\(entry.path)\tunchanged")
                 continue
             }
-            let file = RemoteFile(name: entry.name, sha256: entry.sha256, sources: entry.sources, size: entry.size)
-            let path = try await fetcher.fetch([file])[entry.sha256]
-            guard let path, let bytes = FileManager.default.contents(atPath: path.string) else {
-                throw CommandFailure(
-                    "\(entry.name) was downloaded, but is missing from \(cache)",
-                    remedy: "run the command again"
-                )
-            }
-            try await target.write([UInt8](bytes), to: key, when: .always)
+            let bytes = try await entry.contents(cache: cache, http: http)
+            try await target.write(bytes, to: key, when: .always)
             try await target.write(line, to: mark, when: .always)
             progress("\(entry.path)\tcopied, \(bytes.count) bytes")
         }
@@ -59,6 +51,21 @@ struct AssetMirror {
             )
         }
         return try ClusterSecrets.encoded(["assets": entries])
+    }
+}
+
+extension AssetLock.Entry {
+    /// Downloads and verifies the file, unless the cache has it.
+    func contents(cache: FilePath, http: any HTTPClient) async throws -> [UInt8] {
+        let file = RemoteFile(name: name, sha256: sha256, sources: sources, size: size)
+        let path = try await AssetFetcher(cache: cache, http: http).fetch([file])[sha256]
+        guard let path, let bytes = FileManager.default.contents(atPath: path.string) else {
+            throw CommandFailure(
+                "\(name) was downloaded, but is missing from \(cache)",
+                remedy: "run the command again"
+            )
+        }
+        return [UInt8](bytes)
     }
 }
 

@@ -78,7 +78,7 @@ public struct ClusterRepository: Sendable {
         let cluster = try await existing(name)
         let groups = try await groups(of: name)
         try await refuseLostGroup(besides: groups, of: name)
-        return try ResolvedCluster(cluster, groups: groups, store: store.url)
+        return try await withHosts(ResolvedCluster(cluster, groups: groups, store: store.url))
     }
 
     /// All specs of a cluster, by their names in a generation, such as `spec/cluster.json`.

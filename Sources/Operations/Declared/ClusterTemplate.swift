@@ -18,6 +18,8 @@ package struct ClusterTemplate {
     package var preloadImages: [String] = []
     /// The machines' network, if the operator chose one.
     package var chosenNetwork: IPv4CIDR?
+    /// The address that the API servers of a bare-metal cluster share.
+    package var apiAddress: String?
     /// The networks of other clusters in the store, which may share the host's bridges.
     package var takenNetworks: [IPv4CIDR] = []
 
@@ -46,6 +48,7 @@ package struct ClusterTemplate {
         spec.topology = TopologySpec()
         spec.topology?.dns = TopologySpec.DNSTopology()
         var metadata = ObjectMeta(name: name)
+        metadata.annotations[Cluster.apiAddressAnnotation] = apiAddress
         if !preloadImages.isEmpty {
             metadata.annotations[AssetInventory.preloadAnnotation] = preloadImages.joined(separator: ",")
         }
@@ -80,14 +83,16 @@ package struct ClusterTemplate {
 
     private func group(_ group: String, _ role: InstanceRole, size: Int, subnets: [String]) -> InstanceGroup {
         var spec = InstanceGroupSpec(role: role, size: size, subnets: subnets)
+        // Adding a host should not take an edit of its group.
+        if cloud == .metal, role == .node { spec.maxSize = 1000 }
         spec.nodeLabels = ["kops.k8s.io/instancegroup": group]
         return InstanceGroup(name: group, cluster: name, spec: spec)
     }
 
     /// The first network of the cloud's size that no other cluster in the store uses; the cloud's default if 256 are
     /// taken.
-    private var network: IPv4CIDR {
-        let first = cloud.networkCIDR
+    private var network: IPv4CIDR? {
+        guard let first = cloud.networkCIDR else { return nil }
         let around = IPv4CIDR(containing: first.base, prefix: max(0, first.prefix - 8))
         let free = (0..<256).lazy.compactMap { around.subnet(addingBits: first.prefix - around.prefix, number: $0) }
             .first { candidate in !takenNetworks.contains { $0.overlaps(candidate) } }

@@ -31,7 +31,7 @@ package enum GroupDeletion {
         // The head may be lost although there are machines.
         guard !followed.isEmpty else { return .specs(edit.changes) }
         let resolved = try ResolvedCluster(rest.cluster, groups: rest.groups, store: repository.store.url)
-        var request = UpdateRequest(repository: repository, cluster: resolved)
+        var request = UpdateRequest(repository: repository, cluster: try await repository.withHosts(resolved))
         request.edit = edit
         return .update(request)
     }
@@ -44,7 +44,7 @@ package enum GroupDeletion {
         _ world: any World
     ) async throws -> [String] {
         let published = await CurrentConfiguration(of: name, in: repository)?.nodes.keys.sorted() ?? []
-        let cloud = try? world.cloud(named: cluster.spec.cloudProvider)
+        let cloud = try? world.cloud(named: cluster.spec.cloudProvider, for: repository)
         let launched = try await cloud?.inventory(of: name).machines.map(\.instanceGroup) ?? []
         return Set(published + launched).sorted()
     }

@@ -114,6 +114,12 @@ package struct KeysetChange {
     /// Throws if the last change is not published or not applied everywhere.
     package func checkFollowed(_ progress: FollowProgress?) async throws {
         guard !isForced, let progress else { return }
+        if let group = cluster.incompleteGroups.first {
+            throw CommandFailure(
+                "instance group \(group) has fewer machines than its minSize, so some may be unaccounted for",
+                remedy: "enroll them, or pass --force"
+            )
+        }
         let standing = try await repository.standing(of: cluster.name)
         if let fault = standing.fault {
             // A new signing key is the remedy for expired ones.

@@ -17,7 +17,7 @@ struct MachineReplacement {
         CommandFailure(
             "these machines \(problem): \(machines.joined(separator: ", "))",
             remedy: "replace them one at a time: kopslite delete instance \(machines[0]) --name \(cluster) --yes;"
-                + " kopslite update cluster \(cluster) --yes; without a cloud, set each up again with new key files"
+                + " kopslite update cluster \(cluster) --yes; on bare metal, run nodeup reset and enroll each again"
         )
     }
 

@@ -23,7 +23,7 @@ public struct ClusterUpdate: Sendable {
     public init(_ request: UpdateRequest, in world: any World) throws {
         self.request = request
         self.world = world
-        cloud = try world.cloud(named: request.cluster.cluster.spec.cloudProvider)
+        cloud = try world.cloud(named: request.cluster.cluster.spec.cloudProvider, for: request.repository)
         now = world.now
     }
 
@@ -132,7 +132,7 @@ public struct ClusterUpdate: Sendable {
             keys: keys,
             lock: lock
         )
-        let cloud = DesiredCloud(
+        var cloud = DesiredCloud(
             clusterName: cluster.name,
             networkCIDR: cluster.networkCIDR.description,
             store: store.url,
@@ -140,6 +140,7 @@ public struct ClusterUpdate: Sendable {
             machines: try machines(lock, keyring).all(),
             volumes: DesiredVolumes(cluster: cluster).all
         )
+        cloud.groups = Set(cluster.groups.map(\.metadata.name))
         return (try renderer.objects(), cloud)
     }
 
@@ -167,8 +168,8 @@ public struct ClusterUpdate: Sendable {
     private func validatedSpecs() async throws -> [String: StoredObject]? {
         guard request.past == nil, request.edit == nil else { return nil }
         let specs = try await repository.authenticSpecs(cluster.name)
-        guard try await PastGeneration.resolved(specs.mapValues(\.bytes), cluster.name, store: store.url) == cluster
-        else {
+        let again = try await PastGeneration.resolved(specs.mapValues(\.bytes), cluster.name, store: store.url)
+        guard again.cluster == cluster.cluster, again.groups == cluster.groups else {
             throw CommandFailure(
                 "the specs of \(cluster.name) changed while they were being read",
                 remedy: "review the changes with kopslite update cluster \(cluster.name)"

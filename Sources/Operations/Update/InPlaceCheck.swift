@@ -20,6 +20,10 @@ struct InPlaceCheck {
     ///
     /// - Throws: ``CommandFailure`` that explains what to do instead.
     func run() throws {
+        if let old = inForce.nodes.values.first?.cloud, inForce.number != nil, old != cluster.cluster.spec.cloudProvider
+        {
+            throw CommandFailure("spec.cloudProvider of \(cluster.name) cannot be changed from \(old)", remedy: undo)
+        }
         for group in cluster.groups {
             guard let old = inForce.nodes[group.metadata.name], machines[group.metadata.name] != nil else { continue }
             try refuseNetwork(from: old.network)
@@ -38,6 +42,12 @@ struct InPlaceCheck {
 
     private func refuseNetwork(from old: NetworkConfig) throws {
         let new = cluster.network
+        if cluster.isMetal, let address = new.apiAddress,
+            address != old.apiAddress ?? address || addresses.contains(address)
+        {
+            let reason = old.apiAddress.map { "machines use \($0)" } ?? "a machine has it"
+            throw CommandFailure("\(address) cannot become the API address of \(cluster.name): \(reason)", remedy: undo)
+        }
         for (field, before, after) in [
             ("podCIDR", old.podCIDR, new.podCIDR), ("serviceClusterIPRange", old.serviceCIDR, new.serviceCIDR),
         ] where before != after {
@@ -92,6 +102,7 @@ struct InPlaceCheck {
     private func replacement(of machine: String) -> String {
         let name = cluster.name
         let wait = "kopslite validate cluster \(name) --wait 10m, which then names only machines still to be replaced"
+        if cluster.isMetal { return "run nodeup reset on it, and enroll it again; \(wait)" }
         guard !commands.leavesMachines else { return "set up its operating system again; \(wait)" }
         return "kopslite delete instance \(machine) --name \(name) --yes; \(commands.update); \(wait)"
     }

@@ -9,9 +9,6 @@ import Foundation
 struct MachineCredentials {
     let directory: String?
 
-    /// The path on a machine.
-    static let path = "/etc/kopslite/credentials"
-
     init(environment: [String: String]) { directory = environment["KOPSLITE_MACHINE_CREDENTIALS"] }
 
     /// A machine's credentials; `nil` if no directory is set.

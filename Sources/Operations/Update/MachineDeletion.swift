@@ -45,7 +45,7 @@ package struct MachineDeletion {
         // A machine can be deleted while no API server answers.
         let left = try await remains.remove(of: [machine])
         // A declared machine is created again with the same name, and takes over its Node.
-        return isDeclared ? [] : left
+        return isDeclared && !(cloud is MetalCloud) ? [] : left
     }
 
     /// What deleting a machine means for etcd, one line for each of its members.
@@ -66,6 +66,9 @@ package struct MachineDeletion {
         let facts = MachineHealth(launched: launched, board: board, now: world.now)
         // Others have left a record, but no machine runs them any more.
         let running = await CurrentConfiguration(of: cluster, in: repository)?.etcdClusters ?? EtcdClusterConfig.names
+        let comeback =
+            try await repository.hosts(of: cluster).isEmpty
+            ? "update cluster --yes creates the machine again" : "a machine with its data is enrolled"
         var duties: [String] = []
         for name in running {
             guard let sight = try await EtcdClusterState(of: EtcdPlace(cluster, name, in: repository.store), facts),
@@ -81,8 +84,7 @@ package struct MachineDeletion {
             duties.append(
                 sight.voters.count > 1
                     ? "etcd \(name) runs without member \(member.name) until the machine is back"
-                    : "etcd \(name) has no other member and is down until update cluster --yes creates the machine"
-                        + " again"
+                    : "etcd \(name) has no other member and is down until \(comeback)"
             )
         }
         return duties

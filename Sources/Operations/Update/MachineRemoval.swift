@@ -142,7 +142,11 @@ extension ClusterUpdate {
         _ inForce: CurrentConfiguration?
     ) async throws -> MachineRemoval {
         let declared = Set(cluster.machines.map(\.name))
-        let surplus = launched.filter { !declared.contains($0.name) }
+        let groups = Set(cluster.groups.map(\.metadata.name))
+        // A host may have been enrolled since the specs were read.
+        let surplus = launched.filter {
+            cluster.isMetal ? !groups.contains($0.instanceGroup) : !declared.contains($0.name)
+        }
         try refuseLostGroups(of: surplus.map { ($0.instanceGroup, $0.name) })
         var removal = MachineRemoval(
             machines: surplus.map(\.name).sorted(),

@@ -19,7 +19,7 @@ struct MachineRenderer {
     /// The keys of the machines that may be launched, by name.
     var keys: [String: MachineKey] = [:]
 
-    func all() throws -> [DesiredMachine] { try cluster.machines.map(machine) }
+    func all() throws -> [DesiredMachine] { cluster.isMetal ? [] : try cluster.machines.map(machine) }
 
     private func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
         guard let nodeup else {
@@ -53,7 +53,7 @@ struct MachineRenderer {
             files.append(ConfidentialFile(path: MachineKey.path, bytes: try key.encoded()))
         }
         if let bytes = try credentials.bytes(for: machine) {
-            files.append(ConfidentialFile(path: MachineCredentials.path, bytes: bytes))
+            files.append(ConfidentialFile(path: BootConfig.credentialsPath, bytes: bytes))
         }
         return files
     }

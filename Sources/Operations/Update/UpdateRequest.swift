@@ -37,7 +37,7 @@ public struct UpdateRequest: Sendable {
         if chosen.manifest.expires == nil, let current = history.first, current.manifest.expires != nil {
             past.keepAgents(of: try await PastGeneration(current).lock)
         }
-        let cluster = try await past.resolved(name, store: repository.store.url)
+        let cluster = try await repository.withHosts(past.resolved(name, store: repository.store.url))
         try await past.compare(with: repository, name, since: history)
         self.init(repository: repository, cluster: cluster)
         self.past = past

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import Core
 import Foundation
+import NodeBuilders
 import Platform
 
 /// The user-data of an instance group's machines, from `cloud-init/user-data.sh`.
@@ -29,17 +31,11 @@ enum UserData {
         for (name, value) in [
             "BOOT_CONFIG": String(decoding: try encoder.encode(boot), as: UTF8.self),
             "NODEUP_SHA256": nodeup.sha256,
-            "NODEUP_SOURCES": nodeup.sources.map(quoted).joined(separator: " "),
-            "NODEUP_UNIT": String(decoding: PackageResources.nodeup_service, as: UTF8.self)
-                .trimmingCharacters(in: .newlines),
+            "NODEUP_SOURCES": nodeup.sources.map(\.shellQuoted).joined(separator: " "),
+            "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
         ] {
             text = text.replacingOccurrences(of: "{{\(name)}}", with: value)
         }
         return text
-    }
-
-    /// Quotes a text for the shell.
-    static func quoted(_ text: String) -> String {
-        "'" + text.replacingOccurrences(of: "'", with: #"'\''"#) + "'"
     }
 }

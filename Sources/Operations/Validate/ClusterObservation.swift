@@ -66,10 +66,11 @@ struct ClusterObservation: Sendable {
             result.generation = (manifest.generation, since ?? result.taken)
         }
         do {
-            result.machines = try await world.cloud(named: cluster.cluster.spec.cloudProvider).inventory(
-                of: cluster.name
-            )
-            .machines
+            result.machines = try await world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
+                .inventory(
+                    of: cluster.name
+                )
+                .machines
         } catch is CancellationError {
             throw CancellationError()
         } catch {

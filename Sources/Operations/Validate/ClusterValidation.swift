@@ -73,12 +73,14 @@ struct ClusterValidation {
             let name = group.metadata.name
             let count = machines(of: name).count
             guard let least = group.spec.minSize, count < least else { return nil }
+            let remedy =
+                cluster.isMetal
+                ? "; add one with \(Enrollment.command(for: name, of: cluster.name))"
+                : observation.machines.isEmpty ? "" : "; create them with kopslite update cluster \(cluster.name) --yes"
             return .init(
                 kind: "InstanceGroup",
                 name: name,
-                message: "InstanceGroup \"\(name)\" did not have enough nodes \(count) vs \(least)"
-                    + (observation.machines.isEmpty
-                        ? "" : "; create them with kopslite update cluster \(cluster.name) --yes")
+                message: "InstanceGroup \"\(name)\" did not have enough nodes \(count) vs \(least)" + remedy
             )
         }
     }

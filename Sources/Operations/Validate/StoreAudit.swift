@@ -79,8 +79,12 @@ package struct StoreAudit {
             )
         }
         if try await !store.list(layout.etcd()).isEmpty { expected.insert(try layout.addresses()) }
+        let hosts = cluster.isMetal ? try layout.addresses() : nil
+        let listAgain =
+            "restore it, or list each machine again with kopslite export join \(cluster.name) --instance-group GROUP"
+            + " --machine MACHINE --host ADDRESS"
         return expected.subtracting(try await store.read(Array(expected)).keys).sorted().map {
-            "\($0) is missing; run \(update)"
+            "\($0) is missing; \($0 == hosts ? listAgain : "run \(update)")"
         }
     }
 

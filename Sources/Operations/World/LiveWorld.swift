@@ -19,6 +19,9 @@ public struct LiveWorld: World {
     /// Creates the world of this process.
     public init() {}
 
+    /// ssh, with the configuration file `$KOPSLITE_SSH_CONFIG` if that is set.
+    public var shell: any RemoteShell { OpenSSH(configuration: environment["KOPSLITE_SSH_CONFIG"]) }
+
     /// The system's time.
     public var now: Date { Date() }
 
@@ -49,7 +52,9 @@ public struct LiveWorld: World {
 
     /// One of the supported clouds.
     public func cloud(named name: String) throws -> any Cloud {
-        guard name == "local" else { throw CommandFailure("the cloud \(name) is not supported", remedy: "use local") }
+        guard name == "local" else {
+            throw CommandFailure("the cloud \(name) is not supported", remedy: "use local or metal")
+        }
         return LocalCloud(cache: cacheDirectory.appending("machines"))
     }
 

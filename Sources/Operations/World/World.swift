@@ -21,10 +21,12 @@ public protocol World: Sendable {
     var keyringDirectory: String? { get }
     /// The client for file repositories.
     var http: any HTTPClient { get }
+    /// Runs programs on bare-metal machines.
+    var shell: any RemoteShell { get }
 
     /// Opens the store at a URL with a machine's credentials file, or with the operator's credentials for `nil`.
     func store(at url: String, credentialsFile: String?) throws -> any StateStore
-    /// The cloud with the given name.
+    /// The cloud with the given name, other than bare metal.
     func cloud(named name: String) throws -> any Cloud
     /// A cluster's API server, accessed as an administrator.
     func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubeReading
@@ -39,6 +41,12 @@ public protocol World: Sendable {
 extension World {
     /// Opens the store at a URL with the operator's credentials.
     public func store(at url: String) throws -> any StateStore { try store(at: url, credentialsFile: nil) }
+
+    /// The cloud with the given name, for the clusters of a repository.
+    public func cloud(named name: String, for repository: ClusterRepository) throws -> any Cloud {
+        guard name == CloudCatalog.metal.name else { return try cloud(named: name) }
+        return MetalCloud(store: repository.store, shell: shell, now: now)
+    }
 
     /// The directory for downloads and the local cloud's base images.
     var cacheDirectory: FilePath { FilePath(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite") }

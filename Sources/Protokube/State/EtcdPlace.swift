@@ -33,7 +33,7 @@ struct EtcdPlace: EtcdSite {
     func openStore() throws -> any StateStore { AuthenticatedStore(try clusterState.open(), keys: nodeState) }
     func refresh(_ key: StoreKey) async throws { try await (clusterState.open() as? IdleStore)?.forget(key) }
     var growth: String {
-        "declare a larger volumeSize for it in spec.etcdClusters (kopslite replace -f FILE), then run kopslite"
+        "on bare metal, enlarge the disk; otherwise declare a larger volumeSize for it in spec.etcdClusters (kopslite replace -f FILE), then run kopslite"
             + " update cluster \(clusterName) --yes"
     }
 
@@ -74,13 +74,15 @@ struct EtcdPlace: EtcdSite {
     }
 
     func volume() async throws -> MemberVolume {
-        disk(
-            labelled: try await nodeState.etcd(etcdCluster).volumeLabel,
-            of: clusterState.boot.instance,
-            finder: finder,
-            tools: tools,
-            probe: probe
-        )
+        let label = try await nodeState.etcd(etcdCluster).volumeLabel
+        // If there is no volume, the disk reports that when it is used.
+        guard let volume = try? await finder.volumes(labelled: label, of: clusterName).first,
+            let path = volume.directory
+        else {
+            return disk(labelled: label, of: clusterState.boot.instance, finder: finder, tools: tools, probe: probe)
+        }
+        let membership = try EtcdMembership(label: volume.labels[label] ?? "", of: volume.name)
+        return MemberVolume(node: node, directory: FilePath(path), source: .labelledDirectory(membership), probe: probe)
     }
 
     func supervisor(on volume: MemberVolume, of place: EtcdAgent.Place) async throws -> any EtcdSupervisor {

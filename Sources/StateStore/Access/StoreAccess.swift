@@ -58,7 +58,14 @@ public struct StoreAccess: Sendable, Equatable {
     ///   - layout: The cluster they belong to.
     ///   - group: The machines' instance group; `nil` for the whole role.
     ///   - instance: A single machine; `nil` for the whole role.
-    public init(of role: InstanceRole, in layout: ClusterLayout, group: String? = nil, instance: String? = nil) {
+    ///   - joins: Whether the machines join with a ``JoinDocument``.
+    public init(
+        of role: InstanceRole,
+        in layout: ClusterLayout,
+        group: String? = nil,
+        instance: String? = nil,
+        joins: Bool = false
+    ) {
         let cluster = layout.clusterName
         func rule(_ verbs: [Verb], _ pattern: String..., for purpose: String) -> Rule {
             Rule(pattern: [cluster] + pattern, verbs: verbs, purpose: purpose)
@@ -71,6 +78,11 @@ public struct StoreAccess: Sendable, Equatable {
             rule([.read], "generations", "*", "objects", "assets.lock.json", for: "the files that may be downloaded"),
             rule([.write], "status", instance ?? "*", "**", for: "the machine's status reports"),
         ]
+        if joins {
+            rules.append(
+                rule([.read, .write], "join", instance.map { "\($0).json" } ?? "*", for: "the machine's keys, once")
+            )
+        }
         switch role {
         case .node:
             rules += [

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
 import Core
 import FoundationEssentials
 
 /// The address of each machine according to its cloud or an operator, against which its own claims are checked.
 ///
-/// - Shape: JSON, `{"addresses": {"nodes-1": "10.64.0.3"}}`; use it through an ``AuthenticatedStore``.
+/// - Shape: JSON, `{"addresses": {"nodes-1": "10.64.0.3"}}`, on bare metal also with `hosts`; use it through an
+///   ``AuthenticatedStore``.
 public struct MachineAddresses: Sendable {
-    private struct Document: Codable { var addresses: [String: String] }
+    private struct Document: Codable, Equatable {
+        var addresses: [String: String] = [:]
+        var hosts: [EnrolledHost]?
+    }
 
     private let store: any StateStore
     private let layout: ClusterLayout
@@ -20,27 +25,48 @@ public struct MachineAddresses: Sendable {
     /// The addresses by machine; none if the object is missing or damaged.
     ///
     /// - Throws: ``StoreError``.
-    public func all() async throws -> [String: String] { Self.addresses(in: try await store.read(layout.addresses())) }
+    public func all() async throws -> [String: String] { try await read().document.addresses }
+
+    /// The machines of a bare-metal cluster, sorted by name; none if the object is missing or damaged.
+    ///
+    /// - Throws: ``StoreError``.
+    public func hosts() async throws -> [EnrolledHost] { try await read().document.hosts ?? [] }
 
     /// Changes the addresses, starting over if somebody else does so at the same time.
     ///
     /// - Throws: ``StoreError``.
     public func change(_ edit: (inout [String: String]) -> Void) async throws {
+        try await changeDocument { edit(&$0.addresses) }
+    }
+
+    /// Changes the machines of a bare-metal cluster in the same way, and their addresses with them.
+    public func changeHosts(_ edit: (inout [EnrolledHost]) throws -> Void) async throws {
+        try await changeDocument { document in
+            var hosts = document.hosts ?? []
+            try edit(&hosts)
+            document.hosts = hosts.sorted { $0.name < $1.name }
+            document.addresses = hosts.reduce(into: [:]) { $0[$1.name] = $1.login.address }
+        }
+    }
+
+    private func changeDocument(_ edit: (inout Document) throws -> Void) async throws {
         for triesLeft in (0..<64).reversed() {
-            let found = try await store.read(layout.addresses())
-            let before = Self.addresses(in: found)
-            var document = Document(addresses: before)
-            edit(&document.addresses)
-            guard document.addresses != before else { return }
+            let (before, condition) = try await read()
+            var document = before
+            try edit(&document)
+            guard document != before else { return }
             do {
-                let condition = found.map { WriteCondition.version($0.version) } ?? .absent
                 try await store.write(encodeForStore(document), to: layout.addresses(), when: condition)
                 return await ChangeMarker(store: store, layout: layout).touch()
             } catch StoreError.conflict where triesLeft > 0 {}
         }
     }
 
-    private static func addresses(in object: StoredObject?) -> [String: String] {
-        object.flatMap { try? JSONDecoder().decodeBounded(Document.self, from: $0.bytes) }?.addresses ?? [:]
+    private func read() async throws -> (document: Document, unchanged: WriteCondition) {
+        guard let object = try await store.read(layout.addresses()) else { return (Document(), .absent) }
+        var document = (try? JSONDecoder().decodeBounded(Document.self, from: object.bytes)) ?? Document()
+        document.addresses = document.addresses.filter { IPv4Address($1) != nil }
+        document.hosts = document.hosts?.filter(\.isValid)
+        return (document, .version(object.version))
     }
 }

@@ -105,7 +105,7 @@ public struct HeadTrust: Sendable {
         }
     }
 
-    private static func fits(_ signature: Data, _ key: TrustedKey, _ bytes: [UInt8]) -> Bool {
+    static func fits(_ signature: Data, _ key: TrustedKey, _ bytes: [UInt8]) -> Bool {
         guard let publicKey = try? Curve25519.Signing.PublicKey(rawRepresentation: key.publicKey) else { return false }
         return publicKey.isValidSignature(signature, for: bytes)
     }

@@ -57,7 +57,7 @@ struct ImportKeypairCommand: ContextCommand {
             held = try await MachineKeysets(
                 of: from,
                 in: name,
-                on: try context.world.cloud(named: cloud)
+                on: try context.world.cloud(named: cloud, for: repository)
             )
         } else {
             let file = input.filename ?? "-"

@@ -60,6 +60,11 @@ enum AptGet {
         )
     }
 
+    /// Removes packages with their configuration files.
+    static func purge(_ names: [String]) -> Command {
+        command("apt-get", ["purge", "-y", "-q"] + options + withoutSubstitutes + ["--"] + names)
+    }
+
     /// Makes an installation also remove packages, with any others that have to go; a simulation shows which.
     static func replace(_ names: [String], by installation: Command) -> Command {
         var command = installation
@@ -82,6 +87,7 @@ enum AptGet {
         /// Install or upgrade it.
         case install = "Inst"
         case remove = "Remv"
+        case purge = "Purg"
     }
 
     /// The packages to which it would do any of this, according to the output.

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Operations
+
+struct HostOptions: ParsableArguments {
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Option(help: "The instance group to join.")
+    var instanceGroup: String
+    @Option(help: "The machine's IPv4 address in the cluster's network.")
+    var host: String
+    @Option(help: "The name of its node; defaults to its host name over ssh, otherwise to GROUP-1, GROUP-2 and so on.")
+    var machine: String?
+    @Option(help: "main=PATH or events=PATH: a blank disk or a directory for etcd; defaults to /var/lib/etcd-NAME.")
+    var etcdVolume: [String] = []
+    @Option(help: "A file with the machine's credentials for the state store, in the format of ~/.aws/credentials.")
+    var credentials: String?
+
+    func enrollment(
+        of login: SSHLogin,
+        named name: String? = nil,
+        in context: CommandContext
+    ) async throws -> Enrollment {
+        let repository = try state.repository(in: context)
+        let cluster = try await repository.resolved(try nameOption.resolve(clusterName ?? name, in: context))
+        var enrollment = try Enrollment(of: login, into: instanceGroup, of: cluster, in: repository, context.world)
+        enrollment.machine = machine
+        enrollment.credentials = try credentials.map(context.readFile)
+        for text in etcdVolume {
+            let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
+            guard parts.count == 2, enrollment.etcdVolumes.updateValue(parts[1], forKey: parts[0]) == nil else {
+                throw CommandFailure(
+                    "--etcd-volume: cannot use \"\(text)\"",
+                    remedy: "pass main=PATH or events=PATH, each once"
+                )
+            }
+        }
+        return enrollment
+    }
+}
+
+struct ExportJoinCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "join",
+        abstract: "Add a machine to a bare-metal cluster, and print its join document.",
+        discussion: "Keep the document secret, and pass it to nodeup join on the machine. It works once."
+    )
+
+    @OptionGroup var options: HostOptions
+    @Option(help: "How long the document is valid, at most 12h; defaults to 1h.")
+    var validity: DurationArgument?
+
+    func validate() throws {
+        if let validity, !(.seconds(1) ... .seconds(12 * 3600)).contains(validity.duration) {
+            throw ValidationError("--validity must be between 1s and 12h")
+        }
+    }
+
+    func run(in context: CommandContext) async throws {
+        var enrollment = try await options.enrollment(of: SSHLogin(address: options.host), in: context)
+        if let validity { enrollment.validity = validity.duration }
+        context.console.output(String(decoding: try await enrollment.document(), as: UTF8.self))
+    }
+}
+
+struct ToolboxEnroll: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "enroll",
+        abstract: "Add a machine to a bare-metal cluster over ssh.",
+        discussion:
+            "Uses your ssh configuration, or the file $KOPSLITE_SSH_CONFIG. Copies nodeup to a machine that lacks it."
+    )
+
+    @OptionGroup var options: HostOptions
+    @Option(help: "The cluster's name, as in kops.")
+    var cluster: String?
+    @Option(help: "root, or a user who may run sudo without a password.")
+    var sshUser: String?
+    @Option(help: "The port of the machine's ssh server.")
+    var sshPort: UInt16?
+    @Option(help: "The code of a preflight finding to ignore; may be repeated.")
+    var ignore: [String] = []
+
+    func validate() throws {
+        if cluster != nil, options.clusterName != nil { throw ValidationError("name the cluster only once") }
+    }
+
+    func run(in context: CommandContext) async throws {
+        let login = SSHLogin(address: options.host, user: sshUser, port: sshPort)
+        try await options.enrollment(of: login, named: cluster, in: context).join(ignoring: ignore) {
+            context.console.line($0)
+        }
+    }
+}

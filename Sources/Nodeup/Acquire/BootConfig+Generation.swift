@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import FoundationEssentials
+import StateStore
+
+extension BootConfig {
+    /// The current generation, verified against the one that was followed last, and this machine's part of it.
+    func configuration(
+        in store: any StateStore,
+        after followed: FollowedGeneration?,
+        now: Date
+    ) async throws -> (generation: Generation, config: NodeConfig) {
+        let layout = ClusterLayout(clusterName: clusterName)
+        let trust = HeadTrust(self.trust(after: followed?.trust), now: { now })
+        let generation = try await GenerationReader(store: store, layout: layout, trust: trust)
+            .current(after: followed)
+        if let minimum = minimumGeneration, generation.number < minimum {
+            throw GenerationError.older(cluster: clusterName, found: generation.number, required: minimum)
+        }
+        if let expiry = generation.followed.expiry(of: clusterName, at: now) { throw expiry }
+        let config: NodeConfig = try await decode(generation.object(named: "nodes/\(instanceGroup).json"))
+        guard config.clusterName == clusterName, config.instanceGroup == instanceGroup else {
+            throw Failure(
+                .permanent,
+                code: "config-of-another-group",
+                "generation \(generation.number) is for \(config.clusterName)/\(config.instanceGroup), but this machine"
+                    + " is \(clusterName)/\(instanceGroup)",
+                hint: "run `kopslite update cluster \(clusterName) --yes` again"
+            )
+        }
+        return (generation, config)
+    }
+
+    private func decode<Value: Decodable>(_ bytes: [UInt8]) throws -> Value {
+        do {
+            return try JSONDecoder().decode(Value.self, from: Data(bytes))
+        } catch {
+            throw Failure(
+                .permanent,
+                code: "config-damaged",
+                "the node configuration cannot be read: \(error)",
+                hint:
+                    "nodeup and kopslite must be of the same release; run `kopslite update cluster \(clusterName) --yes` again"
+            )
+        }
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import NodeOS
+import SystemPackage
+
+/// `reset` undoes `join` and everything that followed.
+struct ResetCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "reset",
+        abstract: "Take this machine back to how it was before it joined; without --yes, only show the steps.",
+        discussion: """
+            Drain the node and delete the machine from its cluster first, which also checks that etcd keeps its quorum. \
+            Needs no network, and can be run again after an interruption.
+            """
+    )
+
+    @Flag(name: [.short, .long], help: "Reset the machine.")
+    var yes = false
+    @Flag(help: "Also delete etcd's directories; disks are never erased.")
+    var deleteEtcdData = false
+
+    func run() async throws {
+        try Nodeup.requireRoot()
+        let preview = try await plan()
+        guard yes else {
+            for line in preview.steps.compactMap(\.text) + preview.leftovers.map({ "leave \($0)" }) {
+                Console.print(line)
+            }
+            Console.print("\nMust specify --yes to reset this machine")
+            throw ExitCode(2)
+        }
+        // A run that is under way holds the lock, and may still add to the baseline.
+        for step in preview.agents { try await step.apply() }
+        let lock = try RunLock.acquire(below: "/")
+        defer { lock.release() }
+        let run = try await plan()
+        for step in run.steps {
+            if let text = step.text { Console.print(text) }
+            try await step.apply()
+        }
+        Console.print("\nThis machine is no longer a node. Left in place:")
+        for line in run.leftovers { Console.print(" * \(line)") }
+    }
+
+    private func plan() async throws -> ResetRun {
+        try await ResetRun(on: LiveNode(), runner: SubprocessRunner(), deletesEtcdData: deleteEtcdData)
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import NodeBuilders
+import NodeOS
+import SystemPackage
+
+/// Finds everything that would keep a machine from working as a node, without changing it.
+///
+/// - Source: kubeadm's `preflight/checks.go`, and `k8s.io/system-validators`.
+struct MachinePreflight {
+    let node: any NodeReader
+    let runner: any CommandRunner
+    let role: InstanceRole
+
+    func findings() async throws -> [Finding] {
+        let facts = try await NodeFactsProbe.observe(node)
+        var found = try await [distribution(), systemd(), memory(), disk(), controlGroups(facts.cgroupVersion)]
+        // In a container, these are its host's business.
+        if !facts.isContainer { found += try await [swap(), kernelModules(), clock()] }
+        found += try await [ports(), oldKubernetes(), runtime(), firewall()]
+        return found.compactMap(\.self)
+    }
+
+    private func distribution() async -> Finding? {
+        let release = OSRelease(parsing: ByteString(bytes: (try? await node.read("/etc/os-release")) ?? []).legible)
+        let major = Int(release.version.prefix(while: \.isNumber)) ?? .max
+        if let oldest = ["debian": 12, "ubuntu": 22][release.id], major >= oldest { return nil }
+        return Finding(
+            code: "distribution-unsupported",
+            "the distribution \"\(release.id) \(release.version)\" is not supported",
+            hint: "use Debian 12, Ubuntu 22.04, or a later release"
+        )
+    }
+
+    private func systemd() async throws -> Finding? {
+        guard try await node.status(of: "/run/systemd/system") != nil,
+            (try? await node.unit(named: NodeupService.name)) != nil
+        else {
+            return Finding(
+                .fatal,
+                code: "systemd-missing",
+                "systemd is not running, or does not answer",
+                hint: "install systemd-sysv and dbus, and reboot"
+            )
+        }
+        for path: FilePath in ["/usr/local/bin/nodeup", "/usr/bin/nodeup"] where try await node.status(of: path) != nil
+        { return nil }
+        return Finding(
+            code: "nodeup-not-installed",
+            "nodeup is not where its units look for it",
+            hint: "install its package, or copy it to /usr/local/bin"
+        )
+    }
+
+    private func memory() async -> Finding? {
+        let needed = role == .controlPlane ? 1700 : 700
+        let line = await node.table("/proc/meminfo").first { $0[0] == "MemTotal:" }
+        guard let total = line?.dropFirst().first.flatMap(Int.init), total >> 10 < needed else { return nil }
+        return Finding(
+            code: "memory-low",
+            "the machine has \(total >> 10) MiB of memory",
+            hint: "give it at least \(needed) MiB"
+        )
+    }
+
+    private func disk() async -> Finding? {
+        let needed = role == .controlPlane ? 6 : 3
+        let text = await runner.output("df", "--output=avail", "--block-size=1M", "/var/lib")
+        guard let free = text?.table.last.flatMap({ Int($0[0]) }), free < needed << 10 else { return nil }
+        return Finding(code: "disk-low", "/var/lib has \(free) MiB free", hint: "make room for at least \(needed) GiB")
+    }
+
+    private func controlGroups(_ version: Int) async -> Finding? {
+        let enabled =
+            version == 2
+            ? await node.table("/sys/fs/cgroup/cgroup.controllers").first ?? []
+            : await node.table("/proc/cgroups").filter { $0.last == "1" }.map { $0[0] }
+        return ["cpu", "cpuset", "memory", "pids"].filter { !enabled.contains($0) }.finding(
+            code: "cgroups-missing",
+            "cgroup controllers are missing",
+            hint: "remove cgroup_disable= from the kernel's command line, or add cgroup_enable=memory, and reboot"
+        )
+    }
+
+    /// Swap that is only in fstab would stop kubelet after the next reboot.
+    private func swap() async -> Finding? {
+        let active = await node.table("/proc/swaps").dropFirst().map { $0[0] }
+        let planned = await node.table("/etc/fstab").filter {
+            $0.count > 3 && !$0[0].hasPrefix("#") && $0[2] == "swap" && !$0[3].split(separator: ",").contains("noauto")
+        }
+        return (active.isEmpty ? planned.map { $0[0] } : active).finding(
+            code: "swap-enabled",
+            "kubelet does not start with swap",
+            hint: "run swapoff -a, and remove swap from /etc/fstab"
+        )
+    }
+
+    private func kernelModules() async throws -> Finding? {
+        var missing: [String] = []
+        for name in ["br_netfilter", "bridge", "nf_conntrack", "overlay", "veth"]
+        where try await !node.hasKernelModule(name) {
+            if await runner.output("modprobe", "--dry-run", name) == nil { missing.append(name) }
+        }
+        return missing.finding(
+            code: "kernel-modules-missing",
+            "kernel modules are missing",
+            hint: "install kmod and the distribution's kernel, and reboot"
+        )
+    }
+
+    private func clock() async -> Finding? {
+        if await runner.output("timedatectl", "show", "--value", "--property=NTPSynchronized") == "yes\n" { return nil }
+        return Finding(
+            .warning,
+            code: "clock-unsynchronized",
+            "the clock is not synchronized, and certificates depend on it",
+            hint: "install systemd-timesyncd or chrony"
+        )
+    }
+
+    /// The TCP ports that other machines connect to.
+    private var publicPorts: [Int] { role == .controlPlane ? [443, 2379, 2380, 2382, 2383, 10250] : [10250] }
+
+    private func ports() async -> Finding? {
+        let needed = publicPorts + [10248, 10249, 10256] + (role == .controlPlane ? [10257, 10259] : [])
+        // proc_net(5): the local address is in hex, and the state 0A is LISTEN.
+        let taken = await (node.table("/proc/net/tcp") + node.table("/proc/net/tcp6"))
+            .filter { $0.count > 3 && $0[3] == "0A" }.compactMap { Int($0[1].suffix(4), radix: 16) }
+        return needed.filter(taken.contains).map(String.init).finding(
+            code: "ports-in-use",
+            "TCP ports are in use",
+            hint: "stop what ss -tlnp shows for them"
+        )
+    }
+
+    private func oldKubernetes() async throws -> Finding? {
+        let directories: [FilePath] = [
+            NodePaths.cniConfiguration, NodePaths.cniBinaries, NodePaths.etcd, NodePaths.manifests, NodePaths.pki,
+            "/var/lib/k0s", "/var/lib/kubelet", "/var/lib/rancher", "/var/snap/microk8s",
+        ]
+        var traces: [String] = []
+        for directory in directories where try await !node.contents(of: directory).isEmpty {
+            traces.append(directory.string)
+        }
+        if (try? await node.unit(named: "kubelet.service"))?.fragment != nil { traces.append("kubelet.service") }
+        return traces.finding(
+            .fatal,
+            code: "other-kubernetes",
+            "another Kubernetes is or was installed",
+            hint: "remove it with its own tool, such as kubeadm reset or k3s-uninstall.sh, and move these away"
+        )
+    }
+
+    private func runtime() async -> Finding? {
+        await active("docker.service", "containerd.service").finding(
+            code: "runtime-in-use",
+            "nodeup would replace the configuration of a running container runtime and restart it",
+            hint: "stop it if its containers can do without their network; nodeup reset restores the configuration"
+        )
+    }
+
+    private func firewall() async -> Finding? {
+        var filters = await active("firewalld.service")
+        if await runner.output("iptables", "-S", "INPUT")?.hasPrefix("-P INPUT DROP") == true {
+            filters.append("iptables")
+        }
+        let chains = await runner.output("nft", "list", "chains")?.table ?? []
+        if chains.contains(where: { $0.contains("input") && $0.last == "drop;" }) { filters.append("nftables") }
+        return filters.finding(
+            .warning,
+            code: "firewall-active",
+            "a firewall drops incoming connections",
+            hint:
+                "allow forwarding, and from the cluster's machines and pods TCP \(publicPorts.map(String.init).joined(separator: ", "))"
+        )
+    }
+
+    private func active(_ units: String...) async -> [String] {
+        var active: [String] = []
+        for unit in units where (try? await node.unit(named: unit))?.active == "active" { active.append(unit) }
+        return active
+    }
+}
+
+extension [String] {
+    /// A finding that lists these things; `nil` if there are none.
+    func finding(_ severity: Finding.Severity = .error, code: String, _ message: String, hint: String) -> Finding? {
+        isEmpty ? nil : Finding(severity, code: code, "\(message): \(joined(separator: ", "))", hint: hint)
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+import NodeOS
+import SystemPackage
+
+extension NodeReader {
+    /// The words of each line that has any; none if the file cannot be read.
+    func table(_ path: FilePath) async -> [[String]] {
+        ByteString(bytes: (try? await read(path)) ?? []).legible.table
+    }
+
+    /// The names in a directory, without the one that every new file system has.
+    func contents(of directory: FilePath) async throws -> [ByteString] {
+        try await list(directory).filter { $0 != "lost+found" }
+    }
+
+    /// Whether one of the machine's interfaces has an IPv4 address.
+    func hasAddress(_ address: String) async -> Bool {
+        let lines = await table("/proc/net/fib_trie")
+        guard let start = lines.lastIndex(of: ["|--", address]) else { return false }
+        return lines[(start + 1)...].prefix { $0[0].hasPrefix("/") }.contains(["/32", "host", "LOCAL"])
+    }
+}
+
+extension String {
+    /// The words of each line that has any.
+    var table: [[String]] {
+        split(separator: "\n").map { $0.split(whereSeparator: \.isWhitespace).map(String.init) }.filter { !$0.isEmpty }
+    }
+}
+
+extension CommandRunner {
+    /// The output of a program; `nil` if it fails or is not installed.
+    func output(_ program: String, _ arguments: String...) async -> String? {
+        try? await run(Command(program, arguments, outputLimit: 256 << 20))
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import Foundation
+import HTTP
+import StateStore
+import SystemPackage
+
+extension Enrollment {
+    /// Joins the machine over ssh, by default under its host name, and waits until nodeup has set it up.
+    ///
+    /// A machine without nodeup gets the one of the current generation. `ignored` are codes of preflight findings.
+    public func join(ignoring ignored: [String] = [], progress: (String) -> Void) async throws {
+        let generation = try await generation()
+        var named = self
+        let hostName = try await run(["uname", "-n"]).prefix { $0 != "." }.lowercased()
+        named.machine = machine ?? known?.name ?? hostName
+        try await provideNodeup(of: generation, progress: progress)
+        let (document, signed) = try await named.issue()
+        progress(
+            "waiting for nodeup on \(document.boot.instance); to see its progress: kopslite watch cluster \(cluster.name)"
+        )
+        do {
+            // On standard input, the document reaches neither a disk nor a process list.
+            progress(try await run(["nodeup", "join", "-"] + ignored.flatMap { ["--ignore", $0] }, input: signed))
+        } catch {
+            try? await withdraw(document)
+            throw error
+        }
+    }
+
+    /// Leaves no trace of a machine that has refused to join; throws if it has taken its keys.
+    private func withdraw(_ document: JoinDocument) async throws {
+        _ = try await JoinTicket(of: document, in: repository.store).redeem()
+        guard known == nil else { return }
+        try await MetalCloud(store: repository.store, shell: world.shell, now: world.now)
+            .deleteMachine(document.boot.instance, of: cluster.name)
+    }
+
+    private func provideNodeup(of generation: Generation, progress: (String) -> Void) async throws {
+        if try await world.shell.execute(["sh", "-c", "command -v nodeup"], at: login, input: []).status != 0 {
+            let path = "/usr/local/bin/nodeup"
+            progress("copying nodeup to \(login.address):\(path)")
+            try await run(["dd", "status=none", "of=\(path).part"], input: nodeup(of: generation))
+            try await run(["chmod", "0755", "\(path).part"])
+            try await run(["mv", "\(path).part", path])
+        }
+        let remedy = "install the package nodeup \(Release.version) on it, which brings the libraries that nodeup needs"
+        let version = try await run(["nodeup", "--version"], remedy: remedy)
+        guard version == Release.version else {
+            throw CommandFailure("\(login.address) has nodeup \(version)", remedy: remedy)
+        }
+    }
+
+    private func nodeup(of generation: Generation) async throws -> [UInt8] {
+        guard
+            let entry = try await PastGeneration(generation).lock.assets.first(where: {
+                $0.name == AssetInventory.agent
+            })
+        else {
+            throw CommandFailure(
+                "generation \(generation.number) has no nodeup",
+                remedy: "install its package on the machine"
+            )
+        }
+        let scratch = FileManager.default.temporaryDirectory.appendingPathComponent("kopslite-\(UUID())")
+        defer { try? FileManager.default.removeItem(at: scratch) }
+        return try await entry.contents(cache: FilePath(scratch.path), http: world.http)
+    }
+
+    @discardableResult
+    private func run(_ arguments: [String], input: [UInt8] = [], remedy: String? = nil) async throws -> String {
+        let end = try await world.shell.execute(arguments, at: login, input: input)
+        let lines = String(decoding: end.standardOutput, as: UTF8.self).split(separator: "\n").map(String.init)
+        guard end.status != 0 else { return lines.joined(separator: "\n") }
+        throw CommandFailure(
+            reasons: ["\(arguments.prefix(2).joined(separator: " ")) failed on \(login.address)"],
+            details: lines + end.errorLines + [remedy].compactMap(\.self)
+        )
+    }
+}

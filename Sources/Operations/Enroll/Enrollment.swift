@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
+import Core
+import EtcdManager
+import Foundation
+import StateStore
+
+/// Adds a machine to a bare-metal cluster.
+public struct Enrollment: Sendable {
+    /// The name of the machine's node; `nil` chooses one.
+    public var machine: String?
+    /// A disk or a directory on the machine, by etcd cluster; the default is `/var/lib/etcd-<name>`.
+    public var etcdVolumes: [String: String] = [:]
+    /// The machine's credentials for the store; `nil` looks in `$KOPSLITE_MACHINE_CREDENTIALS`.
+    public var credentials: [UInt8]?
+    /// How long the join document is valid; a worker's first certificate lasts a day.
+    public var validity = Duration.seconds(3600)
+
+    let login: SSHLogin
+    let cluster: ResolvedCluster
+    let repository: ClusterRepository
+    let world: any World
+    private let group: InstanceGroup
+
+    /// Checks that a machine fits into a group, without changing anything.
+    ///
+    /// - Throws: ``CommandFailure``.
+    public init(
+        of login: SSHLogin,
+        into group: String,
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) throws {
+        guard cluster.isMetal else {
+            throw CommandFailure(
+                "the cloud \(cluster.cluster.spec.cloudProvider) launches the machines of \(cluster.name) itself",
+                remedy: "raise the group's minSize, or create a cluster with --cloud metal"
+            )
+        }
+        guard let found = cluster.groups.first(where: { $0.metadata.name == group }) else {
+            throw CommandFailure(
+                "there is no instance group \(group) in \(cluster.name)",
+                remedy: "existing instance groups: \(cluster.groups.map(\.metadata.name).joined(separator: ", "))"
+            )
+        }
+        guard IPv4Address(login.address).map(cluster.networkCIDR.contains) == true,
+            login.address != cluster.network.apiAddress
+        else {
+            throw CommandFailure(
+                "\"\(login.address)\" cannot be the address of a machine of \(cluster.name)",
+                remedy: "use the machine's own IPv4 address in \(cluster.networkCIDR)"
+            )
+        }
+        guard login.isValid else { throw CommandFailure("\"\(login.user ?? "")\" is not a user name") }
+        (self.login, self.group, self.cluster, self.repository, self.world) = (login, found, cluster, repository, world)
+    }
+
+    /// The command that adds a machine to a group.
+    package static func command(for group: String, of cluster: String) -> String {
+        "kopslite toolbox enroll \(cluster) --instance-group \(group) --host ADDRESS"
+    }
+
+    /// Records the machine and returns its signed join document, which replaces any earlier one.
+    public func document() async throws -> [UInt8] { try await issue().signed }
+
+    /// The machine that is already enrolled at this address.
+    var known: EnrolledHost? { cluster.hosts.first { $0.login.address == login.address } }
+
+    func issue() async throws -> (document: JoinDocument, signed: [UInt8]) {
+        let host = EnrolledHost(name: try name(), group: group.metadata.name, role: group.spec.role.role, login: login)
+        let machine = ResolvedMachine(name: host.name, group: host.group, role: host.role)
+        let generation = try await generation()
+        let keyring = try await repository.currentKeyring(of: cluster.name)
+        var boot = BootConfig(
+            store: repository.store.url,
+            clusterName: cluster.name,
+            instanceGroup: host.group,
+            instance: host.name,
+            address: login.address,
+            trust: keyring.trust
+        )
+        boot.minimumGeneration = generation.number
+        let document = JoinDocument(
+            boot: boot,
+            volumes: try volumes.all(),
+            credentials: try (credentials ?? MachineCredentials(environment: world.environment).bytes(for: machine)).map
+            { Data($0) },
+            expires: world.now + TimeInterval(validity.components.seconds)
+        )
+        let issuer = try await MachineKeyIssuer(repository.secrets(of: cluster.name), now: world.now)
+        let keys = try JoinTicket.Keys(
+            machine: issuer.key(of: machine),
+            reader: keyring.key(of: SecretReader(host.role))
+        )
+        try await refuseRunningMember(besides: host)
+        try await MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
+            .changeHosts { $0 = try adding(host, to: $0) }
+        try await JoinTicket(of: document, in: repository.store).issue(keys)
+        return (document, try document.signed(by: keyring.signing))
+    }
+
+    /// The current generation, which has to describe the group as its spec does.
+    func generation() async throws -> Generation {
+        let standing = try await repository.standing(of: cluster.name)
+        if let fault = standing.fault { throw fault }
+        guard let current = standing.generation,
+            (try? await NodeConfig("nodes/\(group.metadata.name).json", in: current))?.role == group.spec.role.role
+        else {
+            throw CommandFailure(
+                "instance group \(group.metadata.name) has not been published yet",
+                remedy: "run kopslite update cluster \(cluster.name) --yes"
+            )
+        }
+        return current
+    }
+
+    private var volumes: HostVolumes { HostVolumes(cluster: cluster, group: group, paths: etcdVolumes) }
+
+    private func name() throws -> String {
+        let taken = Set(cluster.hosts.map(\.name))
+        let numbered = (1...).lazy.map { "\(group.metadata.name)-\($0)" }.first { !taken.contains($0) }
+        let name = machine ?? known?.name ?? numbered ?? ""
+        guard DNSName.isLabel(name), name != "localhost" else {
+            throw CommandFailure(
+                "\"\(name)\" cannot be the name of a node",
+                remedy: "choose one of lower-case letters, digits and dashes with --machine"
+            )
+        }
+        return name
+    }
+
+    private func adding(_ host: EnrolledHost, to hosts: [EnrolledHost]) throws -> [EnrolledHost] {
+        let others = hosts.filter { ($0.name, $0.group, $0.login.address) != (host.name, host.group, login.address) }
+        func deletion(of other: EnrolledHost) -> String {
+            "first run kopslite delete instance \(other.name) --name \(cluster.name) --yes"
+        }
+        if let other = others.first(where: { $0.name == host.name || $0.login.address == login.address }) {
+            throw CommandFailure(
+                "machine \(other.name) is already enrolled in \(other.group), at \(other.login.address)",
+                remedy: "use another --machine and --host, or \(deletion(of: other))"
+            )
+        }
+        let peers = others.filter { $0.group == host.group }
+        guard peers.count < group.spec.maxSize ?? 1 || others.count < hosts.count else {
+            let replacement = peers.first.map {
+                "each control plane has its own group; to replace this one, \(deletion(of: $0))"
+            }
+            throw CommandFailure(
+                "instance group \(host.group) is full",
+                remedy: host.role == .controlPlane ? replacement : "raise its maxSize"
+            )
+        }
+        return others + [host]
+    }
+
+    /// Deleting a machine does not stop it, and two machines must not act as the same member.
+    private func refuseRunningMember(besides host: EnrolledHost) async throws {
+        let place = EtcdPlace(cluster.name, cluster.etcd.name, in: repository.store)
+        guard let member = volumes.member(of: place.etcdCluster),
+            let report = try await place.registers.readReplaceable(.report(of: member)).value,
+            report.isRunning, report.machine != host.name
+        else { return }
+        throw CommandFailure(
+            "machine \(report.machine) still runs member \(member) of etcd",
+            remedy:
+                "to replace it, run nodeup reset on it or turn it off, then kopslite delete instance \(report.machine) --name \(cluster.name) --yes"
+        )
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Crypto
+public import FoundationEssentials
+
+/// A machine's lasting keys, which wait in the store for whoever has its ``JoinDocument``.
+///
+/// - Shape: JSON at `<cluster>/join/<machine>.json`, with `expires` and, until it is used, a ChaCha20-Poly1305 `box`
+///   (RFC 8439) that also authenticates the whole document.
+public struct JoinTicket: Sendable {
+    /// What a ticket holds.
+    public struct Keys: Codable, Sendable {
+        /// The machine's own key.
+        public let machine: MachineKey
+        /// The key of its role.
+        public let reader: ReaderKey
+
+        /// Creates a value from its parts.
+        public init(machine: MachineKey, reader: ReaderKey) {
+            self.machine = machine
+            self.reader = reader
+        }
+    }
+
+    private struct Stored: Codable {
+        var expires: String
+        var box: Data?
+    }
+
+    private let document: JoinDocument
+    private let store: any StateStore
+    private let place: StoreKey
+    private var key: SymmetricKey { SymmetricKey(data: document.ticketKey) }
+
+    /// Refers to the ticket of a document.
+    public init(of document: JoinDocument, in store: any StateStore) throws {
+        self.document = document
+        self.store = store
+        place = try ClusterLayout(clusterName: document.boot.clusterName).joinTicket(of: document.boot.instance)
+    }
+
+    /// Writes the ticket, which makes the machine's earlier documents useless.
+    public func issue(_ keys: Keys) async throws {
+        let box = try ChaChaPoly.seal(encodeForStore(keys), using: key, authenticating: document.signedBytes())
+        try await store.write(
+            encodeForStore(Stored(expires: document.expires, box: box.combined)),
+            to: place,
+            when: .always
+        )
+    }
+
+    /// Checks that the ticket could be redeemed now.
+    ///
+    /// - Throws: `Failure` `join-document-used` or `join-document-withdrawn`; ``StoreError``.
+    public func check() async throws { _ = try await open() }
+
+    /// Takes the keys out of the store; of several attempts at once, only one succeeds.
+    ///
+    /// - Throws: As ``check()``.
+    public func redeem() async throws -> Keys {
+        let (keys, version) = try await open()
+        do {
+            try await store.write(encodeForStore(Stored(expires: document.expires)), to: place, when: .version(version))
+        } catch StoreError.conflict {
+            throw Self.used
+        }
+        return keys
+    }
+
+    /// The machines whose tickets have expired without being used.
+    public static func expired(in store: any StateStore, _ layout: ClusterLayout, now: Date) async throws -> [String] {
+        try await store.read(store.list(layout.joinTickets())).compactMap { key, object in
+            guard let stored = stored(in: object), stored.box != nil, stored.expires <= now.formatted(.iso8601) else {
+                return nil
+            }
+            return key.parts.last.map { String($0.dropLast(".json".count)) }
+        }
+    }
+
+    private func open() async throws -> (Keys, ObjectVersion) {
+        let withdrawn = JoinDocument.refusal(
+            "withdrawn",
+            "was withdrawn or replaced, or is not for the cluster in \(store.url)"
+        )
+        guard let object = try await store.read(place), let stored = Self.stored(in: object) else { throw withdrawn }
+        guard let box = stored.box else { throw Self.used }
+        guard
+            let bytes = try? ChaChaPoly.open(.init(combined: box), using: key, authenticating: document.signedBytes()),
+            let keys = try? JSONDecoder().decode(Keys.self, from: bytes)
+        else { throw withdrawn }
+        return (keys, object.version)
+    }
+
+    private static var used: Failure { JoinDocument.refusal("used", "has already been used") }
+
+    private static func stored(in object: StoredObject) -> Stored? {
+        try? JSONDecoder().decode(Stored.self, from: Data(object.bytes))
+    }
+}
