@@ -14,8 +14,8 @@ import Testing
     @Test func bothWorkOnVolumesAndAreAllowedTheSame() async throws {
         let node = try await lines("protokube.service").drop { $0 != "[Service]" }
         let etcd = try await lines("protokube-etcd.service").drop { $0 != "[Service]" }
-        #expect(etcd.filter { !node.contains($0) } == ["ExecStart=/usr/local/bin/protokube etcd run"])
-        #expect(node.filter { !etcd.contains($0) } == ["ExecStart=/usr/local/bin/protokube run"])
+        #expect(etcd.filter { !node.contains($0) } == ["ExecStart=protokube etcd run"])
+        #expect(node.filter { !etcd.contains($0) } == ["ExecStart=protokube run"])
     }
 
     /// A volume mounted in a mount namespace of the service would be invisible to everything else.
