@@ -10,7 +10,7 @@ STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
 RELEASE := -c release --static-swift-stdlib -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
 
-.PHONY: build release test test-build test-servers unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
+.PHONY: build release deb test test-build test-servers unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
 	swift build $(STRICT)
@@ -19,6 +19,9 @@ release: prerequisites
 	@echo "building kopslite, nodeup and protokube (release; minutes the first time)"
 	swift build $(RELEASE)
 	@packaging/publish .build/release $(KOPSLITE_CACHE)/assets
+
+deb: release
+	@packaging/deb/build .build/release .build/dist
 
 assets: prerequisites
 	@packaging/assets/build
