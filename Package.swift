@@ -90,6 +90,7 @@ let package = Package(
             ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [
                 .embedInCode("Builders/ControlPlane/protokube.service"), .embedInCode("Builders/nodeup.service"),
+                .embedInCode("Builders/nodeup-network.service"),
                 .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
                 .embedInCode("Builders/nodeup-follow.service"), .embedInCode("Builders/nodeup-follow.timer"),
                 .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
@@ -115,8 +116,8 @@ let package = Package(
         program(
             "Nodeup",
             [
-                "ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores",
-                "PKI", "Platform", "StateStore", argumentParser, system,
+                "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks",
+                "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system,
             ]
         ),
         program(

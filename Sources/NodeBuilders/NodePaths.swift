@@ -34,6 +34,9 @@ public enum NodePaths {
     /// The administrator's kubeconfig on a control-plane machine.
     public static let adminKubeconfig: FilePath = "/etc/kubernetes/admin.conf"
 
+    /// kubelet's current client certificate with its key.
+    package static let kubeletIdentity = kubeletCertificates.appending("kubelet-client-current.pem")
+
     static let apiServer: FilePath = "/etc/kubernetes/pki/kube-apiserver"
     static let controllerManager: FilePath = "/etc/kubernetes/pki/kube-controller-manager"
     static let scheduler: FilePath = "/etc/kubernetes/pki/kube-scheduler"

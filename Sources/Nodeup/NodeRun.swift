@@ -83,6 +83,7 @@ struct NodeRun {
         let config = outcome.inputs.config
         await reporter.enter(.downloading, "\(config.assets.count) assets", inputs: outcome.inputs)
         try await download(outcome.inputs)
+        try await copyAgents(of: config, from: store, to: node)
 
         let run = try run(outcome.inputs, on: node)
         await reporter.enter(.converging, "planning", inputs: outcome.inputs)
@@ -130,8 +131,21 @@ struct NodeRun {
         )
     }
 
+    private func copyAgents(of config: NodeConfig, from store: any StateStore, to node: LiveNode) async throws {
+        let agents = StoredAgents(store: store, layout: ClusterLayout(clusterName: config.clusterName))
+        for agent in config.assets.values where agent.isInStore {
+            let path = NodeInputs.cache.appending(agent.sha256)
+            guard try await node.sourceSHA256(of: path) != agent.sha256 else { continue }
+            do {
+                try await node.write(agents.read(agent), to: path, attributes: FileAttributes(mode: 0o600))
+            } catch {
+                throw Failure(acquiringFrom: store.url, error)
+            }
+        }
+    }
+
     private func download(_ inputs: NodeInputs) async throws {
-        let files = inputs.config.assets.sorted { $0.key < $1.key }.map { name, asset in
+        let files = inputs.config.assets.filter { !$1.isInStore }.sorted { $0.key < $1.key }.map { name, asset in
             RemoteFile(name: name, sha256: asset.sha256, sources: asset.sources, size: asset.size)
         }
         let allowed = inputs.lock.map { lock in

@@ -12,6 +12,7 @@
 /// <cluster>/private/<reader>/<keyset or secret>.json                        sealed to that reader
 /// <cluster>/private/control-plane/machines/addresses.json                   the address of each machine
 /// <cluster>/private/admin/keyring.json                                      only in clusters of older releases
+/// <cluster>/agents/<sha256>/<n>                                             a piece of nodeup or protokube
 /// <cluster>/join/<instance>.json                                            a host's keys, until it has joined
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
@@ -89,6 +90,8 @@ public struct ClusterLayout: Sendable, Equatable {
     }
     /// The ``ChangeMarker``, where control planes can write it.
     public func changeMarker() throws(StoreError) -> StoreKey { try key("etcd", "changed") }
+    /// The pieces of one of the ``StoredAgents``.
+    public func agent(_ sha256: String) throws(StoreError) -> StoreKey { try key("agents", sha256) }
     /// All ``JoinTicket``s.
     public func joinTickets() throws(StoreError) -> StoreKey { try key("join") }
     /// A machine's ``JoinTicket``.

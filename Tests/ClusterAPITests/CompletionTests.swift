@@ -134,7 +134,7 @@ struct ResolvedClusterTests {
         Case(
             path: ["spec", "cloudProvider"],
             value: "aws",
-            line: "spec.cloudProvider: the cloud aws is not supported by this version; supported: local"
+            line: "spec.cloudProvider: the cloud aws is not supported by this version; supported: local, metal"
         ),
         Case(
             path: ["spec", "cloudProvider"],

@@ -215,6 +215,8 @@ struct Bench: World {
     var cloud = TestCloud()
     var fileRepository = RepositoryHTTP()
     var kube = TestKube()
+    var shell: any RemoteShell = TestShell()
+    var agents: [String: [UInt8]] = [:]
     var kubeFailure: String?
     var files: [String: String] = [:]
     var environment = ["KOPS_STATE_STORE": "memory://store/"]
@@ -260,6 +262,8 @@ struct Bench: World {
         guard url == store.url else { throw StoreError.badURL(url, reason: "is not the test's") }
         return store
     }
+
+    func agent(named name: String) -> [UInt8]? { agents[name] }
 
     func cloud(named name: String) -> any Cloud { cloud }
 

@@ -9,10 +9,17 @@ struct RepositoryHTTP: HTTPClient {
     var requests = Bench.Recorder()
     /// The name of a file that somebody has replaced, along with its digest.
     var replaced: String?
+    /// Parts of the paths that it does not have.
+    var lacking: [String] = []
+    /// Files on other servers, by URL.
+    var elsewhere: [String: String] = [:]
 
     func send(_ request: HTTPRequest) throws -> HTTPResponse {
         requests.add(request.url)
-        guard request.url.hasPrefix(Self.url), request.url.hasSuffix(".sha256") else {
+        if let text = elsewhere[request.url] { return HTTPResponse(status: 200, body: Array(text.utf8)) }
+        guard request.url.hasPrefix(Self.url), !lacking.contains(where: { request.url.contains($0) }),
+            request.url.hasSuffix(".sha256")
+        else {
             return HTTPResponse(status: 404)
         }
         // Any digest will do, as long as it differs for each path.

@@ -21,23 +21,29 @@ struct Fixture {
 
     init(_ instance: String = "nodes-1", address: String = "10.0.0.20") async throws {
         let inputs = Self.inputs(instance, address)
-        var machine = FakeMachine()
-        for (name, text) in Self.files { machine.put(text, at: NodeInputs.cache.appending(Self.digest(name))) }
-        machine.repository = Dictionary(
-            uniqueKeysWithValues: ["containerd", "conntrack", "ebtables", "ethtool", "iptables", "socat"].map {
-                ($0, "1")
-            }
-        )
-        machine.units["containerd.service"] = FakeMachine.Unit(vendorDefinition: "[Service]\n")
-        machine.sysctls["net.ipv4.ip_forward"] = "0"
-        machine.sysctls.merge(KernelBuilder.kubeletDefaults) { $1 }
-        let node = FakeNode(machine)
+        let node = FakeNode(Self.machine)
         try await SealedInputs(node: node).write(inputs)
         let report = try await NodeTaskGraph(try NodeGraph.tasks(for: inputs)).converge(on: node, reader: node)
         guard !report.failed else { throw Failure(.permanent, code: "fixture", report.text) }
         await node.forgetEffects()
         self.inputs = inputs
         self.node = node
+    }
+
+    /// The machine before its first run, with the downloads in place.
+    static var machine: FakeMachine {
+        var machine = FakeMachine()
+        for (name, text) in Self.files { machine.put(text, at: NodeInputs.cache.appending(Self.digest(name))) }
+        machine.repository = Dictionary(
+            uniqueKeysWithValues: ["containerd", "conntrack", "ebtables", "ethtool", "iproute2", "iptables", "socat"]
+                .map {
+                    ($0, "1")
+                }
+        )
+        machine.units["containerd.service"] = FakeMachine.Unit(vendorDefinition: "[Service]\n")
+        machine.sysctls["net.ipv4.ip_forward"] = "0"
+        machine.sysctls.merge(KernelBuilder.kubeletDefaults) { $1 }
+        return machine
     }
 
     private static let files = ["kubelet": "program", "cni-plugins": "bin/bridge\tprogram\n"]

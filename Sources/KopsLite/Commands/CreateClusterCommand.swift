@@ -27,8 +27,15 @@ struct CreateClusterCommand: ContextCommand {
     )
     var controlPlaneCount = 1
     @Option(help: "The Kubernetes release, such as \(KubernetesVersion.standard.description).")
-    var kubernetesVersion = KubernetesVersion.standard.description
-    @Option(help: "The URL to download Kubernetes from, with the layout of the official release site.")
+    var kubernetesVersion: String?
+    @Option(help: "The etcd release, such as 3.5.26.")
+    var etcdVersion: String?
+    @Option(
+        help: """
+            The URL to download Kubernetes from, with the layout of the official release site; on bare metal, defaults \
+            to $KOPSLITE_RELEASES, then to that site.
+            """
+    )
     var fileRepository: String?
     @Option(help: "docker or containerd; defaults to docker before Kubernetes 1.24.")
     var containerRuntime: String?
@@ -59,11 +66,12 @@ struct CreateClusterCommand: ContextCommand {
             throw CommandFailure("--dry-run requires an output format", remedy: "pass -o yaml or -o json")
         }
         if output != nil, !dryRun { throw CommandFailure("-o is only valid with --dry-run", remedy: "add --dry-run") }
-        var template = try template(name: name)
+        var template = try template(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
         let repository = try state.repository(in: context)
+        _ = try ResolvedCluster(template.cluster, groups: template.groups, store: repository.store.url)
+        if !dryRun { try state.createDirectory(in: context) }
         template.takenNetworks = try await repository.networks(besides: name)
         let declaration = Declaration(clusterName: name, objects: template.objects)
-        _ = try ResolvedCluster(template.cluster, groups: template.groups, store: repository.store.url)
         if dryRun {
             return try ObjectPrinter(console: context.console).documents(
                 template.objects,
@@ -80,11 +88,14 @@ struct CreateClusterCommand: ContextCommand {
         try await context.update(UpdateRequest(repository: repository, cluster: resolved), isConfirmed: true)
     }
 
-    private func template(name: String) throws -> ClusterTemplate {
+    private func template(name: String, mirror: String?) throws -> ClusterTemplate {
         guard let catalog = CloudCatalog.named(cloud) else {
             let refusal = CloudCatalog.refusal(of: cloud)
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
         }
+        var template = ClusterTemplate(name: name, cloud: catalog)
+        template.useOfficialReleases(from: mirror)
+        let kubernetesVersion = kubernetesVersion ?? template.kubernetesVersion.description
         guard let version = KubernetesVersion(kubernetesVersion) else {
             throw CommandFailure(
                 "--kubernetes-version: \"\(kubernetesVersion)\" is not a release",
@@ -103,13 +114,14 @@ struct CreateClusterCommand: ContextCommand {
                 ClusterCheck.badFileRepository(fileRepository, at: SpecPath("--file-repository")).description
             )
         }
-        var template = ClusterTemplate(name: name, cloud: catalog)
         template.zones = try zones(of: catalog)
         template.nodeCount = try checkedNodeCount()
         template.controlPlaneCount = try checkedControlPlaneCount()
         template.kubernetesVersion = version
         template.containerRuntime = try runtime()
-        template.fileRepository = fileRepository
+        template.fileRepository = fileRepository ?? template.fileRepository
+        // Kubernetes moved to etcd 3.5 with 1.22.
+        template.etcdVersion = etcdVersion ?? (version.minor < 22 ? nil : template.etcdVersion)
         template.preloadImages = preloadImages
         template.chosenNetwork = try chosenNetwork()
         template.apiAddress = apiAddress

@@ -27,6 +27,7 @@ struct CreateCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let file = try DeclarationFile(input.filenames, in: context)
         let declarations = try file.declarations(only: nameOption.name)
+        try state.createDirectory(in: context)
         for declaration in declarations { try await file.check(declaration, in: repository) }
         for declaration in declarations {
             try await context.beginKeyring(for: declaration, in: repository)

@@ -26,6 +26,9 @@ struct StateOption: ParsableArguments {
         )
     }
 
+    /// Only `create` does this: for every other command, a missing directory is a typo or a lost mount.
+    func createDirectory(in context: CommandContext) throws { try (open(in: context) as? FileStore)?.createDirectory() }
+
     func open(in context: CommandContext) throws -> any StateStore {
         let given = state ?? context.world.environment["KOPS_STATE_STORE"] ?? ""
         var url = given

@@ -45,7 +45,7 @@ struct ToolboxPolicy: ContextCommand {
             in: ClusterLayout(clusterName: cluster.name),
             group: known?.group,
             instance: machine,
-            joins: cluster.isMetal
+            isMetal: cluster.isMetal
         )
         guard format != .table else {
             let rows = access.rules.map { rule in

@@ -11,19 +11,15 @@ struct PodNetworkAddon {
     private static let name = "pod-network"
 
     var objects: [JSONValue] {
-        [
-            Manifest.serviceAccount(Self.name),
-            Manifest.clusterRole(
-                "kopslite:pod-network",
-                rules: [Manifest.rule(["nodes"], ["get", "list", "watch"])]
-            ),
-            Manifest.clusterRoleBinding(
-                "kopslite:pod-network",
-                role: "kopslite:pod-network",
-                subject: Manifest.account(Self.name)
-            ),
-            Manifest.daemonSet(Self.name, pod: pod),
+        let role = "kopslite:pod-network"
+        let subject = config.hasPodNetworkImage ? Manifest.account(Self.name) : Manifest.group("system:nodes")
+        let access = [
+            Manifest.clusterRole(role, rules: [Manifest.rule(["nodes"], ["get", "list", "watch"])]),
+            Manifest.clusterRoleBinding(role, role: role, subject: subject),
         ]
+        // `nodeup network` does the pod's work, with kubelet's certificate.
+        guard config.hasPodNetworkImage else { return access }
+        return [Manifest.serviceAccount(Self.name)] + access + [Manifest.daemonSet(Self.name, pod: pod)]
     }
 
     /// Replaces the API server's Service address with its own address.

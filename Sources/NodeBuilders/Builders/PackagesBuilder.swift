@@ -10,7 +10,9 @@ struct PackagesBuilder: NodeBuilder {
     private static let everywhere = ["conntrack", "ebtables", "ethtool", "iptables", "socat"]
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
-        let needed = Self.everywhere + (context.isControlPlane ? ["e2fsprogs"] : [])
+        let needed =
+            Self.everywhere + (context.isControlPlane ? ["e2fsprogs"] : [])
+            + (context.config.hasPodNetworkImage ? [] : ["iproute2"])
         let runtime = context.config.containerRuntime == .docker ? "docker.io" : "containerd"
         let names = Set(needed + context.config.packages).subtracting([runtime]).sorted()
         // kubelet starts without these, so they are installed after the runtime, in a separate transaction. e2fsprogs,

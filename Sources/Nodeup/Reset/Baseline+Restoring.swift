@@ -35,6 +35,10 @@ extension Baseline.Original {
         case .directory(let mode):
             if let now, now.mode != mode { try await node.setAttributes(FileAttributes(mode: mode), of: path) }
         case .file(let digest, let mode, let uid, let gid):
+            // An earlier attempt may have restored it, and deleted the copy.
+            if (try? await node.sha256(of: path)) == digest, now?.mode == mode, now?.uid == uid, now?.gid == gid {
+                return
+            }
             let bytes = try await node.read(Baseline.copies.appending(digest))
             if now?.kind == .symlink { try await node.remove(path) }
             try await node.write(bytes, to: path, attributes: FileAttributes(mode: mode, uid: uid, gid: gid))

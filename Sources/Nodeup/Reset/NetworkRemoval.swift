@@ -8,11 +8,11 @@ struct NetworkRemoval {
     let runner: any CommandRunner
 
     func run() async throws {
-        for link in ["cni0", "kube-ipvs0"] where try await node.status(of: FilePath("/sys/class/net/\(link)")) != nil {
+        for link in [PodNetwork.bridge, "kube-ipvs0"]
+        where try await node.status(of: FilePath("/sys/class/net/\(link)")) != nil {
             try await runner.run(Command("ip", ["link", "delete", link]))
         }
-        // The pod network marks its routes with this protocol.
-        _ = await runner.output("ip", "route", "flush", "proto", "87")
+        _ = await runner.output("ip", "route", "flush", "proto", PodNetwork.routeProtocol)
         // Pods bring their own iptables, which may use another back end than the machine's.
         for tool in ["iptables-nft", "iptables-legacy", "ip6tables-nft", "ip6tables-legacy"] {
             let script = Self.deletions(in: await runner.output("\(tool)-save") ?? "")
@@ -34,7 +34,7 @@ struct NetworkRemoval {
                 chains.append(words[0].dropFirst())
             } else if line.hasPrefix("-A "), words.count > 2, !isOwn(words[1]) {
                 let jumps = ["-j", "-g"].contains(words[words.count - 2]) && isOwn(words[words.count - 1])
-                if jumps || line.contains(#"--comment "kopslite pod-network""#) {
+                if jumps || line.contains("--comment \"\(PodNetwork.comment)\"") {
                     rules.append("-D" + line.dropFirst(2))
                 }
             } else if line == "COMMIT", !(chains.isEmpty && rules.isEmpty) {

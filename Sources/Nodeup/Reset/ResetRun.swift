@@ -173,7 +173,7 @@ struct ResetRun {
 
     private func forget() async throws {
         let record = ListRun.record(of: NodeRun.list(of: baseline.clusterName))
-        for path in NodeFootprint.state + [record, Baseline.path, Baseline.copies, "/run/kopslite"] {
+        for path in NodeFootprint.state + [record, Baseline.copies, "/run/kopslite", Baseline.path] {
             try await node.remove(path)
         }
         for path in [record, Baseline.path] {

@@ -11,16 +11,14 @@ import SystemPackage
 struct AssetMirror {
     /// Where files are downloaded to first, named by digest; cached files are not downloaded again.
     let cache: FilePath
-    let http: any HTTPClient
+    let world: any World
     /// The destination: a directory or a bucket.
     let target: any StateStore
 
     /// Copies missing files, then writes the lock file, whose presence means that the mirror is complete.
     func copy(_ lock: AssetLock, progress: @escaping @Sendable (String) -> Void) async throws {
         // Elsewhere a missing directory is an error, but a new mirror starts without one.
-        if let directory = (target as? FileStore)?.directory {
-            try FileManager.default.createDirectory(atPath: directory.string, withIntermediateDirectories: true)
-        }
+        try (target as? FileStore)?.createDirectory()
         for entry in lock.assets {
             let key = try StoreKey(entry.path)
             let mark = try StoreKey(entry.path + ".sha256")
@@ -30,7 +28,7 @@ struct AssetMirror {
                 progress("\(entry.path)\tunchanged")
                 continue
             }
-            let bytes = try await entry.contents(cache: cache, http: http)
+            let bytes = try await entry.contents(cache: cache, in: world)
             try await target.write(bytes, to: key, when: .always)
             try await target.write(line, to: mark, when: .always)
             progress("\(entry.path)\tcopied, \(bytes.count) bytes")
@@ -56,9 +54,10 @@ struct AssetMirror {
 
 extension AssetLock.Entry {
     /// Downloads and verifies the file, unless the cache has it.
-    func contents(cache: FilePath, http: any HTTPClient) async throws -> [UInt8] {
+    func contents(cache: FilePath, in world: any World) async throws -> [UInt8] {
+        if asset.isInStore { return try installed(in: world) }
         let file = RemoteFile(name: name, sha256: sha256, sources: sources, size: size)
-        let path = try await AssetFetcher(cache: cache, http: http).fetch([file])[sha256]
+        let path = try await AssetFetcher(cache: cache, http: world.http).fetch([file])[sha256]
         guard let path, let bytes = FileManager.default.contents(atPath: path.string) else {
             throw CommandFailure(
                 "\(name) was downloaded, but is missing from \(cache)",
@@ -76,7 +75,7 @@ extension AssetLock {
         of repository: ClusterRepository,
         in world: any World
     ) async throws -> AssetLock {
-        let lock = try await AssetInventory(cluster: cluster, http: world.http).lock()
+        let lock = try await AssetInventory(cluster: cluster, world: world).lock()
         let commands = UpdateCommands(clusterName: cluster.name, leavesMachines: true)
         try await DigestCheck(lock: lock, commands: commands).run(in: repository)
         return lock
@@ -89,7 +88,7 @@ extension AssetLock {
         progress: @escaping @Sendable (String) -> Void
     ) async throws {
         let cache = world.cacheDirectory.appending("downloads")
-        try await AssetMirror(cache: cache, http: world.http, target: world.store(at: url))
+        try await AssetMirror(cache: cache, world: world, target: world.store(at: url))
             .copy(self, progress: progress)
     }
 }

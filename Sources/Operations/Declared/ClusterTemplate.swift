@@ -13,6 +13,7 @@ package struct ClusterTemplate {
     package var nodeCount = 2
     package var controlPlaneCount = 1
     package var kubernetesVersion = KubernetesVersion.standard
+    package var etcdVersion: String?
     package var containerRuntime: ContainerRuntime?
     package var fileRepository: String?
     package var preloadImages: [String] = []
@@ -27,6 +28,14 @@ package struct ClusterTemplate {
         self.name = name
         self.cloud = cloud
         zones = cloud.zones
+    }
+
+    /// Chooses current official releases for a cloud that does not depend on a file repository built on this host.
+    package mutating func useOfficialReleases(from mirror: String?) {
+        guard cloud != .local else { return }
+        fileRepository = mirror ?? "https://dl.k8s.io/release"
+        kubernetesVersion = KubernetesVersion(major: 1, minor: 34, patch: 3)
+        etcdVersion = "3.5.26"
     }
 
     package var cluster: Cluster {
@@ -78,7 +87,11 @@ package struct ClusterTemplate {
     private var etcdClusters: [EtcdClusterSpec] {
         let names = controlPlanes.map(\.name)
         let members = zip(ClusterSpec.memberNames(of: names), names).map { EtcdMemberSpec(name: $0, instanceGroup: $1) }
-        return EtcdClusterConfig.names.map { EtcdClusterSpec(name: $0, members: members) }
+        return EtcdClusterConfig.names.map { name in
+            var etcd = EtcdClusterSpec(name: name, members: members)
+            etcd.version = etcdVersion
+            return etcd
+        }
     }
 
     private func group(_ group: String, _ role: InstanceRole, size: Int, subnets: [String]) -> InstanceGroup {

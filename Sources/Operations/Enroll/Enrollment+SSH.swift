@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
-import HTTP
 import StateStore
 import SystemPackage
 
@@ -64,9 +63,13 @@ extension Enrollment {
                 remedy: "install its package on the machine"
             )
         }
+        if entry.asset.isInStore {
+            return try await StoredAgents(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
+                .read(entry.asset)
+        }
         let scratch = FileManager.default.temporaryDirectory.appendingPathComponent("kopslite-\(UUID())")
         defer { try? FileManager.default.removeItem(at: scratch) }
-        return try await entry.contents(cache: FilePath(scratch.path), http: world.http)
+        return try await entry.contents(cache: FilePath(scratch.path), in: world)
     }
 
     @discardableResult

@@ -141,13 +141,13 @@ package struct Preflight {
     }
 
     private func assetChecks() async -> [Check] {
-        let inventory = AssetInventory(cluster: cluster, http: world.http)
+        let inventory = AssetInventory(cluster: cluster, world: world)
         let lock: AssetLock
         do { lock = try await inventory.lock() } catch {
             return [Check(subject: "file repository", failure: Self.reason(error))]
         }
         var checks: [Check] = []
-        for entry in lock.assets {
+        for entry in lock.assets where !entry.asset.isInStore {
             for source in entry.sources {
                 checks.append(
                     await check("asset \(entry.name) at \(source)") { try await probe(source, size: entry.size) }

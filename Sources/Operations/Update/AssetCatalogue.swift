@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Core
 import NodeBuilders
 
 /// The files that each role downloads for a Kubernetes release.
@@ -15,7 +16,7 @@ struct AssetCatalogue {
     static let agents = "kopslite/linux/amd64"
 
     /// Images that a repository may contain in addition to those of the release site; otherwise they are pulled from a
-    /// registry.
+    /// registry, or nodeup does their work.
     static let optionalImages = ["pause", "pod-network", "kube-dns"]
 
     /// The files that machines of a role require.
@@ -28,7 +29,7 @@ struct AssetCatalogue {
     }
 
     func agent(_ name: String) -> AssetResolver.Request {
-        AssetResolver.Request(name: name, path: "\(Self.agents)/\(name)")
+        AssetResolver.Request(name: name, path: "\(Self.agents)/\(name)", origin: .installation)
     }
 
     private var folder: String { "v\(release.version)/bin/linux/amd64" }
@@ -42,17 +43,24 @@ struct AssetCatalogue {
     }
 
     private var cni: AssetResolver.Request {
-        let version = Self.cniVersion
+        let file = "v\(Self.cniVersion)/cni-plugins-linux-amd64-v\(Self.cniVersion).tgz"
+        let url = "https://github.com/containernetworking/plugins/releases/download/\(file)"
         return AssetResolver.Request(
             name: "cni-plugins",
-            path: "binaries/cni-plugins/v\(version)/cni-plugins-linux-amd64-v\(version).tgz"
+            path: "binaries/cni-plugins/\(file)",
+            origin: .project(url: url, digests: url + ".sha256")
         )
     }
 
     private var etcd: AssetResolver.Request {
-        AssetResolver.Request(
+        let file = "etcd-v\(etcdVersion)-linux-amd64.tar.gz"
+        let release = "https://github.com/etcd-io/etcd/releases/download/v\(etcdVersion)"
+        // Earlier official archives lack an etcdutl that can restore backups.
+        let isComplete = EtcdVersion(etcdVersion).map { ($0.minor, $0.patch) >= (5, 10) } ?? false
+        return AssetResolver.Request(
             name: "etcd",
-            path: "binaries/etcd/v\(etcdVersion)/etcd-v\(etcdVersion)-linux-amd64.tar.gz"
+            path: "binaries/etcd/v\(etcdVersion)/\(file)",
+            origin: isComplete ? .project(url: "\(release)/\(file)", digests: "\(release)/SHA256SUMS") : nil
         )
     }
 }

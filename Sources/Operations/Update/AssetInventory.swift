@@ -4,11 +4,12 @@ import Core
 import Foundation
 import HTTP
 import NodeBuilders
+import StateStore
 
 /// Every file that a cluster's machines download, as found in its file repository.
 struct AssetInventory {
     let cluster: ResolvedCluster
-    let http: any HTTPClient
+    let world: any World
 
     /// The cluster annotation with the images to load on every worker, comma-separated.
     static let preloadAnnotation = "kopslite.io/preload-images"
@@ -24,13 +25,14 @@ struct AssetInventory {
             release: try KubernetesRelease(cluster.kubernetesVersion.description),
             etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
         )
-        let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: http)
-        var entries: [String: AssetLock.Entry] = [:]
-        for role in Set(cluster.groups.map(\.spec.role.role)).sorted(by: { $0.rawValue < $1.rawValue }) {
+        let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)
+        let roles = Set(cluster.groups.map(\.spec.role.role)).sorted { $0.rawValue < $1.rawValue }
+        var entries = try await resolve(
+            roles.flatMap(catalogue.requests) + [catalogue.agent(Self.agent)],
+            with: resolver
+        )
+        for role in roles {
             let required = catalogue.requests(for: role)
-            for request in required where entries[request.name] == nil {
-                entries[request.name] = try await resolver.resolve(request)
-            }
             // If a name occurs twice, a required file takes precedence over an optional image.
             let images =
                 try resolver.lockedImages(AssetCatalogue.optionalImages)
@@ -38,7 +40,6 @@ struct AssetInventory {
             for image in images where entries[image.name] == nil { entries[image.name] = image }
             for name in Set(required.map(\.name) + images.map(\.name)) { entries[name]?.roles.append(role) }
         }
-        entries[Self.agent] = try await resolver.resolve(catalogue.agent(Self.agent))
         let images = Set(entries.values.compactMap(\.image))
         if let hidden = cluster.groups.flatMap({ preloaded(on: $0.spec.role.role) }).first(where: {
             !images.contains($0)
@@ -51,6 +52,67 @@ struct AssetInventory {
             )
         }
         return AssetLock(assets: entries.values.sorted { $0.name < $1.name })
+    }
+
+    /// Finds files by name, and tells of all that are missing at once.
+    private func resolve(
+        _ requests: [AssetResolver.Request],
+        with resolver: AssetResolver
+    ) async throws -> [String: AssetLock.Entry] {
+        var entries: [String: AssetLock.Entry] = [:]
+        var missing: [AssetResolver.Request] = []
+        for request in requests where entries[request.name] == nil && !missing.contains(request) {
+            var entry = try await resolver.resolve(request)
+            if entry == nil { entry = try await fromOrigin(request, resolver) }
+            if let entry { entries[request.name] = entry } else { missing.append(request) }
+        }
+        guard missing.isEmpty else {
+            throw Failure(
+                .permanent,
+                code: "asset-unknown",
+                "\(resolver.base) lacks these files, or their .sha256: \(missing.map(\.path).sorted().joined(separator: ", "))",
+                hint: Set(missing.map(remedy)).sorted().joined(separator: "; ")
+            )
+        }
+        return entries
+    }
+
+    private func fromOrigin(
+        _ request: AssetResolver.Request,
+        _ resolver: AssetResolver
+    ) async throws -> AssetLock.Entry? {
+        func entry(_ sha256: String, size: Int64? = nil, at source: String) -> AssetLock.Entry {
+            AssetLock.Entry(
+                name: request.name,
+                sha256: sha256,
+                size: size,
+                path: request.path,
+                sources: [source],
+                roles: []
+            )
+        }
+        switch request.origin {
+        case .project(let url, let digests) where cluster.cluster.spec.assets?.sealed != true:
+            return (try? await resolver.digest(of: request.path, at: digests)).map { entry($0, at: url) }
+        // User-data cannot read the store.
+        case .installation where cluster.isMetal:
+            return try world.agent(named: request.name).map {
+                entry($0.sha256, size: Int64($0.count), at: StoredAgents.source)
+            }
+        default: return nil
+        }
+    }
+
+    private func remedy(for request: AssetResolver.Request) -> String {
+        switch request.origin {
+        case .project(let url, _): "copy \(url) there, which could not be used directly"
+        case .installation:
+            cluster.isMetal ? "install nodeup and protokube next to this program" : "copy nodeup and protokube there"
+        case nil where request.name == "etcd":
+            "choose etcd 3.5.10 or later in spec.etcdClusters, whose official archives will do"
+        case nil:
+            "check --kubernetes-version and --file-repository, which must have the layout of the official release site"
+        }
     }
 
     /// The URLs of the file repository and its mirrors, without trailing slashes.

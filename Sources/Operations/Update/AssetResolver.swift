@@ -31,6 +31,15 @@ struct AssetResolver {
         var path: String
         /// The image reference in an image archive.
         var image: String?
+        /// Where the file comes from if the repository lacks it.
+        var origin: Origin?
+    }
+
+    enum Origin: Equatable {
+        /// The releases of its own project, with a list in the format of sha256sum(1).
+        case project(url: String, digests: String)
+        /// The files that came with the CLI.
+        case installation
     }
 
     /// An entry of a repository's lock file.
@@ -43,13 +52,14 @@ struct AssetResolver {
         var image: String?
     }
 
-    /// Finds a file by its path.
-    ///
-    /// - Throws: ``Failure`` `asset-unknown` if the repository lacks it.
-    func resolve(_ request: Request) async throws -> AssetLock.Entry {
+    /// Finds a file by its path; `nil` if the repository lacks it.
+    func resolve(_ request: Request) async throws -> AssetLock.Entry? {
         let found = locked.first { $0.path == request.path }
-        let sha256 = if let found { found.sha256 } else { try await digest(of: request.path) }
-        return entry(request.name, request.path, sha256: sha256, size: found?.size, image: request.image)
+        let sha256 =
+            if let found { found.sha256 } else {
+                try await digest(of: request.path, at: "\(base)/\(request.path).sha256")
+            }
+        return sha256.map { entry(request.name, request.path, sha256: $0, size: found?.size, image: request.image) }
     }
 
     /// Image archives that only a lock file lists, such as those of add-ons; missing ones are pulled from a registry.
@@ -91,27 +101,18 @@ struct AssetResolver {
         )
     }
 
-    /// The digest in the `.sha256` file next to a file.
-    private func digest(of path: String) async throws -> String {
-        let failure = { (reason: String) in
-            Failure(
-                .permanent,
-                code: "asset-unknown",
-                "\(base)/\(path).sha256 \(reason)",
-                hint:
-                    "check --kubernetes-version and --file-repository, which must have the layout of the official"
-                    + " release site"
-            )
-        }
-        guard let bytes = try await read(path + ".sha256") else { throw failure("does not exist") }
-        let digest = String(decoding: bytes, as: UTF8.self).prefix { $0.isHexDigit }.lowercased()
-        guard digest.count == 64 else { throw failure("does not contain a SHA-256 digest") }
-        return digest
+    /// A file's digest from a list, or from a single line; `nil` if there is none.
+    func digest(of path: String, at url: String) async throws -> String? {
+        let lines = String(decoding: try await read(url) ?? [], as: UTF8.self).split(whereSeparator: \.isNewline)
+        let name = path.split(separator: "/").last ?? ""
+        let line = lines.count == 1 ? lines.first : lines.first { $0.hasSuffix(name) }
+        let digest = line?.prefix(while: \.isHexDigit).lowercased()
+        return digest?.isSHA256 == true ? digest : nil
     }
 
     private func lockEntries() async throws -> [LockEntry] {
         struct Lock: Decodable { var assets: [LockEntry] }
-        guard let bytes = try await read(AssetLock.objectName) else { return [] }
+        guard let bytes = try await read("\(base)/\(AssetLock.objectName)") else { return [] }
         do {
             return try JSONDecoder().decode(Lock.self, from: Data(bytes)).assets
         } catch {
@@ -125,12 +126,12 @@ struct AssetResolver {
         }
     }
 
-    /// A small file in the repository; `nil` if it does not exist.
-    private func read(_ path: String) async throws -> [UInt8]? {
-        if let url = URL(string: base), url.isFileURL {
-            return FileManager.default.contents(atPath: url.path + "/" + path).map { [UInt8]($0) }
+    /// A small file; `nil` if it does not exist.
+    private func read(_ url: String) async throws -> [UInt8]? {
+        if let file = URL(string: url), file.isFileURL {
+            return FileManager.default.contents(atPath: file.path).map { [UInt8]($0) }
         }
-        let response = try await http.send(HTTPRequest(url: "\(base)/\(path)", decompresses: true))
+        let response = try await http.send(HTTPRequest(url: url, decompresses: true))
         switch response.status {
         case 200: return response.body
         case 404, 403: return nil
@@ -138,7 +139,7 @@ struct AssetResolver {
             throw Failure(
                 .transient,
                 code: "repository-unavailable",
-                "\(base)/\(path) returned HTTP status \(response.status)",
+                "\(url) returned HTTP status \(response.status)",
                 hint: "try again, or use another --file-repository"
             )
         }

@@ -50,6 +50,7 @@ public struct ClusterUpdate: Sendable {
             changes.append(ResourceChange(.modify, "declaration"))
         }
         changes += request.past?.losses ?? []
+        changes += try await agentChanges(for: lock)
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
         let removal = try await checkedRemoval(of: found?.inventory.machines ?? [])
         try await refuseEncryptionBesideOlderMachines()
@@ -83,6 +84,7 @@ public struct ClusterUpdate: Sendable {
         let keyring = try await provision.create()
         let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
         let desired = plan.missing.isEmpty ? plan.desired : try await desired(declared, plan.lock, keyring)
+        try await uploadAgents(of: plan, progress: progress)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
         if request.acceptsRollback {
@@ -110,7 +112,7 @@ public struct ClusterUpdate: Sendable {
         { try await world.kubeAPI(of: cluster, in: repository) }
     }
     var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
-    private var assets: AssetInventory { AssetInventory(cluster: cluster, http: world.http) }
+    private var assets: AssetInventory { AssetInventory(cluster: cluster, world: world) }
     private var provision: Provision {
         Provision(repository: repository, cluster: cluster, now: now)
     }

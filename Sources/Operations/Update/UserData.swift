@@ -27,15 +27,15 @@ enum UserData {
         )
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        var text = String(decoding: PackageResources.user_data_sh, as: UTF8.self)
-        for (name, value) in [
+        let values = [
             "BOOT_CONFIG": String(decoding: try encoder.encode(boot), as: UTF8.self),
             "NODEUP_SHA256": nodeup.sha256,
             "NODEUP_SOURCES": nodeup.sources.map(\.shellQuoted).joined(separator: " "),
             "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
-        ] {
-            text = text.replacingOccurrences(of: "{{\(name)}}", with: value)
+        ]
+        // In one pass, so that no value is taken for a placeholder.
+        return String(decoding: PackageResources.user_data_sh, as: UTF8.self).replacing(/\{\{(\w+)\}\}/) {
+            values[String($0.1)] ?? ""
         }
-        return text
     }
 }

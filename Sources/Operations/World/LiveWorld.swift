@@ -50,6 +50,12 @@ public struct LiveWorld: World {
         return try openStore(url, context: context)
     }
 
+    /// The file of that name next to this program.
+    public func agent(named name: String) throws -> [UInt8]? {
+        let program = FilePath(try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
+        return try PrivateFile(program.removingLastComponent().appending(name).string).read()
+    }
+
     /// One of the supported clouds.
     public func cloud(named name: String) throws -> any Cloud {
         guard name == "local" else {

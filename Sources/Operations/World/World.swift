@@ -26,6 +26,8 @@ public protocol World: Sendable {
 
     /// Opens the store at a URL with a machine's credentials file, or with the operator's credentials for `nil`.
     func store(at url: String, credentialsFile: String?) throws -> any StateStore
+    /// nodeup or protokube as it was installed along with this program; `nil` if it was not.
+    func agent(named name: String) throws -> [UInt8]?
     /// The cloud with the given name, other than bare metal.
     func cloud(named name: String) throws -> any Cloud
     /// A cluster's API server, accessed as an administrator.

@@ -58,13 +58,13 @@ public struct StoreAccess: Sendable, Equatable {
     ///   - layout: The cluster they belong to.
     ///   - group: The machines' instance group; `nil` for the whole role.
     ///   - instance: A single machine; `nil` for the whole role.
-    ///   - joins: Whether the machines join with a ``JoinDocument``.
+    ///   - isMetal: Whether the machines join with a ``JoinDocument``, and may need ``StoredAgents``.
     public init(
         of role: InstanceRole,
         in layout: ClusterLayout,
         group: String? = nil,
         instance: String? = nil,
-        joins: Bool = false
+        isMetal: Bool = false
     ) {
         let cluster = layout.clusterName
         func rule(_ verbs: [Verb], _ pattern: String..., for purpose: String) -> Rule {
@@ -78,7 +78,8 @@ public struct StoreAccess: Sendable, Equatable {
             rule([.read], "generations", "*", "objects", "assets.lock.json", for: "the files that may be downloaded"),
             rule([.write], "status", instance ?? "*", "**", for: "the machine's status reports"),
         ]
-        if joins {
+        if isMetal {
+            rules.append(rule([.read], "agents", "**", for: "nodeup and protokube"))
             rules.append(
                 rule([.read, .write], "join", instance.map { "\($0).json" } ?? "*", for: "the machine's keys, once")
             )

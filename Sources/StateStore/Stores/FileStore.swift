@@ -32,6 +32,11 @@ public struct FileStore: StateStore {
         self.clock = clock
     }
 
+    /// Creates the store's directory if it does not exist.
+    public func createDirectory() throws {
+        try reporting(StoreKey(parts: [])) { try StoreDirectory.makeRoot(directory) }
+    }
+
     /// An object's bytes and version; `nil` if it does not exist.
     public func read(_ key: StoreKey) async throws -> StoredObject? {
         let place = try Place(key)

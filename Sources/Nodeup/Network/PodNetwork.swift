@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import NodeBuilders
+import NodeOS
+import NodeTasks
+import SystemPackage
+
+/// A bridge for this machine's pods, and a route to those of every other node on the same link.
+struct PodNetwork {
+    static let bridge = "cni0"
+    /// Marks the routes; no routing daemon uses this number.
+    static let routeProtocol = "87"
+    /// Marks the firewall rules.
+    static let comment = "kopslite pod-network"
+
+    let node: any NodeWriter
+    let runner: any CommandRunner
+    /// The addresses of all pods.
+    let pods: IPv4CIDR
+
+    /// Sets up whatever is missing; a node that cannot be reached does not hold up the others.
+    func converge(_ routes: PodRoutes) async throws {
+        guard let own = routes.own else {
+            throw Failure(.waiting, code: "pod-cidr-missing", "this node has no spec.podCIDR yet")
+        }
+        try await rule("nat", ["POSTROUTING", "-s", "\(own)", "!", "-d", "\(pods)"], "MASQUERADE")
+        for side in ["-s", "-d"] { try await rule("filter", ["FORWARD", side, "\(pods)"], "ACCEPT") }
+        let file = NodePaths.cniConfiguration.appending("10-kopslite.conflist")
+        try await FileTask(file, content: .bytes(configuration(own).encoded()), attributes: Attributes(mode: 0o600))
+            .converge(on: node)
+        try await route(routes.others)
+    }
+
+    /// - Source: the CNI plugins `bridge`, `host-local` and `portmap`, v1.1.1.
+    private func configuration(_ own: IPv4CIDR) -> JSONValue {
+        let addresses: JSONValue = [
+            "type": "host-local", "ranges": [[["subnet": .string("\(own)")]]], "routes": [["dst": "0.0.0.0/0"]],
+        ]
+        let bridge: JSONValue = [
+            "type": "bridge", "bridge": .string(Self.bridge), "isGateway": true, "hairpinMode": true, "ipam": addresses,
+        ]
+        let ports: JSONValue = ["type": "portmap", "capabilities": ["portMappings": true]]
+        return ["cniVersion": "0.4.0", "name": "kopslite", "plugins": [bridge, ports]]
+    }
+
+    private func rule(_ table: String, _ match: [String], _ target: String) async throws {
+        func command(_ verb: String) -> Command {
+            Command(
+                "iptables",
+                ["--wait=5", "-t", table, verb] + match + ["-m", "comment", "--comment", Self.comment, "-j", target]
+            )
+        }
+        if try await runner.result(of: command("--check")).code != 0 { try await runner.run(command("--append")) }
+    }
+
+    private func route(_ others: [IPv4CIDR: IPv4Address]) async throws {
+        func ip(_ words: [String]) async throws -> String {
+            try await runner.run(
+                Command("ip", ["route"] + words + ["proto", Self.routeProtocol]),
+                failing: "pod-route-failed",
+                hint: "all nodes have to be on the same link"
+            )
+        }
+        let wanted = others.sorted { $0.key < $1.key }.map { ["\($0)", "via", "\($1)"] }
+        let found = try await ip(["show"]).table.map { Array($0.prefix(3)) }
+        var failure: (any Error)?
+        for change in found.filter({ !wanted.contains($0) }).map({ ["delete"] + $0 })
+            + wanted.filter({ !found.contains($0) }).map({ ["replace"] + $0 })
+        {
+            do { _ = try await ip(change) } catch { failure = error }
+        }
+        if let failure { throw failure }
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import ClusterAPI
+import Core
+import StateStore
+
+/// Puts the agents that came with the CLI into the store.
+extension ClusterUpdate {
+    private var agents: StoredAgents { StoredAgents(store: store, layout: layout) }
+
+    func agentChanges(for lock: AssetLock) async throws -> [ResourceChange] {
+        var changes: [ResourceChange] = []
+        for entry in lock.assets where entry.asset.isInStore {
+            if try await !agents.contains(entry.asset) { changes.append(entry.upload) }
+        }
+        return changes
+    }
+
+    func uploadAgents(of plan: UpdatePlan, progress: (String) -> Void) async throws {
+        for entry in plan.lock.assets where plan.changes.contains(entry.upload) {
+            try await agents.write(entry.installed(in: world), of: entry.asset)
+            progress(entry.upload.description)
+        }
+    }
+}
+
+extension AssetLock.Entry {
+    fileprivate var upload: ResourceChange { ResourceChange(.create, "agent", name) }
+
+    /// The agent that came with the CLI, which has to be this very file.
+    func installed(in world: any World) throws -> [UInt8] {
+        guard let bytes = try world.agent(named: name), bytes.sha256 == sha256 else {
+            throw CommandFailure(
+                "there is no \(name) with the SHA-256 \(sha256) next to this program",
+                remedy: "install that release"
+            )
+        }
+        return bytes
+    }
+}

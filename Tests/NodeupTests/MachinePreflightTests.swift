@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import NodeTesting
+import SystemPackage
+import Testing
+
+@testable import Nodeup
+
+@Suite("preflight on the machine") struct MachinePreflightTests {
+    private func findings(_ files: [FilePath: String], _ answers: [String: String?]) async throws -> [Finding] {
+        var machine = FakeMachine()
+        for (path, text) in files { machine.put(text, at: path) }
+        let node = FakeNode(machine)
+        let found = try await MachinePreflight(node: node, runner: TestPrograms(answers), role: .controlPlane)
+            .findings()
+        #expect(await node.effects.isEmpty)
+        return found
+    }
+
+    @Test("a fit machine has no findings")
+    func fit() async throws {
+        let files: [FilePath: String] = [
+            "/etc/os-release": "ID=ubuntu\nVERSION_ID=\"24.04\"\n", "/run/systemd/system/x": "", "/usr/bin/nodeup": "",
+            "/proc/meminfo": "MemTotal: 2000000 kB\n", "/proc/swaps": "Filename Type\n",
+            "/etc/fstab": "#/swap none swap sw 0 0\n", "/var/lib/kubelet/lost+found/x": "",
+            "/proc/cgroups": "cpu 1 1 1\ncpuset 2 1 1\nmemory 3 1 1\npids 4 1 1\n",
+            "/proc/net/tcp": "0: 0200000A:01BB 0300000A:9000 01\n",
+        ]
+        #expect(try await findings(files, ["df": "Avail\n9000\n", "timedatectl": "yes\n"]) == [])
+    }
+
+    @Test("everything that is wrong is found at once, and only what destroys nothing can be ignored")
+    func unfit() async throws {
+        let files: [FilePath: String] = [
+            "/etc/os-release": "ID=debian\nVERSION_ID=11\n", "/run/systemd/system/x": "",
+            "/proc/meminfo": "MemTotal: 1000000 kB\n", "/etc/fstab": "/swap none swap sw 0 0\n",
+            "/proc/cgroups": "cpu 1 1 1\ncpuset 2 1 1\nmemory 3 1 0\npids 4 1 1\n",
+            "/proc/net/tcp6": "0: 00000000:01BB 00000000:0000 0A\n", "/var/lib/rancher/k3s/x": "",
+        ]
+        let found = try await findings(files, ["df": "Avail\n900\n", "modprobe": nil, "iptables": "-P INPUT DROP\n"])
+        let codes = [
+            "distribution-unsupported", "nodeup-not-installed", "memory-low", "disk-low", "cgroups-missing",
+            "swap-enabled",
+            "kernel-modules-missing", "clock-unsynchronized", "ports-in-use", "other-kubernetes", "firewall-active",
+        ]
+        #expect(found.map(\.code) == codes)
+        #expect(throws: Failure.self) { try found.require(ignoring: codes) { _ in } }
+        try found.filter { $0.code != "other-kubernetes" }.require(ignoring: codes) { _ in }
+    }
+
+    @Test("pods do not get systemd-resolved's stub as their name server")
+    func resolver() async throws {
+        var machine = FakeMachine()
+        #expect(try await NodeFactsProbe.observe(FakeNode(machine)).resolverFile == nil)
+        machine.put("nameserver 127.0.0.53\n", at: "/etc/resolv.conf")
+        #expect(try await NodeFactsProbe.observe(FakeNode(machine)).resolverFile == "/run/systemd/resolve/resolv.conf")
+    }
+}
