@@ -23,7 +23,16 @@ func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Re
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, resources: resources, swiftSettings: strict)
+    .executableTarget(
+        name: name,
+        dependencies: dependencies,
+        resources: resources,
+        swiftSettings: strict,
+        // Makes the programs smaller; packaging/README.md says how.
+        linkerSettings: [
+            .unsafeFlags(["-ld-path=\(Context.packageDirectory)/packaging/linker"], .when(configuration: .release))
+        ]
+    )
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
