@@ -10,7 +10,7 @@ STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
 RELEASE := -c release --static-swift-stdlib -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
 
-.PHONY: build release deb test test-build test-servers unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
+.PHONY: build release deb apt-repo test test-packages test-build test-servers unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
 	swift build $(STRICT)
@@ -21,7 +21,13 @@ release: prerequisites
 	@packaging/publish .build/release $(KOPSLITE_CACHE)/assets
 
 deb: release
+	@rm -rf .build/dist
 	@packaging/deb/build .build/release .build/dist
+	@packaging/tarball .build/release .build/dist
+	@packaging/sbom Package.resolved .build/dist/*
+
+apt-repo: deb
+	@packaging/apt-repo .build/dist
 
 assets: prerequisites
 	@packaging/assets/build
@@ -29,7 +35,7 @@ assets: prerequisites
 # Downloads and long stretches of the builds use one core at most, so they run side by side. The tests then have the machine.
 test: prerequisites
 	@$(MAKE) --no-print-directory --jobs 2 check test-build test-servers assets
-	@$(MAKE) --no-print-directory unit rules e2e
+	@$(MAKE) --no-print-directory unit rules test-packages e2e
 
 test-build: prerequisites
 	swift build --build-tests $(STRICT)
@@ -39,6 +45,9 @@ test-servers: prerequisites
 
 unit: test-servers test-build
 	swift test --skip-build --experimental-maximum-parallelization-width 4
+
+test-packages: release
+	@Tests/packaging/run
 
 e2e: release assets
 	@Tests/e2e/run
@@ -50,7 +59,7 @@ rules: release
 
 # Every test in full, and a cluster's two years in an hour, with somebody writing all the while.
 soak: release assets
-	TEST_THOROUGH=1 $(MAKE) unit
+	TEST_THOROUGH=1 $(MAKE) unit test-packages
 	@TEST_THOROUGH=1 Tests/e2e/run
 	@Tests/e2e/run --soak
 
