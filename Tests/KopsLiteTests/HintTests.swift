@@ -26,6 +26,15 @@ import Testing
         }
     }()
 
+    /// The commands in the guides that are meant to be copied, unlike the synopses in others.
+    static let examples: [Hint] = ["README.md", "docs/bare-metal.md", "docs/troubleshooting.md"].flatMap { name in
+        let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../\(name)").standardized
+        return ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n")
+            .filter { $0.hasPrefix("kopslite ") }.map {
+                Hint(file: name, line: String($0.dropFirst(9).prefix { $0 != ">" }))
+            }
+    }
+
     /// The commands in a source file's string literals.
     static func commands(in source: String) -> [String] {
         let lines = source.split(separator: "\n").filter { !$0.trimmingCharacters(in: .whitespaces).hasPrefix("//") }
@@ -55,12 +64,12 @@ import Testing
 
     @Test("commands are found, even if their literals are split")
     func found() {
-        #expect(Self.hints.count > 30)
+        #expect(Self.hints.count > 30 && Self.examples.count > 10)
         let source = #"hint: "see it: kopslite get keypairs \(name(of: "a"))" + " --state \(url); then" // kopslite x"#
         #expect(Self.commands(in: source) == ["get keypairs 1 --state 1"])
     }
 
-    @Test("each command is valid, and names its cluster if it needs one", arguments: hints)
+    @Test("each command is valid, and names its cluster if it needs one", arguments: hints + examples)
     func understood(hint: Hint) async {
         let result = await Bench().run(hint.line)
         for complaint in [
