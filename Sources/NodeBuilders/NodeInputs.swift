@@ -71,6 +71,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     public var conntrackWritable: Bool
     /// The file with the name servers for pods, if `/etc/resolv.conf` names a stub that they cannot reach.
     public var resolverFile: String?
+    /// Whether root has a kubeconfig file of its own, which is then left alone; `nil` means no.
+    public var hasOwnKubeconfig: Bool?
 
     /// Makes facts from their parts.
     public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {

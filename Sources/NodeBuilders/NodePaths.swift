@@ -34,6 +34,8 @@ public enum NodePaths {
     /// The administrator's kubeconfig on a control-plane machine.
     public static let adminKubeconfig: FilePath = "/etc/kubernetes/admin.conf"
 
+    /// Where root's kubectl looks.
+    package static let rootKubeconfig: FilePath = "/root/.kube/config"
     /// kubelet's current client certificate with its key.
     package static let kubeletIdentity = kubeletCertificates.appending("kubelet-client-current.pem")
 

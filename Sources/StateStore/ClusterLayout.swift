@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
 
 /// Where everything is in a store; no other type knows.
 ///
@@ -13,7 +14,7 @@
 /// <cluster>/private/control-plane/machines/addresses.json                   the address of each machine
 /// <cluster>/private/admin/keyring.json                                      only in clusters of older releases
 /// <cluster>/agents/<sha256>/<n>                                             a piece of nodeup or protokube
-/// <cluster>/join/<instance>.json                                            a host's keys, until it has joined
+/// <cluster>/join/<role>/<instance>.json                                     a host's keys, until it has joined
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
 /// <cluster>/discovery/api.json                                              where the API servers answer
@@ -95,7 +96,9 @@ public struct ClusterLayout: Sendable, Equatable {
     /// All ``JoinTicket``s.
     public func joinTickets() throws(StoreError) -> StoreKey { try key("join") }
     /// A machine's ``JoinTicket``.
-    public func joinTicket(of instance: String) throws(StoreError) -> StoreKey { try key("join", instance + ".json") }
+    public func joinTicket(of instance: String, as role: InstanceRole) throws(StoreError) -> StoreKey {
+        try key("join", role.rawValue, instance + ".json")
+    }
     /// The reports of all machines.
     public func statuses() throws(StoreError) -> StoreKey { try key("status") }
     /// An agent's report.

@@ -30,7 +30,7 @@ public struct MetalCloud: MachineControl {
         func plan(_ desired: DesiredCloud) async throws -> [ResourceChange] {
             let layout = ClusterLayout(clusterName: desired.clusterName)
             let tickets = try await JoinTicket.expired(in: cloud.store, layout, now: cloud.now)
-                .map { ResourceChange(.delete, "join ticket", $0, details: ["expired without being used"]) }
+                .map { ResourceChange(.delete, "\($0)", details: ["expired without being used"]) }
             let machines = inventory.machines
                 .filter { !desired.groups.contains($0.instanceGroup) && !desired.retained.contains($0.name) }
                 .map {
@@ -71,7 +71,7 @@ public struct MetalCloud: MachineControl {
             if change.kind == "machine" {
                 try await deleteMachine(change.name, of: cluster)
             } else {
-                try await withdrawTicket(of: change.name, in: cluster)
+                try await store.remove(StoreKey(change.resource), when: .always)
             }
             progress(change)
         }
@@ -82,7 +82,10 @@ public struct MetalCloud: MachineControl {
 
     /// Takes a machine off the list, and makes its join document useless.
     public func deleteMachine(_ machine: String, of clusterName: String) async throws {
-        try await withdrawTicket(of: machine, in: clusterName)
+        let layout = ClusterLayout(clusterName: clusterName)
+        for role in InstanceRole.allCases {
+            try await store.remove(layout.joinTicket(of: machine, as: role), when: .always)
+        }
         try await list(of: clusterName).changeHosts { $0.removeAll { $0.name == machine } }
     }
 
@@ -110,10 +113,6 @@ public struct MetalCloud: MachineControl {
             "there is no access to the \(part) of the bare-metal machine \(machine)",
             hint: "use its management controller"
         )
-    }
-
-    private func withdrawTicket(of machine: String, in cluster: String) async throws {
-        try await store.remove(ClusterLayout(clusterName: cluster).joinTicket(of: machine), when: .always)
     }
 
     private func list(of cluster: String) -> MachineAddresses {

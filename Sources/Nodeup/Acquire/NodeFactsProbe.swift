@@ -17,6 +17,7 @@ enum NodeFactsProbe {
         if await node.table("/etc/resolv.conf").contains(["nameserver", "127.0.0.53"]) {
             facts.resolverFile = "/run/systemd/resolve/resolv.conf"
         }
+        if try await node.status(of: NodePaths.rootKubeconfig)?.kind == .regular { facts.hasOwnKubeconfig = true }
         return facts
     }
 

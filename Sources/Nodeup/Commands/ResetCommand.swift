@@ -33,6 +33,7 @@ struct ResetCommand: AsyncParsableCommand {
         for step in preview.agents { try await step.apply() }
         let lock = try RunLock.acquire(below: "/")
         defer { lock.release() }
+        try await PodRemoval(node: LiveNode(), runner: SubprocessRunner()).startRuntimes()
         let run = try await plan()
         for step in run.steps {
             if let text = step.text { Console.print(text) }

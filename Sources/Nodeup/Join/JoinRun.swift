@@ -36,7 +36,7 @@ struct JoinRun {
             return try await boot.configuration(in: store, after: nil, now: now).config
         }
         let preflight = MachinePreflight(node: node, runner: runner, role: config.role)
-        return try await preflight.findings() + preflight.findings(for: config, volumes: document.volumes)
+        return try await preflight.findings() + preflight.findings(for: config, volumes: document.volumes, in: store)
     }
 
     /// Uses up the document, and sets the machine up for nodeup.service without starting it.

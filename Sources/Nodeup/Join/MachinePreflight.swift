@@ -17,7 +17,7 @@ struct MachinePreflight {
         var found = try await [distribution(), systemd(), memory(), disk(), controlGroups(facts.cgroupVersion)]
         // In a container, these are its host's business.
         if !facts.isContainer { found += try await [swap(), kernelModules(), clock()] }
-        found += try await [ports(), oldKubernetes(), runtime(), firewall()]
+        found += try await [ports(), oldKubernetes(), runtime(), rivalPackages(), firewall()]
         return found.compactMap(\.self)
     }
 
@@ -156,6 +156,18 @@ struct MachinePreflight {
             code: "runtime-in-use",
             "nodeup would replace the configuration of a running container runtime and restart it",
             hint: "stop it if its containers can do without their network; nodeup reset restores the configuration"
+        )
+    }
+
+    private func rivalPackages() async -> Finding? {
+        var rivals: [String] = []
+        for name in ["containerd.io", "docker-ce"] where (try? await node.package(named: name)) != nil {
+            rivals.append(name)
+        }
+        return rivals.finding(
+            code: "runtime-conflict",
+            "packages conflict with the distribution's container runtime",
+            hint: "remove them"
         )
     }
 

@@ -47,12 +47,18 @@ struct Baseline: Codable, Equatable {
     private(set) var packages: Set<String> = []
     /// All packages at the start of a run that installs some and has not ended yet.
     private var packagesBefore: Set<String>?
+    private var declaredPackages: Set<String> = []
+
+    /// Whether a container runtime had data, which purging the package of another would delete.
+    var hadContainers: Bool { ["/var/lib/containerd", "/var/lib/docker"].contains { paths[$0]?.isExclusive != true } }
 
     /// Notes what no task will announce.
     init(of node: any NodeWriter, joining cluster: String, volumes: [AnnouncedVolume]) async throws {
         clusterName = cluster
         self.volumes = volumes
-        for path in NodeFootprint.directories {
+        for named in NodeFootprint.directories {
+            // It may be a link to another disk; a runtime's package would not leave that in place.
+            let path = NodeFootprint.runtimeDirectories.contains(named) ? named : try await node.resolve(named)
             try await note(path, on: node)
             if case .directory = paths[path.string], try await node.contents(of: path).isEmpty {
                 paths[path.string] = .emptyDirectory
@@ -112,8 +118,9 @@ struct Baseline: Codable, Equatable {
             case let service as ServiceTask: try await note(unit: service.name, on: node)
             case let setting as SysctlTask where sysctls["\(setting.key)"] == nil:
                 sysctls["\(setting.key)"] = try await node.sysctl("\(setting.key)")
-            case let package as PackageTask where packagesBefore == nil:
-                if try await node.package(named: package.name)?.configured != true {
+            case let package as PackageTask:
+                declaredPackages.insert(package.name)
+                if packagesBefore == nil, try await node.package(named: package.name)?.configured != true {
                     packagesBefore = try await PackagePurge.known(on: node)
                 }
             default: break
@@ -130,7 +137,12 @@ struct Baseline: Codable, Equatable {
 
     private mutating func notePackages(on node: any NodeReader) async throws {
         guard let before = packagesBefore else { return }
-        packages.formUnion(try await PackagePurge.known(on: node).subtracting(before))
+        // What the administrator has installed meanwhile is neither declared nor marked as a dependency.
+        for name in try await PackagePurge.known(on: node).subtracting(before) {
+            if try await node.package(named: name)?.automatic == true || declaredPackages.contains(name) {
+                packages.insert(name)
+            }
+        }
         packagesBefore = nil
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import NodeBuilders
+import NodeOS
 import NodeTasks
 import SystemPackage
 
@@ -25,6 +26,11 @@ enum NodeFootprint {
     static let etcdNames = EtcdClusterConfig.names.map { "etcd-\($0)" }
     /// The user and the groups that protokube and the runtime's package add.
     static let accounts = ["etcd", "docker"]
+
+    /// Whether a name in a member's directory is etcd's or protokube's; the administrator may have added others.
+    static func isEtcdData(_ name: ByteString) -> Bool {
+        ["data", "data.replaced", "data.unfinished", "identity.json"].contains(name) || name.hasSuffix(".scratch")
+    }
 
     /// The agents' own state; lists of tasks and the local cloud use the same directory.
     static let state = [

@@ -22,6 +22,11 @@ struct PodRemoval {
         return (try? await list("ctr", ["namespaces", "list"]))?.contains { !["k8s.io", "moby"].contains($0) } ?? true
     }
 
+    /// Lets the runtimes be asked, which an earlier attempt may have stopped.
+    func startRuntimes() async throws {
+        for unit in ["containerd.service", "docker.service"] { _ = try await start(unit) }
+    }
+
     func run() async throws {
         if try await start("docker.service") {
             try await remove(
@@ -35,6 +40,10 @@ struct PodRemoval {
             // containerd's CRI plugin deletes a task by itself once it is killed; one that is left fails the next command.
             try? await remove("ctr", tasks + ["delete", "--force"], list("ctr", tasks + ["list"]))
             try await remove("ctr", containers + ["delete"], list("ctr", containers + ["list"]))
+        }
+        // If the runtime is broken, its containers are still there.
+        if try await node.unit(named: "kubepods.slice").active == "active" {
+            try await node.changeUnit("kubepods.slice", .stop)
         }
     }
 

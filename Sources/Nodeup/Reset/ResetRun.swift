@@ -38,7 +38,7 @@ struct ResetRun {
         (self.baseline, self.node, self.runner, self.deletesEtcdData) = (baseline, node, runner, deletesEtcdData)
         let known = try await PackagePurge.known(on: node)
         let installed = known.intersection(baseline.packages)
-        let isShared = try await PodRemoval(node: node, runner: runner).hasOtherUsers()
+        let isShared = try await PodRemoval(node: node, runner: runner).hasOtherUsers() || baseline.hadContainers
         let purged = isShared ? [] : try await PackagePurge(runner: runner).unneeded(among: installed)
         packages = (installed, purged)
         keepsRuntime =
@@ -70,6 +70,7 @@ struct ResetRun {
     var leftovers: [String] {
         var lines = baseline.volumes.compactMap(\.device).map { "etcd's data on the disk \($0)" }
         if !deletesEtcdData { lines += baseline.volumes.compactMap(\.directory).map { "etcd's data in \($0)" } }
+        lines = lines.map { $0 + "; name it with --etcd-volume to use it again, or erase it" }
         if keepsRuntime { lines.append("the container runtime with its images, which others may be using") }
         let kept = packages.installed.subtracting(packages.purged).sorted()
         if !kept.isEmpty { lines.append("packages that others may need: \(kept.joined(separator: ", "))") }
@@ -109,7 +110,9 @@ struct ResetRun {
     private var etcdData: [Step] {
         (deletesEtcdData ? baseline.volumes.compactMap(\.directory) : []).map { path in
             Step(text: "delete etcd's data in \(path)") {
-                try await Baseline.Original.emptyDirectory.restore(FilePath(path), on: node)
+                for name in try await node.list(FilePath(path)) where NodeFootprint.isEtcdData(name) {
+                    try await node.remove(FilePath(path).appending(name))
+                }
             }
         }
     }
@@ -147,7 +150,9 @@ struct ResetRun {
             }
         }
         let kernel = Step(text: "restore the kernel's settings") {
-            for (key, value) in baseline.sysctls.sorted(by: { $0.key > $1.key })
+            // Other people's containers need forwarding.
+            let settings = baseline.sysctls.filter { !(keepsRuntime && $0.key == "net.ipv4.ip_forward") }
+            for (key, value) in settings.sorted(by: { $0.key > $1.key })
             where try await node.sysctl(key) ?? value != value {
                 try await node.setSysctl(key, to: value)
             }
@@ -166,7 +171,11 @@ struct ResetRun {
             path.string.hasPrefix("/run/netns/cni-") || directories.contains { path != $0 && path.starts(with: $0) }
         }
         while let path = try await node.mounts().map(\.path).last(where: isOwn) {
+            let before = try await node.mounts().count { $0.path == path }
             try await node.unmount(path)
+            guard try await node.mounts().count(where: { $0.path == path }) < before else {
+                throw Failure(.permanent, code: "is-mounted", "cannot unmount \(path)", hint: "reboot, and reset again")
+            }
             if path.starts(with: "/run/netns") { try await node.remove(path) }
         }
     }

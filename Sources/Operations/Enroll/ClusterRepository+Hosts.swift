@@ -18,5 +18,7 @@ extension ClusterRepository {
 
 extension EnrolledHost {
     /// What remains to do once the machine has been deleted from its cluster.
-    package var resetAdvice: String { "\(name) keeps its pods and keys until you run nodeup reset on \(login.address)" }
+    package var resetAdvice: String {
+        "\(name) keeps running, with valid keys, until you run nodeup reset on \(login.address)"
+    }
 }

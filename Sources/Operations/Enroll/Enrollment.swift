@@ -53,7 +53,13 @@ public struct Enrollment: Sendable {
             )
         }
         guard login.isValid else { throw CommandFailure("\"\(login.user ?? "")\" is not a user name") }
-        (self.login, self.group, self.cluster, self.repository, self.world) = (login, found, cluster, repository, world)
+        let former = cluster.hosts.first { $0.login.address == login.address }?.login
+        self.login = SSHLogin(
+            address: login.address,
+            user: login.user ?? former?.user,
+            port: login.port ?? former?.port
+        )
+        (self.group, self.cluster, self.repository, self.world) = (found, cluster, repository, world)
     }
 
     /// The command that adds a machine to a group.
@@ -83,6 +89,7 @@ public struct Enrollment: Sendable {
         boot.minimumGeneration = generation.number
         let document = JoinDocument(
             boot: boot,
+            role: host.role,
             volumes: try volumes.all(),
             credentials: try (credentials ?? MachineCredentials(environment: world.environment).bytes(for: machine)).map
             { Data($0) },
@@ -159,7 +166,7 @@ public struct Enrollment: Sendable {
         let place = EtcdPlace(cluster.name, cluster.etcd.name, in: repository.store)
         guard let member = volumes.member(of: place.etcdCluster),
             let report = try await place.registers.readReplaceable(.report(of: member)).value,
-            report.isRunning, report.machine != host.name
+            report.isRunning, (report.machine, report.address) != (host.name, login.address)
         else { return }
         throw CommandFailure(
             "machine \(report.machine) still runs member \(member) of etcd",

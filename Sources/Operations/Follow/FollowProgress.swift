@@ -136,6 +136,7 @@ package struct FollowProgress: Sendable {
 extension FollowProgress {
     /// What will happen on the machines after a generation is published.
     package var outlook: [String] {
+        guard !rows.isEmpty else { return [] }
         let others = rows.count - hindrances.count
         let machines = others == 1 ? "1 machine applies it" : "\(others) machines apply it"
         return ["Generation \(head) is published; \(machines) automatically within about a minute."]

@@ -102,7 +102,10 @@ struct InPlaceCheck {
     private func replacement(of machine: String) -> String {
         let name = cluster.name
         let wait = "kopslite validate cluster \(name) --wait 10m, which then names only machines still to be replaced"
-        if cluster.isMetal { return "run nodeup reset on it, and enroll it again; \(wait)" }
+        if cluster.isMetal {
+            return
+                "kopslite delete instance \(machine) --name \(name) --yes; run nodeup reset on it, and enroll it again; \(wait)"
+        }
         guard !commands.leavesMachines else { return "set up its operating system again; \(wait)" }
         return "kopslite delete instance \(machine) --name \(name) --yes; \(commands.update); \(wait)"
     }

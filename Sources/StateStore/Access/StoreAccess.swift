@@ -81,7 +81,13 @@ public struct StoreAccess: Sendable, Equatable {
         if isMetal {
             rules.append(rule([.read], "agents", "**", for: "nodeup and protokube"))
             rules.append(
-                rule([.read, .write], "join", instance.map { "\($0).json" } ?? "*", for: "the machine's keys, once")
+                rule(
+                    [.read, .write],
+                    "join",
+                    role.rawValue,
+                    instance.map { "\($0).json" } ?? "*",
+                    for: "the machine's keys, once"
+                )
             )
         }
         switch role {

@@ -41,6 +41,10 @@ public struct MachineAddresses: Sendable {
 
     /// Changes the machines of a bare-metal cluster in the same way, and their addresses with them.
     public func changeHosts(_ edit: (inout [EnrolledHost]) throws -> Void) async throws {
+        // No cloud could tell which machines the list had.
+        if try await store.read(layout.addresses())?.isRejected == true {
+            throw StoreError.corrupt(key: try layout.addresses().description, reason: StoredObject.rejection)
+        }
         try await changeDocument { document in
             var hosts = document.hosts ?? []
             try edit(&hosts)

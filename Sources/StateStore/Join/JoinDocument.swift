@@ -15,6 +15,8 @@ public struct JoinDocument: Codable, Sendable, Equatable, CustomStringConvertibl
 
     /// Who the machine is, and whom it trusts.
     public let boot: BootConfig
+    /// The role of its group.
+    public let role: InstanceRole
     /// Where a control plane keeps etcd's data.
     public let volumes: [AnnouncedVolume]
     /// The machine's credentials for the store.
@@ -25,8 +27,9 @@ public struct JoinDocument: Codable, Sendable, Equatable, CustomStringConvertibl
     let ticketKey: Data
 
     /// Creates a document with a new key.
-    public init(boot: BootConfig, volumes: [AnnouncedVolume], credentials: Data?, expires: Date) {
+    public init(boot: BootConfig, role: InstanceRole, volumes: [AnnouncedVolume], credentials: Data?, expires: Date) {
         self.boot = boot
+        self.role = role
         self.volumes = volumes
         self.credentials = credentials
         self.expires = expires.formatted(.iso8601)

@@ -6,7 +6,7 @@ public import FoundationEssentials
 
 /// A machine's lasting keys, which wait in the store for whoever has its ``JoinDocument``.
 ///
-/// - Shape: JSON at `<cluster>/join/<machine>.json`, with `expires` and, until it is used, a ChaCha20-Poly1305 `box`
+/// - Shape: JSON at `<cluster>/join/<role>/<machine>.json`, with `expires` and, until it is used, a ChaCha20-Poly1305 `box`
 ///   (RFC 8439) that also authenticates the whole document.
 public struct JoinTicket: Sendable {
     /// What a ticket holds.
@@ -37,7 +37,10 @@ public struct JoinTicket: Sendable {
     public init(of document: JoinDocument, in store: any StateStore) throws {
         self.document = document
         self.store = store
-        place = try ClusterLayout(clusterName: document.boot.clusterName).joinTicket(of: document.boot.instance)
+        place = try ClusterLayout(clusterName: document.boot.clusterName).joinTicket(
+            of: document.boot.instance,
+            as: document.role
+        )
     }
 
     /// Writes the ticket, which makes the machine's earlier documents useless.
@@ -68,14 +71,12 @@ public struct JoinTicket: Sendable {
         return keys
     }
 
-    /// The machines whose tickets have expired without being used.
-    public static func expired(in store: any StateStore, _ layout: ClusterLayout, now: Date) async throws -> [String] {
-        try await store.read(store.list(layout.joinTickets())).compactMap { key, object in
-            guard let stored = stored(in: object), stored.box != nil, stored.expires <= now.formatted(.iso8601) else {
-                return nil
-            }
-            return key.parts.last.map { String($0.dropLast(".json".count)) }
-        }
+    /// The places of the tickets that have expired without being used.
+    public static func expired(in store: any StateStore, _ layout: ClusterLayout, now: Date) async throws -> [StoreKey]
+    {
+        try await store.read(store.list(layout.joinTickets())).filter { _, object in
+            stored(in: object).map { $0.box != nil && $0.expires <= now.formatted(.iso8601) } ?? false
+        }.keys.sorted()
     }
 
     private func open() async throws -> (Keys, ObjectVersion) {

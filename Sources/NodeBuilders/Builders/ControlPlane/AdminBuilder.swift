@@ -15,6 +15,7 @@ struct AdminBuilder: NodeBuilder {
             organizations: ["system:masters"],
             usages: [.client]
         )
+        let link = Declare.symlink(NodePaths.rootKubeconfig, to: NodePaths.adminKubeconfig.string)
         return [
             Declare.directory(NodePaths.adminPKI, mode: 0o700),
             Declare.certificate(Self.pair, profile, signedBy: try context.keyset(KeysetName.kubernetes)),
@@ -25,7 +26,6 @@ struct AdminBuilder: NodeBuilder {
                 credential: Self.pair.credential
             ),
             Declare.install(try context.asset("kubectl"), to: NodePaths.binaries.appending("kubectl")),
-            Declare.symlink("/root/.kube/config", to: NodePaths.adminKubeconfig.string),
-        ]
+        ] + (context.facts.hasOwnKubeconfig == true ? [] : [link])
     }
 }

@@ -26,6 +26,8 @@ package struct PackagePurge: Sendable {
 
     package func purge(_ names: Set<String>) async throws {
         guard !names.isEmpty else { return }
+        // Stopping nodeup may have interrupted an installation.
+        _ = try await runner.result(of: AptGet.resume)
         try await runner.run(AptGet.purge(names.sorted()), failing: "package-purge-failed", hint: "dpkg --configure -a")
     }
 
