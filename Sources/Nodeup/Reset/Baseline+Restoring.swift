@@ -6,13 +6,13 @@ import SystemPackage
 
 extension Baseline.Original {
     /// Whether everything below the path is the node's.
-    var isExclusive: Bool { self == .nothing || self == .emptyDirectory }
+    var isExclusive: Bool { if case .emptyDirectory = self { true } else { self == .nothing } }
 
     /// What going back does to the path, for a plan; `nil` for a directory that stays.
     var verb: String? {
         switch self {
-        case .nothing, .noArchive: "remove"
-        case .noDirectory: "remove, if it is empty,"
+        case .nothing, .noLink, .noArchive: "remove"
+        case .noDirectory: "remove if empty:"
         case .emptyDirectory: "empty"
         case .file, .link: "restore"
         case .directory: nil
@@ -26,8 +26,11 @@ extension Baseline.Original {
         case .nothing, .emptyDirectory:
             // The administrator may have given the directory a disk of its own.
             let isMountPoint = try await node.mounts().contains { $0.path == path }
-            guard self == .emptyDirectory || isMountPoint else { return try await node.remove(path) }
+            guard self != .nothing || isMountPoint else { return try await node.remove(path) }
             for name in try await node.contents(of: path) { try await node.remove(path.appending(name)) }
+            if case .emptyDirectory(let mode) = self { try await DirectoryTask(path, mode: mode).converge(on: node) }
+        case .noLink:
+            if now?.kind == .symlink { try await node.remove(path) }
         case .noArchive:
             try await ArchiveTask("/", sha256: "", path: path, ensure: .absent).converge(on: node)
         case .noDirectory:

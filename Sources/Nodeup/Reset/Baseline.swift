@@ -15,12 +15,14 @@ struct Baseline: Codable, Equatable {
     /// What was at a path, and thus how to go back.
     enum Original: Codable, Equatable {
         case nothing
+        /// Nothing, where a link is created that the administrator may replace with a file.
+        case noLink
         /// Nothing, where an archive is extracted.
         case noArchive
         /// Nothing, where a directory is created that others may use too.
         case noDirectory
         /// An empty directory or mount point for the node alone.
-        case emptyDirectory
+        case emptyDirectory(mode: UInt16)
         /// A directory that others use, with its permission bits.
         case directory(mode: UInt16)
         case file(sha256: String, mode: UInt16, uid: UInt32, gid: UInt32)
@@ -60,12 +62,15 @@ struct Baseline: Codable, Equatable {
             // It may be a link to another disk; a runtime's package would not leave that in place.
             let path = NodeFootprint.runtimeDirectories.contains(named) ? named : try await node.resolve(named)
             try await note(path, on: node)
-            if case .directory = paths[path.string], try await node.contents(of: path).isEmpty {
-                paths[path.string] = .emptyDirectory
+            if case .directory(let mode) = paths[path.string], try await node.contents(of: path).isEmpty {
+                paths[path.string] = .emptyDirectory(mode: mode)
             }
         }
-        for path in volumes.isEmpty ? [] : NodeFootprint.controlPlaneFiles { try await note(path, on: node) }
-        for path in volumes.compactMap(\.directory) {
+        for path in [NodeFootprint.dockerKey] + (volumes.isEmpty ? [] : NodeFootprint.controlPlaneFiles) {
+            try await note(path, on: node)
+        }
+        // The runtime creates the host paths that kube-proxy mounts.
+        for path in volumes.compactMap(\.directory) + ["/lib/modules"] {
             try await note(FilePath(path), ifMissing: .noDirectory, on: node)
         }
         let members = volumes.isEmpty ? [] : NodeFootprint.etcdNames.map { $0 + ".service" }
@@ -112,7 +117,13 @@ struct Baseline: Codable, Equatable {
     /// Notes what some tasks are about to change.
     mutating func note(_ tasks: [any NodeTask], on node: any NodeWriter) async throws {
         for task in tasks {
-            let missing: Original = task is DirectoryTask ? .noDirectory : task is ArchiveTask ? .noArchive : .nothing
+            let missing: Original =
+                switch task {
+                case is ArchiveTask: .noArchive
+                case is DirectoryTask: .noDirectory
+                case is SymlinkTask: .noLink
+                default: .nothing
+                }
             for case .path(let path) in task.claims.owns { try await note(path, ifMissing: missing, on: node) }
             switch task {
             case let service as ServiceTask: try await note(unit: service.name, on: node)

@@ -20,6 +20,7 @@ enum NodeFootprint {
         "/etc/containerd", "/etc/docker", "/opt/containerd", "/run/containerd", "/run/docker", "/var/lib/containerd",
         "/var/lib/docker",
     ]
+    static let dockerKey: FilePath = "/etc/docker/key.json"
     static let runtimeUnits = ["docker.socket", "docker.service", "containerd.service"]
 
     /// The names of the units and blocks in `/etc/hosts` of etcd's members.
