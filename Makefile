@@ -8,7 +8,7 @@ SCHEDULES ?= 100000
 DEBUG_INFO ?= -gnone
 STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
 RELEASE := -c release --static-swift-stdlib -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
-	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
+	-Xcc -ffunction-sections -Xcc -fdata-sections -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
 
 .PHONY: build release deb apt-repo test test-packages test-build test-servers unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
 

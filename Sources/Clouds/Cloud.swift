@@ -94,6 +94,8 @@ public struct DesiredMachine: Sendable, Equatable {
     public var confidential: [ConfidentialFile]
     /// Labels of the machine in the cloud.
     public var labels: [String: String]
+    /// The operating system; `nil` for the cloud's default.
+    public var image: String?
 
     /// Creates a value from its parts.
     public init(

@@ -17,6 +17,9 @@ public struct CloudCatalog: Sendable, Equatable {
         networkCIDR: IPv4CIDR(containing: IPv4Address(number: 10 << 24 | 64 << 16), prefix: 24)
     )
 
+    /// The images of the local cloud, by their Debian suites; the first is the default.
+    public static let localImages = ["bookworm", "trixie"]
+
     /// Machines that exist already, and that an operator enrolls one by one.
     public static let metal = Self(name: "metal", zones: ["a", "b", "c"], networkCIDR: nil)
 

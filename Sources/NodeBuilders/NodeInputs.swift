@@ -73,6 +73,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     public var resolverFile: String?
     /// Whether root has a kubeconfig file of its own, which is then left alone; `nil` means no.
     public var hasOwnKubeconfig: Bool?
+    /// Whether the `docker` command is a package of its own, as from Debian 13 on; `nil` means no.
+    public var hasDockerCLIPackage: Bool?
 
     /// Makes facts from their parts.
     public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
 public import SystemPackage
 
 /// The paths of a node's files; those that other programs than nodeup read are public.
@@ -36,8 +37,12 @@ public enum NodePaths {
 
     /// Where root's kubectl looks.
     package static let rootKubeconfig: FilePath = "/root/.kube/config"
-    /// kubelet's current client certificate with its key.
-    package static let kubeletIdentity = kubeletCertificates.appending("kubelet-client-current.pem")
+
+    /// The files with the node's client certificate and its key; a control plane issues its own.
+    package static func nodeIdentity(of role: InstanceRole) -> [FilePath] {
+        let issued = CertificatePaths(in: kubeletPKI, "client")
+        return role == .controlPlane ? [issued.certificate, issued.key] : [KubeletCertificateTask.path]
+    }
 
     static let apiServer: FilePath = "/etc/kubernetes/pki/kube-apiserver"
     static let controllerManager: FilePath = "/etc/kubernetes/pki/kube-controller-manager"

@@ -133,6 +133,13 @@ import Testing
         try await bench.succeed("update cluster demo.example.com --yes")
         try await bench.succeed("revert 1 --name demo.example.com --yes")
         #expect(try await bench.hostNames == ["first", "nodes-1"])
+        bench.files["spare.yaml"] = """
+            apiVersion: kops.k8s.io/v1alpha2
+            kind: InstanceGroup
+            metadata: {name: spare, labels: {kops.k8s.io/cluster: demo.example.com}}
+            spec: {role: Node}
+            """
+        try await bench.succeed("create -f spare.yaml")
         try await bench.succeed("delete ig nodes --name demo.example.com --yes")
         #expect(try await bench.hostNames == ["first"])
         #expect(try await MachineAddresses(store: bench.authenticated, layout: layout).all() == ["first": "10.0.0.2"])

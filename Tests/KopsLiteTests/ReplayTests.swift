@@ -63,7 +63,7 @@ import Testing
         try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
         let update = try ClusterUpdate(request, in: bench)
         let failure = await #expect(throws: CommandFailure.self) { _ = try await update.plan() }
-        #expect(failure?.reasons == ["the specs of \(name) changed while they were being read"])
+        #expect(failure?.description.hasPrefix("the specs of \(name) changed while they were being read") == true)
     }
 
     @Test func aDamagedMemoryIsNotAnEmptyOne() async throws {

@@ -32,6 +32,7 @@ struct SurfaceTests {
 
     /// Valid values for fields whose type is not enough to choose one.
     private static let examples: [String: [JSONValue]] = [
+        "additionalUserData": [[["name": "a.sh", "type": "text/x-shellscript", "content": "x"]]],
         "additionalSans": [["api2.example.com"]], "clusterDNSDomain": ["example.org"],
         "containerRuntime": ["containerd"], "domain": ["example.org"],
         "fileAssets": [[["name": "f", "content": "x"]]], "fileRepository": ["http://10.0.0.2/files"],
@@ -100,6 +101,7 @@ struct SurfaceTests {
         for machine in resolved.machines {
             lines.append("\(machine) \(resolved.cloudLabels(of: machine.group).sorted(by: <))")
         }
+        lines += resolved.groups.map { UserData.combining("", with: $0.spec.additionalUserData) }
         for volume in DesiredVolumes(cluster: resolved).all { lines.append("\(volume.name) \(volume.size)") }
         lines.append("\(resolved.networkCIDR) \(String(describing: resolved.cluster.spec.assets))")
         return lines

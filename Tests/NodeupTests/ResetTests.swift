@@ -18,6 +18,9 @@ import Testing
         machine.put("the administrator's", at: "/etc/containerd/config.toml", mode: 0o640)
         machine.put("another list's", at: "/var/lib/kopslite/lists/0.owned")
         for path: FilePath in ["/run", "/var/lib/kubelet"] { machine.putDirectory(path) }
+        for target in ["multi-user", "timers"] {
+            machine.putDirectory(FilePath("/etc/systemd/system/\(target).target.wants"))
+        }
         return machine
     }
 
@@ -64,14 +67,15 @@ import Testing
     @Test("a machine is as it was, wherever the first attempt was interrupted")
     func interrupted() async throws {
         let machine = try await joined().machine
-        for writes in 1... {
+        for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 5) {
             let node = FakeNode(machine)
             await node.crash(afterWrite: writes)
             try? await reset(node)
             let hasCrashed = await node.hasCrashed()
             await node.revive()
             if try await Baseline.read(on: node) != nil { try await reset(node) }
-            try #require(await differences(node) == [], "after write \(writes)")
+            let left = await differences(node)
+            try #require(left == [], "after write \(writes)")
             #expect(await node.machine.sysctls == Self.fresh.sysctls)
             #expect(try await node.unit(named: "kubelet.service").active == "inactive")
             if !hasCrashed { break }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import CloudObjects
+import ClusterAPI
 import Core
 public import SystemPackage
 
@@ -25,7 +26,7 @@ public struct LocalCloud: Cloud {
     /// - Parameters:
     ///   - root: The directory for all clusters.
     ///   - rootFileSystem: The machines' root file system, a tar archive or a directory; by default
-    ///     `rootfs/bookworm.tar` in the file repository, which must then be a directory on this host.
+    ///     `rootfs/<image>.tar` in the file repository, which must then be a directory on this host.
     ///   - cache: Where the archive is unpacked once for all clusters; existing machines need it.
     ///   - clock: The clock for waiting until machines have started or stopped.
     public init(
@@ -75,11 +76,12 @@ public struct LocalCloud: Cloud {
     ) async throws {
         var host = try host(of: desired.clusterName)
         let objects = try objects(for: desired, on: host.reader)
-        let base = LocalBase(source: try base(of: desired), cache: cache)
         try LocalCommand.require("systemd-nspawn", "setsid", "tar", "ip", "losetup")
         try LocalFiles.makeDirectory(host.layout.cluster)
-        if desired.machines.contains(where: { !LocalFiles.isDirectory(host.layout.files($0.name)) }) {
-            host.base = try await base.prepare(waiting: host)
+        for image in Set(desired.machines.filter { !LocalFiles.isDirectory(host.layout.files($0.name)) }.map(\.image)) {
+            host.bases[image] = try await LocalBase(source: base(of: desired, image: image), cache: cache).prepare(
+                waiting: host
+            )
         }
         try await LocalLock.hold(host.layout.cluster) {
             try await objects.apply(on: host, approved: approved, progress: progress)
@@ -139,10 +141,10 @@ public struct LocalCloud: Cloud {
         return objects
     }
 
-    private func base(of desired: DesiredCloud) throws -> FilePath {
+    private func base(of desired: DesiredCloud, image: String? = nil) throws -> FilePath {
         if let rootFileSystem { return rootFileSystem }
         if let repository = Self.directory(desired.fileRepository) {
-            return FilePath(repository).pushing("rootfs/bookworm.tar")
+            return FilePath(repository).appending("rootfs/\(image ?? CloudCatalog.localImages[0]).tar")
         }
         throw Failure(
             .permanent,

@@ -8,8 +8,8 @@ import SystemPackage
 struct LocalHost: Sendable {
     let reader: LocalHostReader
     let clock: any Clock<Duration>
-    /// The base for new machines; `nil` if none are created.
-    var base: FilePath?
+    /// The bases for new machines, by image.
+    var bases: [String?: FilePath] = [:]
 
     var layout: LocalLayout { reader.layout }
     var names: LocalNames { reader.names }

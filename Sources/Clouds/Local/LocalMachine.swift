@@ -78,7 +78,7 @@ struct LocalMachine: CloudObject {
 
     private func create(_ launch: Launch, on host: LocalHost) async throws {
         let desired = launch.desired
-        guard let base = host.base else {
+        guard let base = host.bases[desired.image] else {
             throw Failure(
                 .permanent,
                 code: "base-missing",

@@ -51,10 +51,14 @@ extension InstanceGroup: TopLevelObject {
 
 /// The declared specification of an instance group.
 public struct InstanceGroupSpec: Sendable, Equatable {
+    /// What cloud-init also does on the machines that are launched from now on.
+    public var additionalUserData: [UserDataPart] = []
     /// Labels for the machines in the cloud.
     public var cloudLabels: [String: String] = [:]
     /// Files for the group's machines, in addition to the cluster's.
     public var fileAssets: [FileAssetSpec] = []
+    /// The operating system of the machines that are launched from now on; `nil` for the cloud's default.
+    public var image: String?
     /// Kubelet flags, which override the cluster's.
     public var kubelet: [String: FlagValue] = [:]
     /// The maximum number of machines.
@@ -90,8 +94,10 @@ public struct InstanceGroupSpec: Sendable, Equatable {
 
 extension InstanceGroupSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("additionalUserData", &additionalUserData)
         fields.field("cloudLabels", &cloudLabels)
         fields.field("fileAssets", &fileAssets)
+        fields.field("image", &image)
         fields.flags("kubelet", of: .kubelet, &kubelet)
         fields.fixed("manager", "CloudGroup")
         fields.field("maxSize", &maxSize)
@@ -105,7 +111,6 @@ extension InstanceGroupSpec: SpecObject {
         fields.field("zones", &zones)
         fields.refuse(
             "hooks",
-            "additionalUserData",
             remedy: "install software with packages, or include it in the machines' image"
         )
         fields.remedy = "remove it, the local cloud has no equivalent"

@@ -8,7 +8,7 @@ struct GroupCheck {
     func problems() -> [SpecProblem] {
         guard group.written.problems.isEmpty else { return group.written.problems }
         return identityProblems() + sizeProblems() + placeProblems() + taintProblems() + labelProblems()
-            + cluster.problems(ofCloudLabels: group.spec.cloudLabels)
+            + cluster.problems(ofCloudLabels: group.spec.cloudLabels) + launchProblems()
             + group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) }
     }
 
@@ -31,6 +31,23 @@ struct GroupCheck {
             problems.append(SpecProblem(path, "is missing", remedy: "use \(cluster.metadata.name)"))
         } else if let other = group.metadata.cluster, other != cluster.metadata.name {
             problems.append(SpecProblem(path, "is \(other), but the cluster is \(cluster.metadata.name)"))
+        }
+        return problems
+    }
+
+    private func launchProblems() -> [SpecProblem] {
+        let (parts, images) = (group.spec.additionalUserData, CloudCatalog.localImages)
+        if cluster.isMetal {
+            return [("additionalUserData", !parts.isEmpty), ("image", group.spec.image != nil)].filter(\.1).map {
+                SpecProblem(spec.key($0.0), "bare-metal machines are not launched", remedy: "remove it")
+            }
+        }
+        var problems = parts.enumerated().flatMap {
+            $1.problems(after: parts[..<$0], at: spec.key("additionalUserData").index($0))
+        }
+        if let image = group.spec.image, !images.contains(image) {
+            let remedy = "remove it, or use \(images.joined(separator: " or "))"
+            problems.append(SpecProblem(spec.key("image"), "the local cloud has no image \"\(image)\"", remedy: remedy))
         }
         return problems
     }

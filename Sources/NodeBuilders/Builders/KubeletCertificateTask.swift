@@ -47,7 +47,7 @@ struct KubeletCertificateTask: NodeTask {
     let id = TaskID("kubeletCertificate:\(KubeletCertificateTask.path)")
     let after = [TaskID.service(KubeletBuilder.service)]
 
-    static let path = NodePaths.kubeletIdentity
+    static let path = NodePaths.kubeletCertificates.appending("kubelet-client-current.pem")
     static let servingPath = NodePaths.kubeletCertificates.appending("kubelet-server-current.pem")
 
     /// There is nothing to do before kubelet has its first certificate, which the current authority will sign.

@@ -13,14 +13,14 @@ struct PackagesBuilder: NodeBuilder {
         let needed =
             Self.everywhere + (context.isControlPlane ? ["e2fsprogs"] : [])
             + (context.config.hasPodNetworkImage ? [] : ["iproute2"])
-        let runtime = context.config.containerRuntime == .docker ? "docker.io" : "containerd"
-        let names = Set(needed + context.config.packages).subtracting([runtime]).sorted()
+        let runtime = RuntimeBuilder.packages(context)
+        let names = Set(needed + context.config.packages).subtracting(runtime).sorted()
         // kubelet starts without these, so they are installed after the runtime, in a separate transaction. e2fsprogs,
         // which protokube needs, is installed together with the runtime.
         return names.map { name in
             Declare.package(
                 name,
-                after: name == "e2fsprogs" ? [RuntimeBuilder.configuration(context)] : [.package(runtime)]
+                after: name == "e2fsprogs" ? [RuntimeBuilder.configuration(context)] : runtime.map { .package($0) }
             )
         }
     }

@@ -19,6 +19,12 @@ struct RuntimeBuilder: NodeBuilder {
         .file(context.config.containerRuntime == .docker ? dockerConfiguration : containerdConfiguration)
     }
 
+    /// The packages of the runtime and of its command, which imports images.
+    static func packages(_ context: NodeContext) -> [String] {
+        guard context.config.containerRuntime == .docker else { return ["containerd"] }
+        return ["docker.io"] + (context.facts.hasDockerCLIPackage == true ? ["docker-cli"] : [])
+    }
+
     private static let dockerConfiguration: FilePath = "/etc/docker/daemon.json"
     private static let containerdConfiguration: FilePath = "/etc/containerd/config.toml"
 
@@ -36,7 +42,7 @@ struct RuntimeBuilder: NodeBuilder {
             "storage-driver": "overlay2",
         ]
         return runtime(
-            "docker.io",
+            Self.packages(context),
             service: "docker.service",
             configuration: Declare.file(Self.dockerConfiguration, json: try configuration.encoded())
         )
@@ -48,22 +54,20 @@ struct RuntimeBuilder: NodeBuilder {
         let pause = AddonSet.image(of: "pause", in: context.config, context.release)
         let configuration = ContainerdConfig(sandboxImage: pause, usesSystemdCgroups: context.usesSystemdCgroups)
         return runtime(
-            "containerd",
+            Self.packages(context),
             service: "containerd.service",
             configuration: Declare.file(Self.containerdConfiguration, text: configuration.text)
         )
     }
 
     /// Writes the configuration first, because a package starts its service during installation; this avoids a restart.
-    private func runtime(_ package: String, service: String, configuration: any NodeTask) -> [any NodeTask] {
-        [
-            configuration,
-            Declare.package(package, after: [configuration.id]),
+    private func runtime(_ packages: [String], service: String, configuration: any NodeTask) -> [any NodeTask] {
+        [configuration] + packages.map { Declare.package($0, after: [configuration.id]) } + [
             Declare.service(
                 service,
-                after: [.package(package)],
+                after: packages.map(TaskID.package),
                 restartOn: StartupFiles(by: .runtime, among: [configuration]).ids
-            ),
+            )
         ]
     }
 }

@@ -18,6 +18,7 @@ enum NodeFactsProbe {
             facts.resolverFile = "/run/systemd/resolve/resolv.conf"
         }
         if try await node.status(of: NodePaths.rootKubeconfig)?.kind == .regular { facts.hasOwnKubeconfig = true }
+        if await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
         return facts
     }
 

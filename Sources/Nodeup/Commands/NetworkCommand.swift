@@ -39,8 +39,14 @@ struct NetworkCommand: AsyncParsableCommand {
         guard let pods = IPv4CIDR(network.podCIDR) else {
             throw Failure(.permanent, code: "config-damaged", "\(network.podCIDR) is not a network")
         }
-        // Read each time, since kubelet renews it.
-        let pem = String(decoding: try await node.read(NodePaths.kubeletIdentity), as: UTF8.self)
+        // Read each time, since it is renewed.
+        var pem = ""
+        for path in NodePaths.nodeIdentity(of: inputs.config.role) {
+            guard try await node.status(of: path) != nil else {
+                throw Failure(.waiting, code: "kubelet-certificate-awaited", "kubelet has no certificate yet")
+            }
+            pem += String(decoding: try await node.read(path), as: UTF8.self) + "\n"
+        }
         let authorities = inputs.config.certificateAuthorities[KeysetName.kubernetes] ?? ""
         let identity = TLSIdentity(authorities: authorities, certificate: pem, privateKey: pem)
         let api = KubeClient(endpoint: "https://\(network.apiHost):\(network.apiPort)", identity: identity, http: http)

@@ -22,9 +22,8 @@ struct MachinePreflight {
     }
 
     private func distribution() async -> Finding? {
-        let release = OSRelease(parsing: ByteString(bytes: (try? await node.read("/etc/os-release")) ?? []).legible)
-        let major = Int(release.version.prefix(while: \.isNumber)) ?? .max
-        if let oldest = ["debian": 12, "ubuntu": 22][release.id], major >= oldest { return nil }
+        for (id, oldest) in [("debian", 12), ("ubuntu", 22)] where await node.runs(id, from: oldest) { return nil }
+        let release = await node.distribution()
         return Finding(
             code: "distribution-unsupported",
             "the distribution \"\(release.id) \(release.version)\" is not supported",

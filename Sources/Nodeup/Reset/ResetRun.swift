@@ -98,10 +98,7 @@ struct ResetRun {
     private var purge: Step {
         let names = packages.purged.sorted().joined(separator: ", ")
         return Step(text: names.isEmpty ? nil : "purge \(names)") {
-            for unit in keepsRuntime ? [] : NodeFootprint.runtimeUnits
-            where try await node.unit(named: unit).active == "active" {
-                try await node.changeUnit(unit, .stop)
-            }
+            for unit in keepsRuntime ? [] : NodeFootprint.runtimeUnits { try await stop(unit).apply() }
             try await unmount(below: exclusive)
             try await PackagePurge(runner: runner).purge(packages.purged)
         }

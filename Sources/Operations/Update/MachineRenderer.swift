@@ -33,15 +33,18 @@ struct MachineRenderer {
             minimumGeneration: generation,
             nodeup: nodeup.asset
         )
-        return DesiredMachine(
+        let group = cluster.groups.first { $0.metadata.name == machine.group }?.spec
+        var desired = DesiredMachine(
             name: machine.name,
             instanceGroup: machine.group,
             role: machine.role,
             zone: machine.zone,
-            userData: template,
+            userData: UserData.combining(template, with: group?.additionalUserData ?? []),
             confidential: try confidential(machine),
             labels: cluster.cloudLabels(of: machine.group)
         )
+        desired.image = group?.image
+        return desired
     }
 
     private func confidential(_ machine: ResolvedMachine) throws -> [ConfidentialFile] {

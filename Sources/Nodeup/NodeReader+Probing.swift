@@ -8,6 +8,16 @@ extension NodeReader {
         ByteString(bytes: (try? await read(path)) ?? []).legible.table
     }
 
+    func distribution() async -> OSRelease {
+        OSRelease(parsing: ByteString(bytes: (try? await read("/etc/os-release")) ?? []).legible)
+    }
+
+    /// Whether the machine has a major release of a distribution, a later one, or its rolling release.
+    func runs(_ id: String, from major: Int) async -> Bool {
+        let release = await distribution()
+        return release.id == id && Int(release.version.prefix(while: \.isNumber)) ?? .max >= major
+    }
+
     /// The names in a directory, without the one that every new file system has.
     func contents(of directory: FilePath) async throws -> [ByteString] {
         try await list(directory).filter { $0 != "lost+found" }
