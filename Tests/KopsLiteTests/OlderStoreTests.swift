@@ -1,31 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import EtcdManager
 import Foundation
 import StateStore
+import SystemPackage
 import Testing
 
 @testable import Operations
 
-/// `Golden/older-store.json` is what the CLI wrote before there were machine keys; its keys protect nothing.
+/// Stores as earlier releases wrote them; their keys protect nothing.
+///
+/// `older-store` is from before machine keys. `store-without-codes` is from before any authentication codes, and has the
+/// record and a backup of a real etcd, whose chunk is in Base64.
 @Suite("a store of an older release") struct OlderStoreTests {
     private let name = "demo.example.com"
     private let update = "update cluster demo.example.com --yes"
 
-    private func bench() async throws -> Bench {
+    private func bench(_ fixture: String) async throws -> Bench {
         let file = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent(
-            "Golden/older-store.json"
+            "Golden/\(fixture).json"
         )
         var bench = Bench(keyringDirectory: NSTemporaryDirectory() + "keyrings-\(UUID())")
         bench.now = Date()
         for (key, text) in try JSONDecoder().decode([String: String].self, from: Data(contentsOf: file)) {
-            try await bench.store.write(Array(text.utf8), to: StoreKey(key), when: .always)
+            let bytes = key.hasSuffix("/0") ? try #require(Data(base64Encoded: text)) : Data(text.utf8)
+            try await bench.store.write(Array(bytes), to: StoreKey(key), when: .always)
         }
         return bench
     }
 
-    @Test("updates move it to the current formats with the same keys, while its machines are replaced")
-    func migration() async throws {
-        let bench = try await bench()
+    @Test(
+        "updates move it to the current formats with the same keys, while its machines are replaced",
+        arguments: ["older-store", "store-without-codes"]
+    )
+    func migration(fixture: String) async throws {
+        let bench = try await bench(fixture)
         defer { try? FileManager.default.removeItem(atPath: bench.keyringDirectory ?? "") }
         func current() async throws -> Generation { try await bench.repository.generations(of: name).current() }
         let authorities = try await current().controlPlaneNode()?.certificateAuthorities
@@ -53,5 +62,24 @@ import Testing
         #expect(try await current().controlPlaneNode()?.hasMachineKeys == true)
         try await bench.report(.sample("nodes-1", .converged), with: nil)
         #expect(try await StatusBoard.read(of: name, in: bench.authenticated).damaged.count == 1)
+        if fixture == "store-without-codes" { try await checkEtcd(in: bench) }
+    }
+
+    /// What etcd had written stays usable, and nothing new gets in without a code.
+    private func checkEtcd(in bench: Bench) async throws {
+        let (place, layout) = (EtcdPlace(name, "main", in: bench.authenticated), ClusterLayout(clusterName: name))
+        #expect(try await place.registers.read(.record)?.value.voters == ["a"])
+        let backup = try #require(await place.backups.list().first?.record)
+        try await place.backups.fetch(backup, into: FilePath("\(bench.keyringDirectory ?? "")/snapshot"), with: nil)
+        let objects = try await bench.authenticated.read(bench.store.list(layout.etcd()))
+        #expect(objects.count >= 6 && !objects.values.contains { $0.isRejected })
+
+        let command = try layout.etcdRegister("main", Slot.command.path)
+        try await bench.store.write(
+            encodeForStore(OperatorCommand(id: "1", restore: "\(backup.name)")),
+            to: command,
+            when: .always
+        )
+        #expect(try await bench.authenticated.read(command)?.isRejected == true)
     }
 }

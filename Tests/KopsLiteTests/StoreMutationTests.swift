@@ -4,6 +4,7 @@ import Core
 import Foundation
 import NodeBuilders
 import NodeTesting
+import PKI
 import StateStore
 import Testing
 
@@ -31,8 +32,8 @@ import Testing
         // Nothing else records that these were written.
         "claims.json": [.delete, .older], "backup-request.json": [.delete, .older],
         "proof.json": [.delete, .older], "drift.json": [.delete, .older],
-        // Its content means nothing.
-        "changed": Mutation.allCases,
+        // One only wakes machines, and the other only saves testing the store again.
+        "changed": Mutation.allCases, "kopslite-store.json": Mutation.allCases,
     ]
 
     /// Gives a cluster two versions of each kind of object, and returns the older ones.
@@ -160,6 +161,32 @@ import Testing
         #expect(report.problems.map(\.message).contains("\(chunk) is missing or altered"))
     }
 
+    @Test(arguments: [KeysetName.kubernetes, KeysetName.serviceAccount])
+    func noControlPlaneTakesAKeysetThatSomebodyElseHasSealed(keyset: String) async throws {
+        let bench = try await Bench.withGeneration()
+        let machine = try await controlPlane(in: bench)
+        let sealed = try await machine.run(sealed: nil, clock: SimulatedClock()).inputs
+        let forged = try KeysetGenerator.certificateAuthority(
+            name: keyset,
+            commonName: "evil",
+            now: bench.now,
+            years: 1
+        )
+        // Sealing uses only public keys, and this store adds no code.
+        try await ClusterSecrets(
+            store: bench.store,
+            layout: ClusterLayout(clusterName: name),
+            keyring: bench.repository.currentKeyring(of: name)
+        )
+        .write(forged, when: .always)
+        #expect(
+            await refusalCode { _ = try await machine.run(sealed: nil, clock: SimulatedClock()) }
+                == "secret-unpublished"
+        )
+        let outcome = try await machine.run(sealed: sealed, clock: SimulatedClock())
+        #expect(outcome.inputs == sealed && outcome.obstacle?.code == "secret-unpublished")
+    }
+
     @Test(arguments: Mutation.allCases) func everyObject(_ mutation: Mutation) async throws {
         var others: Objects = [:]
         if mutation == .swap {
@@ -176,7 +203,7 @@ import Testing
             let sealed = try await machine.run(sealed: nil, clock: SimulatedClock()).inputs
             let published = try #require(await signable(by: bench))
             var kinds: Set<String> = []
-            for (key, object) in whole.sorted(by: { $0.key < $1.key }) where key.parts[0] == name {
+            for (key, object) in whole.sorted(by: { $0.key < $1.key }) {
                 let bytes: [UInt8]? =
                     switch mutation {
                     case .flip: flipped(object.bytes)
@@ -244,9 +271,10 @@ import Testing
     /// Objects that differ only in the name of a keyset or of a generation's file; `make soak` takes all of them.
     private func kind(of key: StoreKey) -> String {
         let isKeyset = KeysetName.controlPlane.contains { key.parts.last == "\($0).json" }
-        return (isKeyset ? key.parts.dropLast() : key.parts.prefix(key.parts[1] == "generations" ? 4 : .max)).joined(
-            separator: "/"
-        )
+        return (isKeyset ? key.parts.dropLast() : key.parts.prefix(key.parts.contains("generations") ? 4 : .max))
+            .joined(
+                separator: "/"
+            )
     }
 
     /// The ways in which a message may name an object.
