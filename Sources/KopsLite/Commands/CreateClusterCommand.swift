@@ -70,7 +70,7 @@ struct CreateClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         _ = try ResolvedCluster(template.cluster, groups: template.groups, store: repository.store.url)
         if !dryRun { try state.createDirectory(in: context) }
-        template.takenNetworks = try await repository.networks(besides: name)
+        if template.chosenNetwork == nil { template.takenNetworks = try await repository.networks(besides: name) }
         let declaration = Declaration(clusterName: name, objects: template.objects)
         if dryRun {
             return try ObjectPrinter(console: context.console).documents(

@@ -124,9 +124,8 @@ struct ResetRun {
     /// The deepest paths come first, and none that goes with its directory.
     private var files: [Step] {
         let exclusive = exclusive
-        return paths.filter { path, _ in !exclusive.contains { $0 != path && path.starts(with: $0) } }.map {
-            path,
-            original in
+        let outermost = paths.filter { path, _ in !exclusive.contains { $0 != path && path.starts(with: $0) } }
+        return outermost.map { path, original in
             Step(text: original.verb.map { "\($0) \(path)" }) { try await original.restore(path, on: node) }
         }
     }

@@ -61,7 +61,12 @@ package struct Preflight {
         var checks = await storeChecks()
         // One machine per group is enough: the access of the others differs only in the machine's name.
         for group in cluster.groups {
-            guard let machine = cluster.machines(of: group).first else { continue }
+            guard let machine = cluster.machines(of: group).first else {
+                checks.append(
+                    Check(subject: "instance group \(group.metadata.name)", note: "skipped, it has no machine")
+                )
+                continue
+            }
             checks += await machineChecks(machine)
         }
         return checks + (await assetChecks())
