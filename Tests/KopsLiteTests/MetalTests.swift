@@ -196,5 +196,24 @@ import Testing
         #expect(try await agents.read(protokube).count == 5 << 20)
         try await bench.store.write([3], to: bench.store.list(layout.agent(protokube.sha256))[1], when: .always)
         #expect(await refusalCode { _ = try await agents.read(protokube) } == "agent-damaged")
+        #expect(
+            await bench.run("validate cluster demo.example.com --whole-store").text.contains(
+                "agents/\(protokube.sha256)"
+            )
+        )
+        await bench.store.remove(try await bench.store.list(layout.agent(protokube.sha256))[1], when: .always)
+        #expect(await bench.run("validate cluster demo.example.com").text.contains("agents/\(protokube.sha256)"))
+        try await bench.succeed("update cluster demo.example.com --yes")
+        #expect(try await agents.read(protokube).count == 5 << 20)
+    }
+
+    @Test("machines that the list has lost are named, and their names are not given away")
+    func lostList() async throws {
+        let bench = try await Bench.withMetal()
+        try await bench.exportJoin()
+        await bench.store.remove(try layout.addresses(), when: .always)
+        #expect(try await bench.exportJoin("--instance-group nodes --host 10.0.0.8").boot.instance == "nodes-2")
+        let text = await bench.run("validate cluster demo.example.com").text
+        #expect(text.contains("join/node/nodes-1.json") && !text.contains("nodes-2.json"), "\(text)")
     }
 }

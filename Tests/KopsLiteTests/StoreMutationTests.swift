@@ -224,6 +224,8 @@ import Testing
                 #expect(isMoot || words(for: key).contains { news.contains($0) }, "\(key): \(news)")
                 let isUnmoved = try await machine.run(sealed: sealed, clock: SimulatedClock()).inputs == sealed
                 #expect(isUnmoved, "a machine follows \(key)")
+                let fresh = try? await machine.run(sealed: nil, clock: SimulatedClock()).inputs
+                #expect(fresh == nil || fresh == sealed, "a new machine follows \(key)")
                 let isSame = await signable(by: bench) ?? published == published
                 #expect(isSame, "an update signs \(key)")
             }
@@ -234,15 +236,17 @@ import Testing
     /// nodeup on the machine that reads the most.
     private func controlPlane(in bench: Bench) async throws -> Acquisition {
         let keyring = try await bench.repository.currentKeyring(of: name)
+        var boot = BootConfig(
+            store: bench.store.url,
+            clusterName: name,
+            instanceGroup: "control-plane-local-a",
+            instance: TestMachine.name,
+            address: "10.64.0.12",
+            trust: keyring.trust
+        )
+        boot.minimumGeneration = try await bench.repository.generations(of: name).current().number
         return Acquisition(
-            boot: BootConfig(
-                store: bench.store.url,
-                clusterName: name,
-                instanceGroup: "control-plane-local-a",
-                instance: TestMachine.name,
-                address: "10.64.0.12",
-                trust: keyring.trust
-            ),
+            boot: boot,
             store: bench.store,
             facts: NodeFacts(cgroupVersion: 2, isContainer: true, conntrackWritable: false),
             readerKey: { try keyring.key(of: .controlPlane) },

@@ -74,7 +74,12 @@ public struct Enrollment: Sendable {
     var known: EnrolledHost? { cluster.hosts.first { $0.login.address == login.address } }
 
     func issue() async throws -> (document: JoinDocument, signed: [UInt8]) {
-        let host = EnrolledHost(name: try name(), group: group.metadata.name, role: group.spec.role.role, login: login)
+        let host = EnrolledHost(
+            name: try await name(),
+            group: group.metadata.name,
+            role: group.spec.role.role,
+            login: login
+        )
         let machine = ResolvedMachine(name: host.name, group: host.group, role: host.role)
         let generation = try await generation()
         let keyring = try await repository.currentKeyring(of: cluster.name)
@@ -124,8 +129,10 @@ public struct Enrollment: Sendable {
 
     private var volumes: HostVolumes { HostVolumes(cluster: cluster, group: group, paths: etcdVolumes) }
 
-    private func name() throws -> String {
-        let taken = Set(cluster.hosts.map(\.name))
+    private func name() async throws -> String {
+        // A machine keeps its ticket even if the store loses the list.
+        let tickets = try await repository.store.list(ClusterLayout(clusterName: cluster.name).joinTickets())
+        let taken = Set(cluster.hosts.map(\.name) + tickets.compactMap { $0.parts.last?.replacing(".json", with: "") })
         let numbered = (1...).lazy.map { "\(group.metadata.name)-\($0)" }.first { !taken.contains($0) }
         let name = machine ?? known?.name ?? numbered ?? ""
         guard DNSName.isLabel(name), name != "localhost" else {

@@ -56,6 +56,11 @@ package struct StoreAudit {
         var warnings = try await weaknesses() + missing() + certificates() + trust(current) + endpoints()
         warnings += try await etcd() + drift()
         var damage = try await damage(in: history)
+        if cluster.isMetal {
+            let metal = MetalAudit(cluster: cluster, store: store)
+            warnings += try await metal.unlistedMachines()
+            damage += try await metal.damagedAgents(of: current, reads: isWhole)
+        }
         guard isWhole else { return ([], warnings + damage) }
         for etcd in cluster.etcdClusters {
             let found = try await backups(of: EtcdPlace(cluster.name, etcd.name, in: store))
