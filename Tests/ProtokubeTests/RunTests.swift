@@ -45,7 +45,9 @@ import Testing
         func events() -> AsyncStream<DeviceEvent> { AsyncStream { $0.finish() } }
     }
 
-    var run: Run {
+    var run: Run { run(with: fixture.store) }
+
+    func run(with store: any StateStore) -> Run {
         Run(
             node: fixture.node,
             boot: Bench.boot,
@@ -56,7 +58,7 @@ import Testing
             probe: { _ in (20 << 30, 10 << 30) },
             runner: Installed(node: fixture.node),
             devices: Silent(),
-            open: { [store = fixture.store, outage = fixture.outage] _ in
+            open: { [outage = fixture.outage] _ in
                 if outage.value == true { throw StoreError.unavailable(url: "memory://", reason: "unplugged") }
                 return store
             }

@@ -45,6 +45,16 @@ import Testing
         #expect(store.reads.withLock(\.count) == 2)
     }
 
+    @Test func aControlPlaneStartsBehindAStoreThatNeverAnswers() async throws {
+        let (machine, store) = (RunTests(), CountingStore(nil))
+        try await machine.provision()
+        _ = try await machine.run.run(once: true)
+        await machine.fixture.node.reboot()
+        let connection = StoreConnection(url: store.url, clock: SimulatedClock()) { store }
+        #expect(try await machine.run(with: connection).run(once: true) == .converged)
+        #expect(try await machine.status().failure?.code == "store-unreadable")
+    }
+
     @Test func anIdleMemberReadsOnlyTheMarkerUntilSomethingHappens() async throws {
         let machine = RunTests()
         try await machine.provision()
