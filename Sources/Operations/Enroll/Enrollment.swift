@@ -49,7 +49,7 @@ public struct Enrollment: Sendable {
         else {
             throw CommandFailure(
                 "\"\(login.address)\" cannot be the address of a machine of \(cluster.name)",
-                remedy: "use the machine's own IPv4 address in \(cluster.networkCIDR)"
+                remedy: "use the machine's own IPv4 address in \(cluster.networkCIDR), other than the API address"
             )
         }
         guard login.isValid else { throw CommandFailure("\"\(login.user ?? "")\" is not a user name") }
