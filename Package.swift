@@ -82,15 +82,16 @@ let package = Package(
         library("PKI", [asn1, crypto, x509]),
         library("StateStore", ["ClusterAPI", "Core", crypto, system]),
         library("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras]),
+        library("CloudClients", ["ClusterAPI", "Core", "HTTP", "ObjectStores", "StateStore"]),
         library("Convergence", ["Core", collections]),
         library("CloudObjects", ["Convergence", "Core"]),
         library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
-        library("Platform", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
+        library("Platform", ["CloudClients", "ClusterAPI", "Core", "NodeOS", "StateStore", system]),
         library(
             "Clouds",
             [
-                "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", "StateStore", subprocess,
-                system,
+                "CloudClients", "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", "StateStore",
+                subprocess, system,
             ]
         ),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
@@ -111,10 +112,10 @@ let package = Package(
         library(
             "Operations",
             [
-                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
-                "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
+                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI",
+                "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
             ],
-            resources: [.embedInCode("Update/user-data.sh")]
+            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/fetch-nodeup.py")]
         ),
         library(
             "NodeTesting",
@@ -125,15 +126,16 @@ let package = Package(
         program(
             "Nodeup",
             [
-                "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks",
-                "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system,
+                "CloudClients", "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
+                "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system,
             ]
         ),
         program(
             "Protokube",
             [
-                "Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
-                "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, log, system,
+                "Addons", "CMalloc", "CloudClients", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI",
+                "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser,
+                log, system,
             ]
         ),
         program(
@@ -187,8 +189,8 @@ let package = Package(
         tests(
             "KopsLite",
             [
-                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Nodeup",
-                "Operations", "PKI", "StateStore", argumentParser, system,
+                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders",
+                "Nodeup", "ObjectStores", "Operations", "PKI", "StateStore", argumentParser, subprocess, system,
             ],
             resources: [.copy("Golden")]
         ),

@@ -54,6 +54,11 @@ extension CloudObject {
     /// What other objects use to refer to this one.
     public var reference: ObjectReference { ObjectReference(kind: Self.kind, name: name) }
 
+    /// Refers to an object of this kind by its name.
+    package static func reference(_ name: String) -> AttributeValue {
+        .reference(ObjectReference(kind: kind, name: name))
+    }
+
     var references: [ObjectReference] { attributes.values.flatMap(\.references) }
 
     /// This found object with the type of its declaration.

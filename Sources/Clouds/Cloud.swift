@@ -57,6 +57,8 @@ public struct DesiredCloud: Sendable, Equatable {
     public var retained: Set<String>
     /// The names of the instance groups, including those without machines.
     public var groups: Set<String> = []
+    /// What AWS needs instead of machines and volumes.
+    package var aws: AWSDeclaration?
 
     /// Creates a value from its parts.
     public init(
@@ -175,6 +177,8 @@ public struct CloudInventory: Sendable, Equatable {
         public var state: String
         /// When it was last started; `nil` if it is stopped or the cloud does not know.
         public var launched: Date?
+        /// The address at which operators reach it, if that is another one.
+        public var publicAddress: String?
 
         /// Creates a value from its parts.
         public init(

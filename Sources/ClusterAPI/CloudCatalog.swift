@@ -23,14 +23,20 @@ public struct CloudCatalog: Sendable, Equatable {
     /// Machines that exist already, and that an operator enrolls one by one.
     public static let metal = Self(name: "metal", zones: ["a", "b", "c"], networkCIDR: nil)
 
-    /// Whether the cloud has a zone; on bare metal, operators name their own.
-    public func hasZone(_ zone: String) -> Bool { self == .metal ? DNSName.isLabel(zone) : zones.contains(zone) }
+    /// Amazon Web Services, where autoscaling groups launch the machines.
+    public static let aws = Self(name: "aws", zones: ["us-east-1a"], networkCIDR: IPv4CIDR("172.20.0.0/16"))
+
+    /// Whether the cloud may have a zone; on bare metal, operators name their own.
+    public func hasZone(_ zone: String) -> Bool {
+        if self == .aws { return AWSNames.region(ofZone: zone) != nil }
+        return self == .metal ? DNSName.isLabel(zone) : zones.contains(zone)
+    }
 
     /// The supported clouds.
-    public static let supported = [local, metal]
+    public static let supported = [local, metal, aws]
     /// The names of clouds that kops supports, or that are planned here.
     public static let reserved = [
-        "alicloud", "aws", "azure", "baremetal", "digitalocean", "gce", "hetzner", "openstack", "scaleway", "vsphere",
+        "alicloud", "azure", "baremetal", "digitalocean", "gce", "hetzner", "openstack", "scaleway", "vsphere",
     ]
 
     /// The supported cloud with a name; `nil` if there is none.

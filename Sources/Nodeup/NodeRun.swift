@@ -40,6 +40,7 @@ struct NodeRun {
         let node = LiveNode()
         let boot = try await boot(on: node)
         let store = try openStore(boot.store)
+        try await InstanceKeys(boot: boot, store: store, node: node, clock: ContinuousClock()).fetch(now: Date())
         let publisher = try StatusPublisher(
             of: boot,
             to: AuthenticatedStore(store, keys: MachineKeyFile(on: node)),

@@ -37,5 +37,6 @@ extension BootConfig {
             trust: boot.trust
         )
         minimumGeneration = boot.minimumGeneration
+        awsRegion = identity.awsRegion
     }
 }

@@ -8,6 +8,7 @@ public struct BootFile: Codable, Sendable, Equatable {
     public enum PlatformName: String, Codable, Sendable {
         case local
         case metal
+        case aws
     }
 
     var store: String
@@ -40,6 +41,7 @@ public struct BootFile: Codable, Sendable, Equatable {
     func machinePlatform(on node: any NodeReader) -> any MachinePlatform {
         switch platform ?? .metal {
         case .local: LocalPlatform(node: node)
+        case .aws: AWSPlatform()
         case .metal: MetalPlatform(boot: self)
         }
     }

@@ -11,6 +11,8 @@ public struct MachineIdentity: Codable, Sendable, Equatable {
     public var name: String
     /// The address at which other machines reach it.
     public var address: String
+    /// Its region, if it runs on AWS.
+    public var awsRegion: String?
 
     /// Creates an identity from its parts.
     public init(name: String, address: String) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import CloudClients
 import ClusterAPI
 import EtcdManager
 import FoundationEssentials
@@ -59,9 +60,27 @@ struct Run: Sendable {
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
             let server = apiServerSteps(reporter, places.first, recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
-            return [inputs] + address + [discovery, server.idle] + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
-                + server.run + clusterSteps(clusterState, reporter, decides)
+            let aws = awsSteps(blueprint.etcdClusters)
+            var steps: [any Step] = [inputs] + address + [discovery, server.idle]
+            steps += aws.volumes + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
+            return steps + server.run + aws.machines + clusterSteps(clusterState, reporter, decides)
         }
+    }
+
+    /// The steps that call AWS; none in other clouds.
+    private func awsSteps(_ etcdClusters: [String]) -> (volumes: [any Step], machines: [any Step]) {
+        guard let region = boot.awsRegion else { return ([], []) }
+        let (client, nodeState) = (AWSClient(ofMachineIn: region), NodeState(node: node))
+        let api = LocalAPIServer(nodeState: nodeState, http: http)
+        let instances = InstancesStep(
+            client: client,
+            nodeState: nodeState,
+            // Not the idle store, since new workers cannot wake it.
+            clusterState: ClusterState(boot: boot, open: { try open(boot.store) }),
+            kube: { try await api.client() },
+            now: { Date() }
+        )
+        return ([AttachmentStep(client: client, boot: boot, etcdClusters: etcdClusters, node: node)], [instances])
     }
 
     /// The steps that need the API server, in order of dependency.
@@ -79,7 +98,12 @@ struct Run: Sendable {
                 addresses: { try await clusterState.addresses(nodeState) },
                 decides: decides
             ),
-            NodeLabelsStep(nodeState: nodeState, api: api, decides: decides),
+            NodeLabelsStep(
+                nodeState: nodeState,
+                api: api,
+                decides: decides,
+                membership: { try await clusterState.groups(nodeState) }
+            ),
             AddonsStep(
                 source: AddonSource(nodeState: nodeState, clusterState: clusterState),
                 applier: AddonApplier(target: api, clock: clock),

@@ -15,6 +15,7 @@ public import ClusterAPI
 /// <cluster>/private/admin/keyring.json                                      only in clusters of older releases
 /// <cluster>/agents/<sha256>/<n>                                             a piece of nodeup or protokube
 /// <cluster>/join/<role>/<instance>.json                                     a host's keys, until it has joined
+/// <cluster>/admission/<instance>.json                                       a new instance's request for keys, then those
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
 /// <cluster>/discovery/api.json                                              where the API servers answer
@@ -98,6 +99,12 @@ public struct ClusterLayout: Sendable, Equatable {
     /// A machine's ``JoinTicket``.
     public func joinTicket(of instance: String, as role: InstanceRole) throws(StoreError) -> StoreKey {
         try key("join", role.rawValue, instance + ".json")
+    }
+    /// Every ``Admission``.
+    public func admissions() throws(StoreError) -> StoreKey { try key("admission") }
+    /// A machine's ``Admission``.
+    public func admission(of instance: String) throws(StoreError) -> StoreKey {
+        try key("admission", instance + ".json")
     }
     /// The reports of all machines.
     public func statuses() throws(StoreError) -> StoreKey { try key("status") }

@@ -133,8 +133,8 @@ struct ResolvedClusterTests {
         ),
         Case(
             path: ["spec", "cloudProvider"],
-            value: "aws",
-            line: "spec.cloudProvider: the cloud aws is not supported by this version; supported: local, metal"
+            value: "gce",
+            line: "spec.cloudProvider: the cloud gce is not supported by this version; supported: local, metal, aws"
         ),
         Case(
             path: ["spec", "cloudProvider"],

@@ -82,7 +82,7 @@ struct CreateTests {
         "create cluster Demo.example.com",
         "create cluster a.b c.d", "create cluster demo.example.com --zones local-a,local-q",
         "create cluster demo.example.com --zones local-a,local-a", "create cluster demo.example.com --zones ,",
-        "create cluster demo.example.com --cloud aws", "create cluster demo.example.com --cloud lokal",
+        "create cluster demo.example.com --cloud gce", "create cluster demo.example.com --cloud lokal",
         "create cluster demo.example.com --node-count -1", "create cluster demo.example.com --node-count many",
         "create cluster demo.example.com --control-plane-count 2",
         "create cluster demo.example.com --kubernetes-version latest",

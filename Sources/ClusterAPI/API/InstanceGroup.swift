@@ -61,6 +61,8 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var image: String?
     /// Kubelet flags, which override the cluster's.
     public var kubelet: [String: FlagValue] = [:]
+    /// The instance type on AWS, such as `t3.medium`.
+    public var machineType: String?
     /// The maximum number of machines.
     public var maxSize: Int?
     /// The minimum number of machines; the local cloud runs exactly this many.
@@ -71,6 +73,8 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var packages: [String] = []
     /// The machines' role.
     public var role: SpecRole = SpecRole(.node)
+    /// The size of each machine's own disk on AWS, in GiB.
+    public var rootVolumeSize: Int?
     /// The subnets over which machines are distributed in turn; empty for all.
     public var subnets: [String] = []
     /// Kernel parameters, each as `key=value`, which override the cluster's.
@@ -99,12 +103,14 @@ extension InstanceGroupSpec: SpecObject {
         fields.field("fileAssets", &fileAssets)
         fields.field("image", &image)
         fields.flags("kubelet", of: .kubelet, &kubelet)
+        fields.field("machineType", &machineType)
         fields.fixed("manager", "CloudGroup")
         fields.field("maxSize", &maxSize)
         fields.field("minSize", &minSize)
         fields.field("nodeLabels", &nodeLabels)
         fields.field("packages", &packages)
         fields.required("role", &role, remedy: "use ControlPlane or Node")
+        fields.field("rootVolumeSize", &rootVolumeSize)
         fields.field("subnets", &subnets)
         fields.field("sysctlParameters", &sysctlParameters)
         fields.field("taints", &taints)

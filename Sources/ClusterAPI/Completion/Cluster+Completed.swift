@@ -17,7 +17,8 @@ extension Cluster {
         var result = self
         result.spec.completeAccess(name: metadata.name)
         result.spec.completeNetwork()
-        result.spec.completeEtcd(groups)
+        result.spec.completeEtcd(groups, volumeSize: isAWS ? 20 : Self.standardVolumeSize)
+        if isAWS { result.spec.completeAWSSubnet() }
         return result
     }
 }
@@ -50,7 +51,7 @@ extension ClusterSpec {
         kubeDNS = dns
     }
 
-    fileprivate mutating func completeEtcd(_ groups: [InstanceGroup]) {
+    fileprivate mutating func completeEtcd(_ groups: [InstanceGroup], volumeSize: Int) {
         if etcdClusters.isEmpty {
             // Without `events`, since adding it would restart the API servers of existing clusters.
             let names = groups.filter { $0.spec.role.role == .controlPlane }.map(\.metadata.name).sorted()
@@ -61,7 +62,7 @@ extension ClusterSpec {
             etcdClusters[cluster].version = etcdClusters[cluster].version ?? Cluster.standardEtcdVersion
             for member in etcdClusters[cluster].etcdMembers.indices {
                 let size = etcdClusters[cluster].etcdMembers[member].volumeSize
-                etcdClusters[cluster].etcdMembers[member].volumeSize = size ?? Cluster.standardVolumeSize
+                etcdClusters[cluster].etcdMembers[member].volumeSize = size ?? volumeSize
             }
         }
     }
@@ -100,6 +101,7 @@ extension InstanceGroup {
             let subnets = cluster.spec.subnets.filter { spec.zones.isEmpty || spec.zones.contains($0.zone) }
             result.spec.subnets = subnets.map(\.name)
         }
+        if cluster.isAWS { result.spec.completeForAWS() }
         return result
     }
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension ClusterCheck {
-    /// Access restrictions, which no supported cloud has a firewall to enforce.
+    /// Access restrictions, which only AWS has a firewall to enforce.
     func accessProblems() -> [SpecProblem] {
         let stated = [("kubernetesApiAccess", cluster.spec.kubernetesApiAccess), ("sshAccess", cluster.spec.sshAccess)]
         return stated.flatMap { name, sources in
             sources.enumerated().compactMap { number, source in
+                if cluster.isAWS { return Self.awsProblem(ofSource: source, at: SpecPath("spec", name).index(number)) }
                 guard !["0.0.0.0/0", "::/0"].contains(source) else { return nil }
                 return SpecProblem(
                     SpecPath("spec", name).index(number),

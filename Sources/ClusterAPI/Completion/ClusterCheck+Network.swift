@@ -116,7 +116,7 @@ extension ClusterCheck {
             if let other = before.first(where: { $0.cidr?.overlaps(cidr) == true }) {
                 problems.append(SpecProblem(here.key("cidr"), "\(cidr) overlaps subnet \(other.name)"))
             }
-            if let machines = full.networkCIDR, machines.contains(cidr), machines != cidr {
+            if !cluster.isAWS, let machines = full.networkCIDR, machines.contains(cidr), machines != cidr {
                 problems.append(
                     SpecProblem(
                         here.key("cidr"),
@@ -132,10 +132,11 @@ extension ClusterCheck {
     /// The problem of an unknown zone.
     public static func unknownZone(_ zone: String, zones: [String], cloud: String, at path: SpecPath) -> SpecProblem {
         let near = Spelling.nearest(to: zone, in: zones)
+        let known = cloud == CloudCatalog.aws.name ? "use one such as" : "zones:"
         return SpecProblem(
             path,
             "cloud \(cloud) has no zone \"\(zone)\"",
-            remedy: (near.map { "did you mean \($0)? " } ?? "") + "zones: \(zones.joined(separator: ", "))"
+            remedy: (near.map { "did you mean \($0)? " } ?? "") + "\(known) \(zones.joined(separator: ", "))"
         )
     }
 }

@@ -43,11 +43,11 @@ public struct ClusterCheck: Sendable {
         // The other fields can only be checked for a supported cloud.
         if let problem = cloudProblem { return [SpecError(subject: subject, problems: [problem])] }
         var errors: [SpecError] = []
-        let unsupported = cluster.written.problems
+        let unsupported = cluster.reworded(cluster.written.problems)
         let problems =
             unsupported.isEmpty
             ? identityProblems() + storeProblems() + networkProblems() + subnetProblems() + settingProblems()
-                + accessProblems() + fileProblems() + etcdProblems() + metalProblems()
+                + accessProblems() + fileProblems() + etcdProblems() + metalProblems() + awsProblems()
             : unsupported
         if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
         for group in groups {
@@ -59,7 +59,8 @@ public struct ClusterCheck: Sendable {
     }
 
     private var isUnderstood: Bool {
-        cloudProblem == nil && cluster.written.problems.isEmpty && groups.allSatisfy(\.written.problems.isEmpty)
+        cloudProblem == nil && cluster.written.problems.isEmpty
+            && groups.allSatisfy { cluster.unsupportedFields(of: $0).isEmpty }
     }
 
     private var subject: String { "Cluster \(cluster.metadata.name)" }

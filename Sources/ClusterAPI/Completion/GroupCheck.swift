@@ -6,7 +6,8 @@ struct GroupCheck {
     let cluster: Cluster
 
     func problems() -> [SpecProblem] {
-        guard group.written.problems.isEmpty else { return group.written.problems }
+        let unsupported = cluster.unsupportedFields(of: group)
+        guard unsupported.isEmpty else { return unsupported }
         return identityProblems() + sizeProblems() + placeProblems() + taintProblems() + labelProblems()
             + cluster.problems(ofCloudLabels: group.spec.cloudLabels) + launchProblems()
             + group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) }
@@ -45,6 +46,7 @@ struct GroupCheck {
         var problems = parts.enumerated().flatMap {
             $1.problems(after: parts[..<$0], at: spec.key("additionalUserData").index($0))
         }
+        if cluster.isAWS { return problems + awsProblems() }
         if let image = group.spec.image, !images.contains(image) {
             let remedy = "remove it, or use \(images.joined(separator: " or "))"
             problems.append(SpecProblem(spec.key("image"), "the local cloud has no image \"\(image)\"", remedy: remedy))

@@ -15,6 +15,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public let etcd: EtcdClusterSpec
     /// The machines of a bare-metal cluster, which its specs do not name.
     public var hosts: [EnrolledHost] = []
+    /// On AWS, the instance group of each machine that the control plane has seen, by the machine's name.
+    public var instances: [String: String] = [:]
     /// All etcd clusters as in machines' configurations, `main` first.
     public var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in
@@ -90,6 +92,11 @@ public struct ResolvedCluster: Sendable, Equatable {
         if isMetal {
             return hosts.filter { $0.group == name }.map { ResolvedMachine(name: $0.name, group: name, role: role) }
         }
+        if cluster.isAWS {
+            return instances.filter { $1 == name }.keys.sorted().map {
+                ResolvedMachine(name: $0, group: name, role: role)
+            }
+        }
         let zones = group.spec.subnets.compactMap { name in cluster.spec.subnets.first { $0.name == name }?.zone }
         guard let size = group.spec.minSize, size > 0, !zones.isEmpty else { return [] }
         return (0..<size).map {
@@ -99,7 +106,7 @@ public struct ResolvedCluster: Sendable, Equatable {
 
     /// The names of the groups in which fewer machines are enrolled than their `minSize`.
     public var incompleteGroups: [String] {
-        groups.filter { machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
+        groups.filter { !cluster.isAWS && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
     }
 
     /// The component flags for a group, by component and flag name without dashes.

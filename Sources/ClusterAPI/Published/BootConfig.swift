@@ -18,6 +18,8 @@ public struct BootConfig: Codable, Sendable, Equatable {
     public var trust: [TrustedKey]
     /// The generation that was current when the machine was launched; it follows no older one.
     public var minimumGeneration: Int?
+    /// The region of a machine that an autoscaling group of AWS has launched; `nil` for any other.
+    public var awsRegion: String?
 
     /// Where user-data writes the file.
     public static let path = "/etc/kopslite/boot.json"

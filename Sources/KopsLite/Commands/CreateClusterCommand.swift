@@ -15,8 +15,11 @@ struct CreateClusterCommand: ContextCommand {
     var clusterName: String?
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
-    @Option(help: "local for containers on this host, or metal for machines that you enroll.")
-    var cloud = "local"
+    @Option(
+        help:
+            "local for containers on this host, metal for machines that you enroll, or aws; defaults to the zones' cloud."
+    )
+    var cloud: String?
     @Option(help: "Zones for the machines, comma-separated; defaults to all zones of the cloud.")
     var zones: String?
     @Option(help: "The number of worker machines.")
@@ -46,6 +49,7 @@ struct CreateClusterCommand: ContextCommand {
     var networkCIDR: String?
     @Option(help: "On bare metal: an unused address in that network, which several control planes share.")
     var apiAddress: String?
+    @OptionGroup var aws: AWSOptions
     @Option(help: "The pod network.")
     var networking = "kubenet"
     @Option(
@@ -89,6 +93,8 @@ struct CreateClusterCommand: ContextCommand {
     }
 
     private func template(name: String, mirror: String?) throws -> ClusterTemplate {
+        let firstZone = String((zones ?? "").prefix { $0 != "," })
+        let cloud = cloud ?? (CloudCatalog.aws.hasZone(firstZone) ? CloudCatalog.aws : .local).name
         guard let catalog = CloudCatalog.named(cloud) else {
             let refusal = CloudCatalog.refusal(of: cloud)
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
@@ -125,10 +131,14 @@ struct CreateClusterCommand: ContextCommand {
         template.preloadImages = preloadImages
         template.chosenNetwork = try chosenNetwork()
         template.apiAddress = apiAddress
+        try aws.apply(to: &template)
         return template
     }
 
     private func zones(of catalog: CloudCatalog) throws -> [String] {
+        if zones == nil, catalog == .aws {
+            throw CommandFailure("--cloud aws requires --zones", remedy: "name one, such as us-east-1c")
+        }
         guard let zones else { return catalog.zones }
         let names = zones.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
         for (number, zone) in names.enumerated() {

@@ -29,8 +29,14 @@ struct DeleteClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(help: "Delete the cloud resources of a cluster that is not in the state store.")
     var external = false
+    @Option(help: "With --external: the region of a cluster on AWS.")
+    var region: String?
     @Flag(name: [.short, .long], help: "Delete the cluster.")
     var yes = false
+
+    func validate() throws {
+        if region != nil, !external { throw ValidationError("--region requires --external") }
+    }
 
     func run(in context: CommandContext) async throws {
         let name = try nameOption.resolve(clusterName, in: context)
@@ -50,14 +56,22 @@ struct DeleteClusterCommand: ContextCommand {
         for host in hosts { context.console.line(host.resetAdvice) }
     }
 
-    /// The cloud in the cluster's spec, or every supported one if the spec is gone.
+    /// The cloud in the cluster's spec, or every one that needs no region if the spec is gone.
     private func clouds(
         of name: String,
         in repository: ClusterRepository,
         _ context: CommandContext
     ) async throws -> [any Cloud] {
         let declared = (try? await repository.cluster(name))?.spec.cloudProvider
-        return try (declared.map { [$0] } ?? CloudCatalog.supported.map(\.name)).map {
+        if declared == nil, let region { return [context.world.aws(for: repository, region: region)] }
+        // Forgetting the cluster would leave its machines running, and costing money.
+        if declared == nil, (try? await repository.cloudName(of: name)) == CloudCatalog.aws.name {
+            throw CommandFailure(
+                "the spec of \(name), which names its region, is lost",
+                remedy: "add --external --region REGION"
+            )
+        }
+        return try (declared.map { [$0] } ?? [CloudCatalog.local.name, CloudCatalog.metal.name]).map {
             try context.world.cloud(named: $0, for: repository)
         }
     }

@@ -22,7 +22,7 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
-    @OptionGroup var scope: TargetOption
+    @OptionGroup var scope: UpdateTargetOptions
     @OptionGroup var rollback: RollbackOption
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
     var wait: DurationArgument?
@@ -38,6 +38,7 @@ struct UpdateClusterCommand: ContextCommand {
         let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
+        request.awsTarget = scope.awsTarget
         request.acceptsRollback = rollback.acceptRollback
         request.isByReplacement = replacement.byReplacement
         request.acceptsNewDigests = digests.acceptNewDigests

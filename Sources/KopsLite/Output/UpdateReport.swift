@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import Operations
 
@@ -31,6 +32,9 @@ struct UpdateReport {
         console.line()
         let progress = try await FollowProgress(of: update.cluster, in: update.repository)
         for line in progress?.outlook ?? [] { console.line(line) }
+        if let target = update.request.awsTarget {
+            return console.line("Cluster changes have been published; now apply the template with \(target.name).")
+        }
         let isMetal = update.cluster.isMetal
         guard !update.request.leavesMachines || isMetal else {
             console.line("Cluster changes have been published, but no machines were created.")

@@ -105,18 +105,20 @@ struct DeclarationFile {
         }
         let check = ClusterCheck(cluster: cluster, groups: groups, store: repository.store.url)
         // A cluster may be created before its groups.
-        let errors = (groups.isEmpty ? check.separate() : check.all()) + declaration.others.compactMap(Self.refusal)
+        let errors =
+            (groups.isEmpty ? check.separate() : check.all())
+            + declaration.others.compactMap { Self.refusal(of: $0, in: cluster) }
         guard errors.isEmpty else {
             let reasons = errors.flatMap { error in lines(of: error, in: declaration.clusterName) }
             throw CommandFailure(reasons: reasons, details: advice(for: declaration, errors))
         }
     }
 
-    private static func refusal(of object: APIObject) -> SpecError? {
+    private static func refusal(of object: APIObject, in cluster: Cluster) -> SpecError? {
         guard case .sshCredential(let key) = object else { return nil }
         let problem = SpecProblem(
             SpecPath("kind"),
-            "machines of the local cloud do not run SSH",
+            cluster.isAWS ? "key pairs are not supported on AWS yet" : "machines of the local cloud do not run SSH",
             remedy: "remove it"
         )
         return SpecError(subject: "SSHCredential \(key.metadata.name)", problems: [problem])

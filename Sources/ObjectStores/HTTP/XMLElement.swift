@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An element in the XML responses of S3 and STS.
+/// An element in the XML responses of AWS.
 ///
 /// The only available parser is part of Foundation, which machines do not link. This one accepts elements and text, and
 /// rejects document types, custom entities and deep nesting.
-struct XMLElement: Equatable {
-    var name: String
-    var text: String
-    var children: [XMLElement]
+package struct XMLElement: Equatable, Sendable {
+    package var name: String
+    package var text: String
+    package var children: [XMLElement]
 
     subscript(name: String) -> String? { children.first { $0.name == name }?.text }
 
@@ -19,7 +19,7 @@ struct XMLElement: Equatable {
     }
 
     /// Parses a document; `nil` if it is invalid or not supported.
-    init?(parsing bytes: [UInt8]) {
+    package init?(parsing bytes: [UInt8]) {
         guard bytes.count <= Self.sizeLimit, let text = String(validating: bytes, as: UTF8.self) else { return nil }
         var reader = Reader(rest: text.utf8[...])
         guard let element = reader.document() else { return nil }

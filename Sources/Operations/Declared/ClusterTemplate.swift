@@ -23,6 +23,12 @@ package struct ClusterTemplate {
     package var apiAddress: String?
     /// The networks of other clusters in the store, which may share the host's bridges.
     package var takenNetworks: [IPv4CIDR] = []
+    /// The instance types on AWS, by role.
+    package var machineTypes: [InstanceRole: String] = [:]
+    package var image: String?
+    /// The networks that reach the API server on AWS.
+    package var adminAccess: [String] = []
+    package var sshAccess: [String] = []
 
     package init(name: String, cloud: CloudCatalog) {
         self.name = name
@@ -48,6 +54,8 @@ package struct ClusterTemplate {
         spec.encryptionConfig = true
         spec.etcdClusters = etcdClusters
         spec.kubelet = ["anonymousAuth": .bool(false)]
+        spec.kubernetesApiAccess = adminAccess
+        spec.sshAccess = sshAccess
         spec.kubernetesVersion = kubernetesVersion
         spec.masterPublicName = "api.\(name)"
         spec.networkCIDR = chosenNetwork ?? network
@@ -98,6 +106,8 @@ package struct ClusterTemplate {
         var spec = InstanceGroupSpec(role: role, size: size, subnets: subnets)
         // Adding a host should not take an edit of its group.
         if cloud == .metal, role == .node { spec.maxSize = 1000 }
+        spec.machineType = machineTypes[role]
+        spec.image = image
         spec.nodeLabels = ["kops.k8s.io/instancegroup": group]
         return InstanceGroup(name: group, cluster: name, spec: spec)
     }
@@ -105,7 +115,7 @@ package struct ClusterTemplate {
     /// The first network of the cloud's size that no other cluster in the store uses; the cloud's default if 256 are
     /// taken.
     private var network: IPv4CIDR? {
-        guard let first = cloud.networkCIDR else { return nil }
+        guard let first = cloud.networkCIDR, cloud != .aws else { return cloud.networkCIDR }
         let around = IPv4CIDR(containing: first.base, prefix: max(0, first.prefix - 8))
         let free = (0..<256).lazy.compactMap { around.subnet(addingBits: first.prefix - around.prefix, number: $0) }
             .first { candidate in !takenNetworks.contains { $0.overlaps(candidate) } }

@@ -12,6 +12,10 @@ extension ClusterRepository {
     func withHosts(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
         var cluster = cluster
         if cluster.isMetal { cluster.hosts = try await hosts(of: cluster.name) }
+        if cluster.cluster.isAWS {
+            let layout = ClusterLayout(clusterName: cluster.name)
+            cluster.instances = try await MachineAddresses(store: store, layout: layout).groups()
+        }
         return cluster
     }
 }

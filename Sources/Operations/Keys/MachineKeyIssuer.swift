@@ -6,9 +6,6 @@ package import StateStore
 
 /// Issues the keys that machines are launched with.
 package struct MachineKeyIssuer {
-    /// How long a worker has to join.
-    private static let lifetime = Duration.seconds(86400)
-
     private let keyring: Keyring
     private let authority: Keyset
     private let now: Date
@@ -22,14 +19,7 @@ package struct MachineKeyIssuer {
     package func key(of machine: ResolvedMachine) throws -> MachineKey {
         var key = try keyring.key(ofMachine: machine.name, with: keyring.key(of: SecretReader(machine.role)))
         guard machine.role == .node else { return key }
-        let profile = CertificateProfile(
-            commonName: "system:node:\(machine.name)",
-            organizations: ["system:nodes"],
-            usages: [.client],
-            lifetime: Self.lifetime
-        )
-        let issued = try CertificateIssuer(keyset: authority).issue(profile, now: now)
-        key.joinCertificate = issued.certificate + issued.privateKey
+        key.joinCertificate = try CertificateIssuer(keyset: authority).joinCertificate(of: machine.name, now: now)
         return key
     }
 }

@@ -94,8 +94,8 @@ struct AssetInventory {
         switch request.origin {
         case .project(let url, let digests) where cluster.cluster.spec.assets?.sealed != true:
             return (try? await resolver.digest(of: request.path, at: digests)).map { entry($0, at: url) }
-        // User-data cannot read the store.
-        case .installation where cluster.isMetal:
+        // The user-data of the local cloud cannot read the store.
+        case .installation where cluster.isMetal || cluster.cluster.isAWS:
             return try world.agent(named: request.name).map {
                 entry($0.sha256, size: Int64($0.count), at: StoredAgents.source)
             }
@@ -107,7 +107,8 @@ struct AssetInventory {
         switch request.origin {
         case .project(let url, _): "copy \(url) there, which could not be used directly"
         case .installation:
-            cluster.isMetal ? "install nodeup and protokube next to this program" : "copy nodeup and protokube there"
+            cluster.isMetal || cluster.cluster.isAWS
+                ? "install nodeup and protokube next to this program" : "copy nodeup and protokube there"
         case nil where request.name == "etcd":
             "choose etcd 3.5.10 or later in spec.etcdClusters, whose official archives will do"
         case nil:

@@ -19,8 +19,9 @@ extension ClusterUpdate {
         return try Dictionary(uniqueKeysWithValues: machines.map { ($0.name, try issuer.key(of: $0)) })
     }
 
-    /// The existing machines whose addresses the store lacks.
+    /// The existing machines whose addresses the store lacks; on AWS, the control plane records them.
     func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [ResourceChange] {
+        guard !cluster.cluster.isAWS else { return [] }
         let known = try await addresses.all()
         let lines = launched.filter { known[$0.name] != $0.address }.map { "+ \($0.name) \($0.address)" }
         return lines.isEmpty ? [] : [ResourceChange(.modify, Self.addressesKind, details: lines.sorted())]

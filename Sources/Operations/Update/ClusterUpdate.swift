@@ -23,7 +23,7 @@ public struct ClusterUpdate: Sendable {
     public init(_ request: UpdateRequest, in world: any World) throws {
         self.request = request
         self.world = world
-        cloud = try world.cloud(named: request.cluster.cluster.spec.cloudProvider, for: request.repository)
+        cloud = try world.cloud(for: request)
         now = world.now
     }
 
@@ -63,7 +63,12 @@ public struct ClusterUpdate: Sendable {
                 over: standing
             )
         }
-        changes += try await found?.plan(desired.cloud) ?? []
+        // Launch templates name the generation, so they change with it.
+        var launching = machines(lock, keyring)
+        launching.generation = standing.place.number + (changes.contains { $0.kind == "generation" } ? 1 : 0)
+        var wanted = desired.cloud
+        wanted.aws = try launching.aws()
+        changes += try await found?.plan(wanted) ?? []
         changes += try await addressChanges(of: found?.inventory.machines ?? [])
         return UpdatePlan(
             changes: changes,
@@ -101,6 +106,7 @@ public struct ClusterUpdate: Sendable {
         renderer.generation = published ?? plan.standing.generation?.number
         renderer.keys = try await machineKeys(for: plan)
         cloud.machines = try renderer.all()
+        cloud.aws = try renderer.aws()
         try await applyCloud(cloud, plan, progress: progress)
     }
 

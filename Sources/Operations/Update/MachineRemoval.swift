@@ -145,7 +145,7 @@ extension ClusterUpdate {
         let groups = Set(cluster.groups.map(\.metadata.name))
         // A host may have been enrolled since the specs were read.
         let surplus = launched.filter {
-            cluster.isMetal ? !groups.contains($0.instanceGroup) : !declared.contains($0.name)
+            cluster.isMetal || cluster.cluster.isAWS ? !groups.contains($0.instanceGroup) : !declared.contains($0.name)
         }
         try refuseLostGroups(of: surplus.map { ($0.instanceGroup, $0.name) })
         var removal = MachineRemoval(

@@ -19,7 +19,9 @@ struct MachineRenderer {
     /// The keys of the machines that may be launched, by name.
     var keys: [String: MachineKey] = [:]
 
-    func all() throws -> [DesiredMachine] { cluster.isMetal ? [] : try cluster.machines.map(machine) }
+    func all() throws -> [DesiredMachine] {
+        cluster.isMetal || cluster.cluster.isAWS ? [] : try cluster.machines.map(machine)
+    }
 
     private func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
         guard let nodeup else {

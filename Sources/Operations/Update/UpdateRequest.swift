@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import Clouds
 public import ClusterAPI
 import StateStore
 
@@ -10,6 +11,8 @@ public struct UpdateRequest: Sendable {
     var cluster: ResolvedCluster
     /// Whether to publish the changes without managing machines.
     public var leavesMachines = false
+    /// Who creates the resources on AWS; `nil` for this program.
+    package var awsTarget: AWSTarget?
     /// The generation to revert to; `nil` for none.
     var past: PastGeneration?
     /// New specs that replace those in the store; `nil` for none.

@@ -33,13 +33,14 @@ enum UserData {
         instanceGroup: String,
         trust: [TrustedKey],
         minimumGeneration: Int? = nil,
-        nodeup: Asset
+        nodeup: Asset,
+        platform: BootFile.PlatformName = .local
     ) throws -> String {
         let boot = BootFile(
             store: store,
             clusterName: clusterName,
             instanceGroup: instanceGroup,
-            platform: .local,
+            platform: platform,
             trust: trust,
             minimumGeneration: minimumGeneration
         )

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 public import ClusterAPI
 import Core
 import Foundation
@@ -12,6 +13,8 @@ struct ControlPlaneAccess {
     let repository: ClusterRepository
     let cluster: ResolvedCluster
     let now: Date
+    /// The addresses at which operators reach machines, by those that the machines know.
+    var publicAddresses: [String: String] = [:]
 
     /// A client whose certificate is valid for an hour.
     func client(_ http: any HTTPClient) async throws -> any KubeReading {
@@ -63,8 +66,15 @@ struct ControlPlaneAccess {
     /// Only an address in the current generation counts, since machines do not know of unpublished ones.
     private func endpoints() async throws -> [EndpointRecord] {
         let layout = ClusterLayout(clusterName: cluster.name)
-        let records = try await APIEndpoints(store: repository.store, layout: layout).records()
+        var records = try await APIEndpoints(store: repository.store, layout: layout).records()
             .sorted { $0.key < $1.key }.map(\.value)
+        if cluster.cluster.isAWS {
+            records = records.compactMap { record in
+                publicAddresses[record.address].map {
+                    EndpointRecord(address: $0, port: record.port, updated: record.updated)
+                }
+            }
+        }
         guard var shared = records.first else {
             throw Failure(
                 .waiting,
@@ -103,6 +113,18 @@ extension World {
         in repository: ClusterRepository,
         lifetime: Duration
     ) async throws -> AdminCredentials {
-        try await ControlPlaneAccess(repository: repository, cluster: cluster, now: now).credentials(lifetime: lifetime)
+        try await controlPlaneAccess(to: cluster, in: repository).credentials(lifetime: lifetime)
+    }
+
+    func controlPlaneAccess(
+        to cluster: ResolvedCluster,
+        in repository: ClusterRepository
+    ) async throws -> ControlPlaneAccess {
+        var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
+        guard cluster.cluster.isAWS else { return access }
+        for machine in try await aws(for: repository).machines(of: cluster.name) where machine.role == .controlPlane {
+            access.publicAddresses[machine.address] = machine.publicAddress
+        }
+        return access
     }
 }

@@ -59,13 +59,13 @@ public struct LiveWorld: World {
     /// One of the supported clouds.
     public func cloud(named name: String) throws -> any Cloud {
         guard name == "local" else {
-            throw CommandFailure("the cloud \(name) is not supported", remedy: "use local or metal")
+            throw CommandFailure("the cloud \(name) is not supported", remedy: "use local, metal or aws")
         }
         return LocalCloud(cache: cacheDirectory.appending("machines"))
     }
 
     /// A client for the addresses that the control plane has published.
     public func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubeReading {
-        try await ControlPlaneAccess(repository: repository, cluster: cluster, now: now).client(http)
+        try await controlPlaneAccess(to: cluster, in: repository).client(http)
     }
 }

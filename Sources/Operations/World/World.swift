@@ -28,7 +28,7 @@ public protocol World: Sendable {
     func store(at url: String, credentialsFile: String?) throws -> any StateStore
     /// nodeup or protokube as it was installed along with this program; `nil` if it was not.
     func agent(named name: String) throws -> [UInt8]?
-    /// The cloud with the given name, other than bare metal.
+    /// The cloud with the given name, other than bare metal and AWS.
     func cloud(named name: String) throws -> any Cloud
     /// A cluster's API server, accessed as an administrator.
     func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubeReading
@@ -46,6 +46,7 @@ extension World {
 
     /// The cloud with the given name, for the clusters of a repository.
     public func cloud(named name: String, for repository: ClusterRepository) throws -> any Cloud {
+        if name == CloudCatalog.aws.name { return aws(for: repository) }
         guard name == CloudCatalog.metal.name else { return try cloud(named: name) }
         return MetalCloud(store: repository.store, shell: shell, now: now)
     }

@@ -56,6 +56,14 @@ struct ClusterState: Sendable {
         }
     }
 
+    /// The instance group of each machine that an autoscaling group has launched.
+    func groups(_ keys: NodeState) async throws -> [String: String] {
+        guard boot.awsRegion != nil else { return [:] }
+        return try await reaching {
+            try await MachineAddresses(store: AuthenticatedStore($0, keys: keys), layout: layout).groups()
+        }
+    }
+
     /// Uses the store and converts its errors to failures.
     @discardableResult
     private func reaching<Value: Sendable>(

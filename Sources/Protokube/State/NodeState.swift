@@ -78,6 +78,6 @@ extension NodeState: AuthenticationKeys {
     }
 
     func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator? {
-        kind == .etcdRecord ? try await readerKey().map { ObjectAuthenticator($0) } : nil
+        kind == .etcdRecord || kind == .addresses ? try await readerKey().map { ObjectAuthenticator($0) } : nil
     }
 }

@@ -15,6 +15,8 @@ struct NodeLabelsStep: Step {
     let api: any ControlPlaneAPI
     /// Whether this machine is the one that labels the nodes.
     let decides: @Sendable () -> Bool
+    /// The groups of the machines that are not named after them.
+    var membership: @Sendable () async throws -> [String: String] = { [:] }
 
     let name = "node-labels"
     let activity = "waiting for this machine's node to register"
@@ -27,13 +29,14 @@ struct NodeLabelsStep: Step {
         let inputs = try await nodeState.inputs()
         let groups = try Self.marks(in: inputs.config)
         let nodes = try await asked("the nodes could not be listed") { try await api.nodes() }
+        let membership = try await membership()
         var names: Set<String> = []
         for node in nodes {
             guard let name = node["metadata"]?["name"]?.string else { continue }
             names.insert(name)
             let group =
                 name == inputs.boot.instance
-                ? inputs.boot.instanceGroup : NodeMarking.group(of: name, among: groups.keys)
+                ? inputs.boot.instanceGroup : membership[name] ?? NodeMarking.group(of: name, among: groups.keys)
             guard let marks = group.flatMap({ groups[$0] }),
                 let patch = try NodeMarking(marks: marks, generation: inputs.followed.number).patch(of: node)
             else { continue }

@@ -5,12 +5,13 @@ import FoundationEssentials
 
 /// The address of each machine according to its cloud or an operator, against which its own claims are checked.
 ///
-/// - Shape: JSON, `{"addresses": {"nodes-1": "10.64.0.3"}}`, on bare metal also with `hosts`; use it through an
-///   ``AuthenticatedStore``.
+/// - Shape: JSON, `{"addresses": {"nodes-1": "10.64.0.3"}}`, on bare metal also with `hosts` and on AWS with `groups`;
+///   use it through an ``AuthenticatedStore``.
 public struct MachineAddresses: Sendable {
     private struct Document: Codable, Equatable {
         var addresses: [String: String] = [:]
         var hosts: [EnrolledHost]?
+        var groups: [String: String]?
     }
 
     private let store: any StateStore
@@ -31,6 +32,14 @@ public struct MachineAddresses: Sendable {
     ///
     /// - Throws: ``StoreError``.
     public func hosts() async throws -> [EnrolledHost] { try await read().document.hosts ?? [] }
+
+    /// The instance group of each machine that an autoscaling group has launched.
+    package func groups() async throws -> [String: String] { try await read().document.groups ?? [:] }
+
+    /// Replaces the list with the machines that autoscaling groups have launched.
+    package func record(addresses: [String: String], groups: [String: String]) async throws {
+        try await changeDocument { $0 = Document(addresses: addresses, groups: groups) }
+    }
 
     /// Changes the addresses, starting over if somebody else does so at the same time.
     ///

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import FoundationEssentials
 
 /// The secrets with which one machine proves its name; see <doc:0006-machine-keys>.
@@ -24,6 +25,13 @@ public struct MachineKey: Codable, Sendable, Equatable, CustomStringConvertible,
     public var customMirror: Mirror { Mirror(self, children: [:]) }
 }
 
+extension ReaderKey {
+    /// The key that the control plane, whose reader key this is, issues to a machine that a cloud has launched.
+    package func key(ofInstance name: String, with reader: ReaderKey) -> MachineKey {
+        MachineKey(machine: name, reportKey: derivedKey(for: "reports \(reader.id) \(name)"))
+    }
+}
+
 extension Keyring {
     /// The key of a machine that is launched with a reader key; revoking that one revokes this one too.
     ///
@@ -36,6 +44,11 @@ extension Keyring {
     ///
     /// - Throws: ``KeyringError/damaged(reason:)``.
     public func authenticators(ofMachine name: String) throws -> [ObjectAuthenticator] {
-        try readers.filter { $0.reader != .admin }.map { ObjectAuthenticator(try key(ofMachine: name, with: $0)) }
+        let roles = readers.filter { $0.reader != .admin }
+        var keys = try roles.map { try key(ofMachine: name, with: $0) }
+        if AWSNames.isInstanceID(name) {
+            keys += try roles.map { try key(of: .controlPlane).key(ofInstance: name, with: $0) }
+        }
+        return keys.map { ObjectAuthenticator($0) }
     }
 }

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+package import StateStore
+
+/// The calls that both the CLI and the agents make.
+extension AWSClient {
+    /// The resources of EC2 that have a cluster's tag, and match further filters.
+    package func tagged(
+        _ cluster: String,
+        _ set: String,
+        _ action: String,
+        where filters: [String: [String]] = [:]
+    ) async throws -> [AWSAnswer] {
+        let all = filters.merging(["tag:\(AWSNames.clusterTag)": [cluster]]) { $1 }.sorted { $0.key < $1.key }
+        let encoded = all.map { name, values -> JSONValue in
+            ["Name": .string(name), "Value": .array(values.map(JSONValue.string))]
+        }
+        return try await list(set, .ec2, action, ["Filter": .array(encoded)])
+    }
+
+    /// The machines of a cluster's instance groups that are not being terminated, sorted by ID.
+    package func instances(of cluster: String) async throws -> [EC2Instance] {
+        let states = ["instance-state-name": ["pending", "running", "stopping", "stopped"]]
+        return try await tagged(cluster, "reservationSet", "DescribeInstances", where: states)
+            .flatMap { reservation in
+                reservation.list("instancesSet").compactMap { EC2Instance($0, account: reservation["ownerId"]) }
+            }
+            .sorted { $0.id < $1.id }
+    }
+
+    /// The reader keys of a cluster, which only its control plane may read.
+    package func roleKeys(of cluster: String) async throws -> RoleKeys {
+        let secret = try await secrets("GetSecretValue", ["SecretId": .string(AWSNames(cluster).keys)])
+        return try RoleKeys(decoding: secret["SecretString"]?.string ?? "")
+    }
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+import HTTP
+package import ObjectStores
+
+/// Calls the services of one region of AWS; see <doc:0001-calls-without-shapes>.
+///
+/// A call is repeated if that is harmless. All errors are `Failure`s, and transient if the outcome is unknown.
+package struct AWSClient: Sendable {
+    typealias Headers = [(name: String, value: String)]
+
+    package let region: String
+    /// How often a call is tried.
+    package var attempts = 8
+    private let context: StoreContext
+    private let session: AWSSession
+
+    static let formType = (name: "content-type", value: "application/x-www-form-urlencoded; charset=utf-8")
+    private static let backoff = Backoff(first: .milliseconds(250), longest: .seconds(10))
+
+    package init(region: String, context: StoreContext) {
+        self.region = region
+        self.context = context
+        session = AWSSession(context)
+    }
+
+    /// The client of an agent, which tries less often, since it comes back anyway.
+    package init(ofMachineIn region: String) {
+        self.init(region: region, context: .live)
+        attempts = 2
+    }
+
+    /// The clock for waiting.
+    package var clock: any Clock<Duration> { context.clock }
+
+    /// Makes a call in the query protocol, and returns its result.
+    @discardableResult
+    package func call(_ service: AWSService, _ action: String, _ parameters: JSONValue) async throws -> AWSAnswer {
+        let body = Self.form(service, action, parameters)
+        let response = try await send(service, action, body) { try await signed([Self.formType], body, for: service) }
+        return try Self.result(of: action, service, in: response)
+    }
+
+    /// The members of a list in the result of a call, from all pages.
+    package func list(
+        _ name: String,
+        _ service: AWSService,
+        _ action: String,
+        _ parameters: JSONValue
+    ) async throws -> [AWSAnswer] {
+        var (parameters, members) = (parameters, [AWSAnswer]())
+        while true {
+            let page = try await call(service, action, parameters)
+            members += page.list(name)
+            let token = page[service == .ec2 ? "nextToken" : "NextToken"]
+            if token.isEmpty { return members }
+            parameters["NextToken"] = .string(token)
+        }
+    }
+
+    /// Makes a call to Secrets Manager, which speaks JSON.
+    @discardableResult
+    package func secrets(_ action: String, _ parameters: JSONValue) async throws -> JSONValue {
+        let body = try parameters.encoded(pretty: false)
+        let headers = [
+            (name: "content-type", value: "application/x-amz-json-1.1"),
+            (name: "x-amz-target", value: "secretsmanager.\(action)"),
+        ]
+        let response = try await send(.secrets, action, body) { try await signed(headers, body, for: .secrets) }
+        return (try? JSONValue(parsing: response.body)) ?? [:]
+    }
+
+    /// The result of some calls; `nil` if they are about something that does not exist.
+    @discardableResult
+    package func unlessAbsent<Value>(_ calls: (Self) async throws -> Value) async throws -> Value? {
+        do { return try await calls(self) } catch let failure as Failure where failure.code == Failure.awsAbsence {
+            return nil
+        }
+    }
+
+    func signed(_ headers: Headers, _ body: [UInt8], for service: AWSService) async throws -> Headers {
+        try await session.signed(
+            headers,
+            body: body,
+            to: service.endpoint(in: region, environment: context.environment),
+            service: service.name,
+            region: service.signingRegion(for: region)
+        )
+    }
+
+    func send(
+        _ service: AWSService,
+        _ action: String,
+        _ body: [UInt8],
+        headers: () async throws -> Headers
+    ) async throws -> HTTPResponse {
+        var request = HTTPRequest(
+            method: "POST",
+            url: service.endpoint(in: region, environment: context.environment) + "/",
+            body: body,
+            timeouts: Timeouts(total: .seconds(20))
+        )
+        let isRepeatable = ["Describe", "Get", "Modify", "Put", "Update"].contains(where: action.hasPrefix)
+        var (attempt, random) = (0, SystemRandomNumberGenerator())
+        while true {
+            attempt += 1
+            request.headers = try await headers()
+            let problem: AWSError
+            do {
+                let response = try await context.http.send(request)
+                if response.status == 200 { return response }
+                problem = AWSError(response, to: action, of: service)
+            } catch let error as FetchError {
+                problem = AWSError(error, to: action, of: service)
+            }
+            guard attempt < attempts, problem.isPremature || problem.isUncertain && isRepeatable else {
+                throw problem.failure
+            }
+            try await clock.sleep(for: Self.backoff.wait(after: attempt, using: &random))
+        }
+    }
+
+    static func result(of action: String, _ service: AWSService, in response: HTTPResponse) throws -> AWSAnswer {
+        let answer = AWSAnswer(parsing: response.body)
+        guard answer.exists else { throw AWSError(response, to: action, of: service).failure }
+        return service == .ec2 ? answer : answer.part("\(action)Result")
+    }
+
+    static func form(_ service: AWSService, _ action: String, _ parameters: JSONValue) -> [UInt8] {
+        func flattened(_ value: JSONValue, at path: [String]) -> Headers {
+            let name = path.joined(separator: ".")
+            switch value {
+            case .object(let members): return members.flatMap { flattened($1, at: path + [$0]) }
+            case .array(let members):
+                let list = service == .ec2 ? path : path + ["member"]
+                return members.enumerated().flatMap { flattened($1, at: list + ["\($0 + 1)"]) }
+            case .string(let text): return [(name, text)]
+            case .int(let number): return [(name, "\(number)")]
+            case .double(let number): return [(name, "\(number)")]
+            case .bool(let flag): return [(name, "\(flag)")]
+            case .null: return []
+            }
+        }
+        let call: Headers = [("Action", action), ("Version", service.version)]
+        return AWSSession.form(call + flattened(parameters, at: []))
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+import HTTP
+
+/// A call that AWS has refused, or has not answered.
+struct AWSError: Error {
+    let service: AWSService
+    let action: String
+    /// 0 without a response.
+    let status: Int
+    let code: String
+    let message: String
+
+    init(_ response: HTTPResponse, to action: String, of service: AWSService) {
+        (self.service, self.action, status) = (service, action, response.status)
+        if let json = try? JSONValue(parsing: response.body) {
+            code = String(json["__type"]?.string?.split(separator: "#").last ?? "")
+            message = (json["message"] ?? json["Message"])?.string ?? ""
+        } else {
+            let answer = AWSAnswer(parsing: response.body)
+            let error = answer.list("Errors").first ?? answer.part("Error")
+            (code, message) = (error["Code"], error["Message"])
+        }
+    }
+
+    init(_ error: FetchError, to action: String, of service: AWSService) {
+        (self.service, self.action, status, code, message) = (service, action, 0, "", error.message)
+    }
+
+    /// Whether the call has had no effect, and will succeed later: it came too fast, or before AWS had spread the news
+    /// of something that it needs.
+    var isPremature: Bool {
+        ["Throttling", "ThrottlingException", "RequestLimitExceeded"].contains(code)
+            || message.contains("Invalid IAM Instance Profile")
+            || isAbsence
+                && ["Create", "Attach", "Associate", "Authorize", "Modify", "Put", "Add"].contains(
+                    where: action.hasPrefix
+                )
+    }
+
+    /// Whether the call may or may not have had its effect.
+    var isUncertain: Bool { status == 0 || status == 200 || status >= 500 }
+
+    var isAbsence: Bool { code.contains("NotFound") || code == "NoSuchEntity" }
+
+    var failure: Failure {
+        let reason = [code, message].filter { !$0.isEmpty }.joined(separator: ": ")
+        let text =
+            "\(service.name):\(action) failed: \(reason.isEmpty ? "unusable response with status \(status)" : reason)"
+        if isPremature || isUncertain { return Failure(.transient, code: "aws-unavailable", text, hint: "try again") }
+        if isAbsence { return Failure(.permanent, code: Failure.awsAbsence, text) }
+        switch code {
+        case "DependencyViolation", "VolumeInUse", "ResourceInUse", "ScalingActivityInProgress", "IncorrectState":
+            return Failure(.waiting, code: "aws-in-use", text, hint: "delete what still uses it, and try again")
+        case "UnauthorizedOperation", "AccessDenied", "AccessDeniedException":
+            let statement = #"{"Effect": "Allow", "Action": "\#(service.name):\#(action)", "Resource": "*"}"#
+            return Failure(.permanent, code: "aws-denied", text, hint: "add this to the caller's policy: \(statement)")
+        default:
+            let hint = code.hasSuffix("LimitExceeded") ? "have the quota raised, or delete what is not needed" : nil
+            return Failure(.permanent, code: "aws-refused", text, hint: hint)
+        }
+    }
+}
+
+extension Failure {
+    /// The code of a call about something that does not exist.
+    package static let awsAbsence = "aws-not-found"
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import ClusterAPI
+import Core
+
+/// One cluster's part of an account, which translates between the names of objects and the IDs that EC2 gives them.
+actor AWSAccount {
+    nonisolated let client: AWSClient
+    nonisolated let names: AWSNames
+    private var objectNames: [String: (kind: String, name: String)] = [:]
+    /// The objects whose deletion AWS has accepted.
+    private(set) var deleted: Set<ObjectReference> = []
+
+    init(client: AWSClient, cluster: String) {
+        self.client = client
+        names = AWSNames(cluster)
+    }
+
+    /// The cluster's resources of one kind, named by their tags; a second one of a name also gets its ID into it.
+    func tagged(
+        _ kind: String,
+        _ set: String,
+        _ action: String,
+        id: String
+    ) async throws -> [(name: String, id: String, found: AWSAnswer)] {
+        var all: [(name: String, id: String, found: AWSAnswer)] = []
+        for found in try await client.tagged(names.cluster, set, action).sorted(by: { $0[id] < $1[id] }) {
+            var name = found.tags["Name"] ?? found[id]
+            if all.contains(where: { $0.name == name }) { name += "\(Self.duplicateMark)\(found[id])" }
+            objectNames = objectNames.filter { $1 != (kind, name) }
+            objectNames[found[id]] = (kind, name)
+            all.append((name, found[id], found))
+        }
+        return all
+    }
+
+    static let duplicateMark: Character = "#"
+
+    /// The name of a resource; its ID if it is not the cluster's.
+    func name(of id: String) -> String { objectNames[id]?.name ?? id }
+
+    func id(of kind: String, _ name: String) throws -> JSONValue {
+        guard let id = objectNames.first(where: { $1 == (kind, name) })?.key else {
+            throw Failure(.permanent, code: "aws-object-gone", "\(kind) \(name) has disappeared", hint: "try again")
+        }
+        return .string(id)
+    }
+
+    func note(_ object: ObjectReference, isDeleted: Bool) {
+        if isDeleted { deleted.insert(object) } else { deleted.remove(object) }
+    }
+}
+
+extension AWSAccount {
+    @discardableResult
+    nonisolated func ec2(_ action: String, _ parameters: JSONValue) async throws -> AWSAnswer {
+        try await client.call(.ec2, action, parameters)
+    }
+
+    /// Creates a resource of EC2 together with its tags, so that none can be lost.
+    @discardableResult
+    nonisolated func create(
+        _ type: String,
+        _ action: String,
+        _ parameters: JSONValue,
+        tags: Tags
+    ) async throws -> AWSAnswer {
+        var parameters = parameters
+        parameters["TagSpecification"] = [["ResourceType": .string(type), "Tag": tags.list()]]
+        return try await ec2(action, parameters)
+    }
+
+    /// Changes the tags of a resource of EC2.
+    nonisolated func retag(_ id: String, from old: Tags, to new: Tags) async throws {
+        if !new.isPart(of: old) { try await ec2("CreateTags", ["ResourceId": [.string(id)], "Tag": new.list()]) }
+        let surplus = old.keys(besides: new).map { ["Key": $0] as JSONValue }
+        if !surplus.isEmpty { try await ec2("DeleteTags", ["ResourceId": [.string(id)], "Tag": .array(surplus)]) }
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package import CloudClients
+package import CloudObjects
+import Convergence
+import Core
+
+/// Amazon Web Services, where autoscaling groups launch the machines.
+package struct AWSCloud: Cloud {
+    package let name = "aws"
+    /// Who creates the resources.
+    package var target = AWSTarget.direct
+    let offers = AWSOffers()
+    private let client: @Sendable (String) async throws -> AWSClient
+
+    /// - Parameter client: Returns a client for the region of a cluster, given its name.
+    package init(client: @escaping @Sendable (String) async throws -> AWSClient) { self.client = client }
+
+    package func snapshot(of clusterName: String) async throws -> any CloudSnapshot { try await look(at: clusterName) }
+
+    package func apply(
+        _ desired: DesiredCloud,
+        approved: [ResourceChange],
+        progress: @Sendable (ResourceChange) -> Void
+    ) async throws {
+        let found = try await look(at: desired.clusterName)
+        let (target, files) = try await found.work(for: desired)
+        // These depend on keys and on a generation that the same update may just have made.
+        let late = target.changes.filter { change in
+            [LaunchTemplate.kind, KeySecret.kind].contains(change.kind)
+                && approved.contains { $0.description == change.description }
+        }
+        try await run(target, in: found.account, approved: late + approved, progress)
+        try files?.write(progress)
+    }
+
+    /// Machines go first, since they hold on to most other things.
+    package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
+        let found = try await look(at: clusterName)
+        if let network = found.objects.lazy.compactMap({ $0 as? VPC }).first(where: {
+            $0.tags.values[VPC.targetTag] == nil
+        }) {
+            throw Failure(
+                .permanent,
+                code: "aws-other-target",
+                "\(network.id) has the tag of \(clusterName), but another tool has created it",
+                hint: "delete that cluster with its own tool"
+            )
+        }
+        for isMachines in [true, false] {
+            let objects = found.objects.filter { ($0 is AutoscalingGroup) == isMachines }
+            let target = try AWSSnapshot.Target(declared: [], found: objects)
+            try await run(target, in: found.account, approved: target.changes, progress)
+        }
+    }
+
+    /// The machines, with a single call.
+    package func machines(of clusterName: String) async throws -> [CloudInventory.Machine] {
+        try await client(clusterName).instances(of: clusterName).map { CloudInventory.Machine($0) }
+    }
+
+    private func look(at cluster: String) async throws -> AWSSnapshot {
+        try await AWSSnapshot(of: AWSAccount(client: client(cluster), cluster: cluster), in: self)
+    }
+
+    private func run(
+        _ target: AWSSnapshot.Target,
+        in account: AWSAccount,
+        approved: [ResourceChange],
+        _ progress: (ResourceChange) -> Void
+    ) async throws {
+        let options = ConvergeOptions(width: 8, clock: account.client.clock)
+        try await target.apply(on: account, reader: account, approved: approved, options: options, progress: progress)
+    }
+}

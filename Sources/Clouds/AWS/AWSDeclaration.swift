@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+package import Core
+package import StateStore
+
+/// What a cluster's resources on AWS are made from.
+package struct AWSDeclaration: Sendable, Equatable {
+    let cluster: ResolvedCluster
+    /// By instance group.
+    let userData: [String: String]
+    /// The IAM policy for the state store, by role.
+    let storePolicies: [InstanceRole: JSONValue]
+    /// `nil` before the keyring is created.
+    let keys: RoleKeys?
+
+    package init(
+        cluster: ResolvedCluster,
+        userData: [String: String],
+        storePolicies: [InstanceRole: JSONValue],
+        keys: RoleKeys?
+    ) {
+        self.cluster = cluster
+        self.userData = userData
+        self.storePolicies = storePolicies
+        self.keys = keys
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Core
+
+/// A resource of AWS, whose listings may lag behind its changes.
+protocol AWSObject: CloudObject where Reader == AWSAccount, Writer == AWSAccount {
+    /// The cluster's objects of this kind; those that they refer to have been listed before.
+    static func all(in account: AWSAccount) async throws -> [Self]
+    /// This one object as it is now.
+    func current(in account: AWSAccount) async throws -> Self?
+    /// Creates the object, or sets the changed attributes.
+    func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws
+    /// Deletes this found object.
+    func remove(in account: AWSAccount) async throws
+}
+
+extension AWSObject {
+    var erased: any CloudObject<AWSAccount, AWSAccount> { self }
+
+    func current(in account: AWSAccount) async throws -> Self? {
+        try await Self.all(in: account).first { $0.name == name }
+    }
+
+    /// Only a write is followed by this, so it gives the write some time to show, even if its response was lost.
+    /// Otherwise the object would be created twice.
+    func find(in account: AWSAccount) async throws -> Self? {
+        var found = try await current(in: account)
+        if await account.deleted.contains(reference) {
+            guard found != nil else { return nil }
+            throw Failure(.waiting, code: "aws-deleting", "\(reference) is still being deleted", hint: "try again")
+        }
+        let backoff = Backoff(first: .milliseconds(250), longest: .seconds(8))
+        for attempt in 1...7 where !attributes.allSatisfy({ found?.attributes[$0] == $1 }) {
+            try await account.client.clock.sleep(for: backoff.wait(after: attempt))
+            found = try await current(in: account)
+        }
+        return found
+    }
+
+    func write(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
+        await account.note(reference, isDeleted: false)
+        try await explaining("write") { try await put(changed, over: found, in: account) }
+    }
+
+    func delete(in account: AWSAccount) async throws {
+        try await explaining("delete") { try await account.client.unlessAbsent { _ in try await remove(in: account) } }
+        await account.note(reference, isDeleted: true)
+    }
+
+    /// Refuses to change what holds machines or data.
+    func refuseChange(of field: String, from old: String, to new: String) throws {
+        guard old != new else { return }
+        throw Failure(
+            .permanent,
+            code: "aws-immutable",
+            "\(field) cannot be changed from \(old) to \(new), because \(reference) exists",
+            hint: "undo the change, or create another cluster"
+        )
+    }
+
+    private func explaining(_ verb: String, _ body: () async throws -> Void) async throws {
+        do { try await body() } catch var failure as Failure {
+            failure.message = "cannot \(verb) \(reference): \(failure.message)"
+            throw failure
+        }
+    }
+}

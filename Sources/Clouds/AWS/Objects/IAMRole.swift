@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import ClusterAPI
+import Core
+
+/// What a role's machines may do: an IAM role with one inline policy of the same name.
+struct IAMRole: AWSObject {
+    static let kind = "iam-role"
+    static let ec2Trust: JSONValue = [
+        "Version": "2012-10-17",
+        "Statement": [["Effect": "Allow", "Principal": ["Service": "ec2.amazonaws.com"], "Action": "sts:AssumeRole"]],
+    ]
+
+    let name: String
+    var trust = Self.ec2Trust
+    /// `nil` until it has been added.
+    let policy: JSONValue?
+    let tags: Tags
+
+    var attributes: [String: AttributeValue] {
+        var attributes: [String: AttributeValue] = ["trust": .text(trust.line), "tags": tags.attribute]
+        attributes["policy"] = policy.map { .text($0.line) }
+        return attributes
+    }
+
+    /// IAM cannot filter by tag, but the names are known.
+    static func all(in account: AWSAccount) async throws -> [Self] {
+        async let controlPlane = named(account.names.role(.controlPlane), in: account)
+        async let node = named(account.names.role(.node), in: account)
+        return try await [controlPlane, node].compactMap(\.self)
+    }
+
+    func current(in account: AWSAccount) async throws -> Self? { try await Self.named(name, in: account) }
+
+    private static func named(_ name: String, in account: AWSAccount) async throws -> Self? {
+        let role = try await account.client.unlessAbsent {
+            try await $0.call(.iam, "GetRole", ["RoleName": .string(name)]).part("Role")
+        }
+        guard let role, account.owns(global: role.tags) else { return nil }
+        let policy = try await account.client.unlessAbsent {
+            try await $0.call(.iam, "GetRolePolicy", ["RoleName": .string(name), "PolicyName": .string(name)])
+        }
+        return Self(
+            name: name,
+            trust: document(role.part("AssumeRolePolicyDocument")),
+            policy: policy.map { document($0.part("PolicyDocument")) },
+            tags: Tags(role.tags)
+        )
+    }
+
+    private static func document(_ found: AWSAnswer) -> JSONValue {
+        (try? JSONValue(parsing: Array(found.document.utf8))) ?? .string(found.text)
+    }
+
+    func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
+        if let found {
+            try await account.retag("Role", name, from: found.tags, to: tags)
+            if changed.contains("trust") {
+                try await call("UpdateAssumeRolePolicy", ["PolicyDocument": .string(trust.line)], account)
+            }
+        } else {
+            try await call(
+                "CreateRole",
+                ["AssumeRolePolicyDocument": .string(trust.line), "Tags": tags.list()],
+                account
+            )
+        }
+        guard changed.contains("policy"), let policy else { return }
+        try await call("PutRolePolicy", ["PolicyName": .string(name), "PolicyDocument": .string(policy.line)], account)
+    }
+
+    func remove(in account: AWSAccount) async throws {
+        try await account.client.unlessAbsent { _ in
+            try await call("DeleteRolePolicy", ["PolicyName": .string(name)], account)
+        }
+        try await call("DeleteRole", [:], account)
+    }
+
+    private func call(_ action: String, _ parameters: JSONValue, _ account: AWSAccount) async throws {
+        var parameters = parameters
+        parameters["RoleName"] = .string(name)
+        try await account.client.call(.iam, action, parameters)
+    }
+}
+
+extension AWSAccount {
+    /// The tag that tells the IAM resources of clusters with one name apart.
+    static let regionTag = "kopslite.io/region"
+
+    nonisolated func owns(global tags: [String: String]) -> Bool {
+        tags[AWSNames.clusterTag] == names.cluster && tags[Self.regionTag] == client.region
+    }
+
+    /// Changes the tags of a resource of IAM.
+    nonisolated func retag(_ type: String, _ name: String, from old: Tags, to new: Tags) async throws {
+        if !new.isPart(of: old) {
+            try await client.call(.iam, "Tag\(type)", ["\(type)Name": .string(name), "Tags": new.list()])
+        }
+        let surplus = old.keys(besides: new)
+        guard !surplus.isEmpty else { return }
+        try await client.call(.iam, "Untag\(type)", ["\(type)Name": .string(name), "TagKeys": .array(surplus)])
+    }
+}
+
+extension JSONValue {
+    /// The document in one line, with sorted keys.
+    var line: String { String(decoding: (try? encoded(pretty: false)) ?? [], as: UTF8.self) }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import ClusterAPI
+import Core
+import FoundationEssentials
+import StateStore
+
+/// The roles' reader keys in Secrets Manager; plans compare their IDs, which the secret's description lists.
+struct KeySecret: AWSObject {
+    static let kind = "secret"
+
+    let name: String
+    let summary: String
+    let tags: Tags
+    var keys: RoleKeys?
+
+    var attributes: [String: AttributeValue] { ["keys": .text(summary), "tags": tags.attribute] }
+
+    static func all(in account: AWSAccount) async throws -> [Self] {
+        let name = account.names.keys
+        let found = try await account.client.unlessAbsent {
+            try await $0.secrets("DescribeSecret", ["SecretId": .string(name)])
+        }
+        guard let found, found["DeletedDate"] ?? .null == .null else { return [] }
+        let pairs = (found["Tags"]?.array ?? []).map { ($0["Key"]?.string ?? "", $0["Value"]?.string ?? "") }
+        let tags = Tags(Dictionary(pairs) { $1 })
+        guard tags.values[AWSNames.clusterTag] == account.names.cluster else { return [] }
+        return [Self(name: name, summary: found["Description"]?.string ?? "", tags: tags)]
+    }
+
+    func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
+        let (client, id) = (account.client, JSONValue.string(name))
+        if changed.contains("keys"), let keys {
+            var secret: JSONValue = [
+                "Description": .string(summary), "SecretString": .string(try keys.encoded()),
+                "ClientRequestToken": .string(UUID().uuidString),
+            ]
+            if found == nil { (secret["Name"], secret["Tags"]) = (id, tags.list()) } else { secret["SecretId"] = id }
+            try await client.secrets(found == nil ? "CreateSecret" : "UpdateSecret", secret)
+        }
+        guard let found, changed.contains("tags") else { return }
+        try await client.secrets("TagResource", ["SecretId": id, "Tags": tags.list()])
+        let surplus = found.tags.keys(besides: tags)
+        if !surplus.isEmpty { try await client.secrets("UntagResource", ["SecretId": id, "TagKeys": .array(surplus)]) }
+    }
+
+    /// The keyring has the keys too, and a secret that can be recovered would keep its name.
+    func remove(in account: AWSAccount) async throws {
+        try await account.client.secrets(
+            "DeleteSecret",
+            ["SecretId": .string(name), "ForceDeleteWithoutRecovery": true]
+        )
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// The names and tags of a cluster's resources on AWS, by which the CLI and the agents find them.
+///
+/// - Source: kops `pkg/model/names.go`.
+package struct AWSNames: Sendable {
+    /// The tag with the cluster's name.
+    package static let clusterTag = "KubernetesCluster"
+    /// The tag with the instance group's name.
+    package static let groupTag = "kops.k8s.io/instancegroup"
+    /// The tag that marks the control plane's resources.
+    package static let controlPlaneTag = "k8s.io/role/master"
+
+    package let cluster: String
+
+    package init(_ cluster: String) { self.cluster = cluster }
+
+    /// The name of a role's IAM role, instance profile and security group.
+    package func role(_ role: InstanceRole) -> String { "\(role == .controlPlane ? "masters" : "nodes").\(cluster)" }
+
+    /// The name of a group's launch template and autoscaling group.
+    package func group(_ name: String, role: InstanceRole) -> String {
+        role == .controlPlane ? "\(name).masters.\(cluster)" : "\(name).\(cluster)"
+    }
+
+    /// The name of the secret with the roles' reader keys.
+    package var keys: String { "keys.\(cluster)" }
+
+    /// The region of a zone such as `us-east-1c`; `nil` for other names, and outside of the partition `aws`.
+    package static func region(ofZone zone: String) -> String? {
+        let parts = zone.split(separator: "-")
+        guard DNSName.isLabel(zone), parts.count == 3, parts[0].count == 2, parts[0] != "cn",
+            Int(parts[2].dropLast()) != nil, zone.last?.isLetter == true
+        else { return nil }
+        return String(zone.dropLast())
+    }
+
+    /// Whether a machine is named after an EC2 instance, such as `i-0123456789abcdef0`.
+    package static func isInstanceID(_ name: String) -> Bool {
+        name.hasPrefix("i-") && name.count == 19 && name.dropFirst(2).allSatisfy(\.isHexDigit)
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Operations
+
+/// The options of `create cluster` that only AWS has.
+struct AWSOptions: ParsableArguments {
+    @Option(help: "On AWS: the instance type of workers; defaults to t3.medium.")
+    var nodeSize: String?
+    @Option(
+        name: [.customLong("control-plane-size"), .customLong("master-size")],
+        help: "On AWS: the instance type of the control plane; defaults to t3.medium."
+    )
+    var controlPlaneSize: String?
+    @Option(help: "On AWS: the machines' image, as an ID or as OWNER/NAME; defaults to Debian 12.")
+    var image: String?
+    @Option(help: "On AWS: the networks that reach the API server, comma-separated; defaults to 0.0.0.0/0.")
+    var adminAccess: String?
+    @Option(help: "On AWS: the networks that reach the machines by SSH, comma-separated; defaults to none.")
+    var sshAccess: String?
+
+    func apply(to template: inout ClusterTemplate) throws {
+        let given = [
+            "--node-size": nodeSize, "--control-plane-size": controlPlaneSize, "--image": image,
+            "--admin-access": adminAccess, "--ssh-access": sshAccess,
+        ].compactMapValues(\.self)
+        guard template.cloud == .aws else {
+            guard let option = given.keys.min() else { return }
+            throw CommandFailure("\(option) is only for AWS", remedy: "remove it, or add --cloud aws")
+        }
+        template.machineTypes[.node] = nodeSize
+        template.machineTypes[.controlPlane] = controlPlaneSize
+        template.image = image
+        template.adminAccess = (adminAccess ?? "0.0.0.0/0").split(separator: ",").map(String.init)
+        template.sshAccess = (sshAccess ?? "").split(separator: ",").map(String.init)
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import Clouds
+
+/// Who creates the resources of an update, which unlike other commands can write a template.
+struct UpdateTargetOptions: ParsableArguments {
+    enum Target: String, ExpressibleByArgument, CaseIterable {
+        case direct
+        case store
+        case terraform
+        case cloudformation
+    }
+
+    @Option(
+        help: """
+            direct: publish the changes and manage the machines; store: only publish the changes; terraform or \
+            cloudformation: publish the changes and write a template for AWS.
+            """
+    )
+    var target = Target.direct
+    @Option(help: "The directory for the template; defaults to out/terraform or out/cloudformation.")
+    var out: String?
+
+    var leavesMachines: Bool { target == .store }
+
+    var awsTarget: AWSTarget? {
+        switch target {
+        case .direct, .store: nil
+        case .terraform: .terraform(directory: out ?? "out/terraform")
+        case .cloudformation: .cloudFormation(directory: out ?? "out/cloudformation")
+        }
+    }
+
+    func validate() throws {
+        if out != nil, awsTarget == nil { throw ValidationError("--out requires --target terraform or cloudformation") }
+    }
+}

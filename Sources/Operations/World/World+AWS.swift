@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+package import Clouds
+import ClusterAPI
+import ObjectStores
+
+extension World {
+    /// AWS, in the region of each cluster's spec, unless one is given.
+    package func aws(for repository: ClusterRepository, region: String? = nil) -> AWSCloud {
+        var context = StoreContext(http: http, environment: environment, now: { self.now }, clock: clock)
+        context.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
+        return AWSCloud { [context] name in
+            if let region { return AWSClient(region: region, context: context) }
+            guard let region = try await repository.existing(name).awsRegion else {
+                throw CommandFailure("spec.subnets of \(name) names no zone of AWS", remedy: "correct the spec")
+            }
+            return AWSClient(region: region, context: context)
+        }
+    }
+
+    /// The cloud for an update.
+    func cloud(for request: UpdateRequest) throws -> any Cloud {
+        let cluster = request.cluster.cluster
+        guard let target = request.awsTarget else {
+            return try cloud(named: cluster.spec.cloudProvider, for: request.repository)
+        }
+        guard cluster.isAWS else {
+            throw CommandFailure("--target \(target.name) is only for AWS", remedy: "remove it")
+        }
+        var cloud = aws(for: request.repository)
+        cloud.target = target
+        return cloud
+    }
+}

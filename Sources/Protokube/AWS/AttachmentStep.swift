@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import ClusterAPI
+import Core
+import FoundationEssentials
+import NodeOS
+import SystemPackage
+
+/// Attaches the EBS volumes of this machine's instance group, and announces them as other clouds do.
+///
+/// The announcement stays, so that etcd starts after a reboot even if EC2 does not answer.
+struct AttachmentStep: Step {
+    let client: AWSClient
+    let boot: BootConfig
+    let etcdClusters: [String]
+    let node: any NodeWriter
+
+    let name = "attachment"
+    let activity = "attaching etcd's volumes"
+    let patience: Duration = .seconds(600)
+    let cadence: Duration = .seconds(300)
+    let isEssential = false
+
+    func poll(after failure: Failure) -> Duration? { failure.kind == .waiting ? .seconds(5) : nil }
+
+    func converge(_ observer: any StepObserver) async throws {
+        let filter = ["tag:\(AWSNames.groupTag)": [boot.instanceGroup]]
+        let found = try await client.tagged(boot.clusterName, "volumeSet", "DescribeVolumes", where: filter)
+        var volumes: [AnnouncedVolume] = []
+        for etcd in etcdClusters {
+            let label = EtcdClusterConfig.volumeLabel(of: etcd)
+            let own = found.filter { $0.tags[label] != nil }
+            guard own.count == 1 else {
+                throw Failure(
+                    own.isEmpty ? .waiting : .permanent,
+                    code: own.isEmpty ? "volume-not-found" : "volume-ambiguous",
+                    "\(own.count) volumes of instance group \(boot.instanceGroup) have the tag \(label)",
+                    hint: own.isEmpty
+                        ? "run kopslite update cluster \(boot.clusterName) --yes"
+                        : "remove that tag from the volume without etcd's data"
+                )
+            }
+            // The names that kops uses; Linux ignores them for NVMe.
+            volumes.append(try await attach(own[0], as: etcd == "main" ? "/dev/xvdu" : "/dev/xvdv"))
+        }
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+        let (bytes, path) = (
+            [UInt8](try encoder.encode(VolumeAnnouncement(volumes: volumes))), FilePath(VolumeAnnouncement.path)
+        )
+        guard (try? await node.read(path)) != bytes else { return }
+        try await node.write(bytes, to: path, attributes: FileAttributes(mode: 0o644))
+    }
+
+    /// A volume is never taken from another machine, which may still be writing to it.
+    private func attach(_ volume: AWSAnswer, as device: String) async throws -> AnnouncedVolume {
+        let id = volume["volumeId"]
+        let holder = volume.list("attachmentSet").first { $0["status"] != "detached" }?["instanceId"]
+        if holder == nil {
+            let parameters: JSONValue = [
+                "VolumeId": .string(id), "InstanceId": .string(boot.instance), "Device": .string(device),
+            ]
+            try await client.call(.ec2, "AttachVolume", parameters)
+        } else if let holder, holder != boot.instance {
+            throw Failure(
+                .waiting,
+                code: "volume-in-use",
+                "volume \(id) is still attached to \(holder)",
+                hint: "terminate that instance, if it is not shutting down already"
+            )
+        }
+        return AnnouncedVolume(name: volume.tags["Name"] ?? id, serial: id, exclusive: true, labels: volume.tags)
+    }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import ClusterAPI
+import Core
+import FoundationEssentials
+import KubeAPI
+import NodeBuilders
+import PKI
+import StateStore
+
+/// Follows the machines that autoscaling groups launch and terminate: lists them in the store, admits new workers, and
+/// cleans up after those that are gone.
+struct InstancesStep: Step {
+    let client: AWSClient
+    let nodeState: NodeState
+    let clusterState: ClusterState
+    let kube: @Sendable () async throws -> KubeClient
+    let now: @Sendable () -> Date
+
+    let name = "instances"
+    let activity = "admitting new machines"
+    let patience: Duration = .seconds(120)
+    let cadence: Duration = .seconds(10)
+    let isEssential = false
+
+    private static let nodes = "/api/v1/nodes"
+    /// Per run, so that other steps get their turn.
+    private static let limit = 20
+
+    private var cluster: String { clusterState.boot.clusterName }
+    private var layout: ClusterLayout { ClusterLayout(clusterName: cluster) }
+
+    func poll(after failure: Failure) -> Duration? { cadence }
+
+    func converge(_ observer: any StepObserver) async throws {
+        let instances = try await client.instances(of: cluster)
+        guard instances.contains(where: { $0.id == clusterState.boot.instance }) else {
+            throw Failure(
+                .waiting,
+                code: "instance-unlisted",
+                "EC2 does not list this machine as one of \(cluster)",
+                hint: "check its tags \(AWSNames.clusterTag) and \(AWSNames.groupTag)"
+            )
+        }
+        let (store, kube) = (try clusterState.open(), try await kube())
+        let nodes = Set(try await kube.list(Self.nodes).compactMap { $0["metadata"]?["name"]?.string })
+        for node in nodes.subtracting(instances.map(\.id)) where AWSNames.isInstanceID(node) {
+            _ = try await kube.delete("\(Self.nodes)/\(node)")
+        }
+        try await record(instances, in: store)
+        // Pods' packets keep their own addresses.
+        for instance in instances.filter(\.checksAddresses).prefix(Self.limit) {
+            await observer.progress("")
+            let parameters: JSONValue = ["InstanceId": .string(instance.id), "SourceDestCheck": ["Value": false]]
+            try await client.call(.ec2, "ModifyInstanceAttribute", parameters)
+        }
+        // A node is not admitted again, or a pod on its host's network could have its keys.
+        try await admit(instances.filter { $0.role == .node && !nodes.contains($0.id) }, in: store, observer)
+    }
+
+    /// The list changes last, so that an interrupted run finds the same machines gone again.
+    private func record(_ instances: [EC2Instance], in store: any StateStore) async throws {
+        let list = MachineAddresses(store: AuthenticatedStore(store, keys: nodeState), layout: layout)
+        let addresses = instances.reduce(into: [String: String]()) { $0[$1.id] = $1.address }.filter { !$1.isEmpty }
+        let known = try await list.all()
+        guard known != addresses else { return }
+        for gone in known.keys where addresses[gone] == nil {
+            try await APIEndpoints(store: store, layout: layout).remove(gone)
+            let reports = try ["nodeup", "protokube", "drift"].map { try layout.status(of: $0, on: gone) }
+            for key in try reports + [layout.admission(of: gone)] { try await store.remove(key, when: .always) }
+        }
+        try await list.record(addresses: addresses, groups: instances.reduce(into: [:]) { $0[$1.id] = $1.group })
+    }
+
+    private func admit(_ instances: [EC2Instance], in store: any StateStore, _ observer: any StepObserver) async throws
+    {
+        guard !instances.isEmpty else { return }
+        let written = Set(try await store.list(layout.admissions()))
+        var refused: [String] = []
+        for instance in try instances.filter({ written.contains(try layout.admission(of: $0.id)) }).shuffled().prefix(
+            Self.limit
+        ) {
+            await observer.progress("")
+            let admission = try Admission(of: instance.id, in: store, layout: layout)
+            guard let request = try await admission.request() else { continue }
+            let subject = admission.subject(for: request.recipient)
+            if try await client.verify(request.proof, of: subject, by: instance, in: cluster) {
+                try await admission.grant(keys(of: instance), to: request)
+            } else {
+                refused.append(instance.id)
+            }
+        }
+        guard !refused.isEmpty else { return }
+        throw Failure(
+            .waiting,
+            code: "admission-refused",
+            "STS does not confirm the requests for keys of \(refused.sorted().joined(separator: ", "))",
+            hint: "a machine asks again after ten minutes; if its clock is right, find out who else writes to the store"
+        )
+    }
+
+    private func keys(of instance: EC2Instance) async throws -> Admission.Keys {
+        guard let authority = try await nodeState.inputs().keysets[KeysetName.kubernetes] else {
+            throw Failure(.permanent, code: "keyset-missing", "this machine has no keyset \(KeysetName.kubernetes)")
+        }
+        var keys = try await client.roleKeys(of: cluster).keys(ofInstance: instance.id, as: .node)
+        keys.machine.joinCertificate = try CertificateIssuer(keyset: authority).joinCertificate(
+            of: instance.id,
+            now: now()
+        )
+        return keys
+    }
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Foundation
+import HTTP
+import StateStore
+import Subprocess
+import Synchronization
+import SystemPackage
+import Testing
+
+@testable import KopsLite
+@testable import Operations
+
+/// The way to moto, on which calls are counted and can be made to fail.
+final class AWSWire: HTTPClient {
+    struct Faults {
+        /// Whether each kind of call is throttled once.
+        var throttles = false
+        /// Whether the response to each kind of write is lost once, after its effect.
+        var losesResponses = false
+        /// For how many listings a change stays invisible.
+        var lag = 0
+        /// The call that is denied.
+        var denied: String?
+    }
+
+    private struct State {
+        var faults = Faults()
+        var calls: [String] = []
+        var struck: Set<String> = []
+        /// The last response to each listing, and how often it has been repeated although it was outdated.
+        var listings: [[UInt8]: (response: HTTPResponse, repeats: Int)] = [:]
+    }
+
+    private let state = Mutex(State())
+    private let curl = CurlClient()
+
+    func inject(_ faults: Faults) { state.withLock { ($0.faults, $0.struck, $0.listings) = (faults, [], [:]) } }
+
+    /// The calls since this was last asked.
+    func takeCalls() -> [String] { state.withLock { exchange(&$0.calls, with: []) } }
+
+    static func isWrite(_ action: String) -> Bool { !action.hasPrefix("Describe") && !action.hasPrefix("Get") }
+
+    func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+        guard request.url.hasPrefix("http://127.0.0.1") else {
+            return try RepositoryHTTP(lacking: ["/kopslite/"]).send(request)
+        }
+        let target = request.headers.first { $0.name == "x-amz-target" }?.value.split(separator: ".").last
+        let field = String(decoding: request.body, as: UTF8.self).split(separator: "&").first {
+            $0.hasPrefix("Action=")
+        }
+        let action = String(target ?? field?.dropFirst("Action=".count) ?? "")
+        let faults = state.withLock { state in
+            state.calls.append(action)
+            return state.faults
+        }
+        func strikes(_ fault: String) -> Bool { state.withLock { $0.struck.insert(fault + action).inserted } }
+        if action == faults.denied { return Self.refusal(403, "UnauthorizedOperation") }
+        if faults.throttles, strikes("throttle") { return Self.refusal(400, "Throttling") }
+        let response = try await curl.send(request)
+        if Self.isWrite(action) {
+            return faults.losesResponses && strikes("loss") ? HTTPResponse(status: 500) : response
+        }
+        return state.withLock { state in
+            if let last = state.listings[request.body], last.repeats < faults.lag {
+                state.listings[request.body]?.repeats += 1
+                return last.response
+            }
+            state.listings[request.body] = (response, 0)
+            return response
+        }
+    }
+
+    private static func refusal(_ status: Int, _ code: String) -> HTTPResponse {
+        let xml = "<Response><Errors><Error><Code>\(code)</Code><Message>no</Message></Error></Errors></Response>"
+        return HTTPResponse(status: status, body: Array(xml.utf8))
+    }
+}
+
+/// A world with moto for AWS, and a bucket in memory.
+struct AWSBench: World {
+    static let tools = FilePath(ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite")
+        .appending("test-venv/bin")
+
+    let endpoint: String
+    let wire = AWSWire()
+    let store = MemoryStore(url: "s3://state/team")
+    let clock: any Clock<Duration> = TestClock()
+    let shell: any RemoteShell = TestShell()
+    let author = "test@host"
+    let keyringDirectory: String? = nil
+
+    var now: Date { Date() }
+    var http: any HTTPClient { wire }
+    var environment: [String: String] {
+        [
+            "KOPS_STATE_STORE": store.url, "KOPS_CLUSTER_NAME": "demo.example.com",
+            "KOPSLITE_RELEASES": RepositoryHTTP.url,
+            "AWS_ENDPOINT_URL": endpoint, "AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing",
+        ]
+    }
+
+    func store(at url: String, credentialsFile: String?) -> any StateStore { store }
+    func agent(named name: String) -> [UInt8]? { Array(name.utf8) }
+    func cloud(named name: String) -> any Cloud { TestCloud() }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubeReading { TestKube() }
+
+    /// Runs a test with a server of its own.
+    static func run(_ body: @Sendable (AWSBench) async throws -> Void) async throws {
+        let script = FilePath(#filePath).removingLastComponent().removingLastComponent().appending("servers/aws")
+        _ = try await Subprocess.run(
+            .path(tools.appending("python")),
+            arguments: [script.string],
+            input: .inputWriter,
+            output: .sequence,
+            error: .discarded
+        ) { server in
+            let result: Result<Void, any Error>
+            do {
+                let line = try await server.standardOutput.strings().first { _ in true }
+                let port = try #require(line.flatMap { Int($0.prefix { $0.isNumber }) }, "moto did not start")
+                result = .success(try await body(AWSBench(endpoint: "http://127.0.0.1:\(port)")))
+            } catch {
+                result = .failure(error)
+            }
+            try await server.standardInputWriter.finish()
+            try result.get()
+        }
+    }
+
+    func run(_ line: String, input: String = "") async -> Bench.Result {
+        let transcript = Transcript()
+        let context = CommandContext(world: self, console: transcript.console()) { _ in Array(input.utf8) }
+        let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
+        return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
+    }
+
+    @discardableResult
+    func succeed(_ line: String, input: String = "") async throws -> String {
+        let result = await run(line, input: input)
+        try #require(result.code == 0, "\(line): \(result.text)")
+        return result.output
+    }
+
+    /// Replaces an object with what `get` prints, edited.
+    func edit(_ what: String, _ old: String, _ new: String) async throws -> Bench.Result {
+        let shown = try await succeed("get \(what) -o yaml")
+        try #require(shown.contains(old), "\(shown)")
+        return await run("replace -f edited.yaml", input: shown.replacing(old, with: new))
+    }
+
+    /// What moto has, by its own account.
+    func left() async throws -> [String] {
+        let response = try await CurlClient().send(HTTPRequest(url: "\(endpoint)/left"))
+        try #require(response.status == 200)
+        return String(decoding: response.body, as: UTF8.self).split(separator: "\n").map(String.init)
+    }
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Foundation
+import HTTP
+import ObjectStores
+import StateStore
+import Subprocess
+import SystemPackage
+import Testing
+
+@testable import CloudClients
+
+/// Clusters on AWS, against moto.
+struct AWSTests {
+    private static let create = "create cluster --zones us-east-1c"
+    private static let unchanged = "No changes need to be applied\n"
+    /// A network, its gateway, two volumes, templates, groups, roles and profiles, the secret, and three machines.
+    private static let resourceCount = 16
+
+    @Test("a cluster is created, changed and deleted with exact plans and few calls") func life() async throws {
+        try await AWSBench.run { bench in
+            @Sendable func counted(_ line: String, atMost limit: Int) async throws -> String {
+                _ = bench.wire.takeCalls()
+                let output = try await bench.succeed(line)
+                let calls = bench.wire.takeCalls()
+                print("AWS: \(line): \(calls.count) calls, \(calls.count(where: AWSWire.isWrite)) of them writes")
+                #expect(calls.count <= limit, "\(calls)")
+                return output
+            }
+            try await bench.succeed(Self.create)
+            try await refusals(bench)
+            try await templates(bench)
+            var plans = try await bench.succeed("update cluster")
+            _ = try await counted("update cluster --yes", atMost: 90)
+            #expect(try await bench.left().count == Self.resourceCount)
+            #expect(try await counted("update cluster", atMost: 25) == Self.unchanged)
+            for (object, old, new) in Self.changes {
+                try #require(await bench.edit(object, old, new).code == 0)
+                plans += "\n# \(new)\n" + (try await bench.succeed("update cluster"))
+                try await bench.succeed("update cluster --yes")
+                #expect(try await bench.succeed("update cluster") == Self.unchanged, "\(new)")
+            }
+            let stable = plans.replacing(/\d+ bytes, SHA-256 \w+/, with: "…").replacing(/key \w{16}/, with: "key …")
+            try expectGolden(stable, "aws-plans.txt")
+
+            #expect(await bench.run("update cluster --target terraform").notes.contains("managed by the target direct"))
+            try #require(await bench.edit("cluster", "172.20.0.0/16", "172.20.0.0/17").code == 0)
+            #expect(await bench.run("update cluster --yes").notes.contains("spec.networkCIDR"))
+            _ = try await counted("delete cluster --yes", atMost: 70)
+            #expect(try await bench.left() == [])
+        }
+    }
+
+    private static let changes = [
+        ("ig nodes", "maxSize: 2", "maxSize: 5"),
+        (
+            "ig nodes", "role: Node",
+            "role: Node\n  machineType: m5.large\n  rootVolumeSize: 50\n  cloudLabels: {team: a}"
+        ),
+        ("ig nodes", "team: a", "owner: b"),
+        ("cluster", "- 0.0.0.0/0", "- 192.0.2.0/24\n  sshAccess: [192.0.2.7/32]"),
+        ("cluster", "      name: c\n", "      name: c\n      volumeSize: 30\n"),
+    ]
+
+    /// What only AWS can judge is refused by the plan, before anything is created.
+    private func refusals(_ bench: AWSBench) async throws {
+        let large =
+            "additionalUserData: [{name: a.sh, type: text/x-shellscript, content: \(String(repeating: "x", count: 9000))}]"
+        let original = try await bench.succeed("get ig nodes -o yaml")
+        for field in ["machineType: t3.enormous", "machineType: t4g.medium", "image: ami-0123456789abcdef0", large] {
+            try #require(await bench.edit("ig nodes", "role: Node", "role: Node\n  \(field)").code == 0)
+            let refused = await bench.run("update cluster --yes")
+            #expect(
+                refused.notes.contains("InstanceGroup nodes: spec.\(field.prefix { $0 != ":" }): "),
+                "\(refused.text)"
+            )
+            try await bench.succeed("replace --force -f original.yaml", input: original)
+        }
+        #expect(try await bench.left() == [])
+    }
+
+    private func templates(_ bench: AWSBench) async throws {
+        let out = NSTemporaryDirectory() + "templates-\(UUID())"
+        defer { try? FileManager.default.removeItem(atPath: out) }
+        for target in ["terraform", "cloudformation"] {
+            try await bench.succeed("update cluster --target \(target) --out \(out) --yes")
+            #expect(try await bench.succeed("update cluster --target \(target) --out \(out)") == Self.unchanged)
+        }
+        #expect(try await bench.left() == ["keys.demo.example.com"])
+        try expectGolden(String(contentsOfFile: "\(out)/kubernetes.tf", encoding: .utf8), "kubernetes.tf")
+        let lint = try await Subprocess.run(
+            .path(AWSBench.tools.appending("cfn-lint")),
+            arguments: ["\(out)/kubernetes.json"],
+            output: .string(limit: 1 << 20)
+        )
+        #expect(lint.terminationStatus.isSuccess, "\(lint.standardOutput)")
+
+        try "# mine".write(toFile: "\(out)/kubernetes.tf", atomically: true, encoding: .utf8)
+        let refused = await bench.run("update cluster --target terraform --out \(out) --yes")
+        #expect(refused.notes.contains("was not written for this cluster"))
+    }
+
+    @Test("throttling, lost responses and late listings double nothing, and a worker's proof is good for nothing else")
+    func faults() async throws {
+        try await AWSBench.run { bench in
+            try await bench.succeed(Self.create)
+            bench.wire.inject(
+                AWSWire.Faults(throttles: true, losesResponses: true, lag: 3, denied: "CreateLaunchTemplate")
+            )
+            let denied = await bench.run("update cluster --yes")
+            #expect(denied.notes.contains(#""Action": "ec2:CreateLaunchTemplate""#), "\(denied.text)")
+            bench.wire.inject(AWSWire.Faults(losesResponses: true, lag: 3))
+            try await bench.succeed("update cluster --yes")
+            bench.wire.inject(AWSWire.Faults())
+            #expect(try await bench.succeed("update cluster") == Self.unchanged)
+            #expect(try await bench.left().count == Self.resourceCount)
+
+            try await proofs(bench)
+
+            for key in try await bench.store.list(ClusterLayout(clusterName: "demo.example.com").root()) {
+                try await bench.store.remove(key, when: .always)
+            }
+            bench.wire.inject(AWSWire.Faults(throttles: true, losesResponses: true, lag: 3))
+            try await bench.succeed("delete cluster --external --region us-east-1 --yes")
+            #expect(try await bench.left() == [])
+        }
+    }
+
+    private func proofs(_ bench: AWSBench) async throws {
+        func client(_ variables: [String: String] = [:]) -> AWSClient {
+            let environment = bench.environment.merging(variables) { $1 }
+            return AWSClient(region: "us-east-1", context: StoreContext(http: CurlClient(), environment: environment))
+        }
+        func checkSignatures(_ isOn: Bool) async throws {
+            let (url, body) = ("\(bench.endpoint)/moto-api/reset-auth", Array((isOn ? "0" : "inf").utf8))
+            _ = try await CurlClient().send(
+                HTTPRequest(method: "POST", url: url, headers: [("Content-Type", "text/plain")], body: body)
+            )
+        }
+        let workers = try await client().instances(of: "demo.example.com").filter { $0.role == .node }
+        try #require(workers.count == 2)
+        func proof(as role: String) async throws -> [String: String] {
+            let session: JSONValue = [
+                "RoleArn": "arn:aws:iam::\(workers[0].account):role/\(role)", "RoleSessionName": .string(workers[0].id),
+            ]
+            let keys = try await client().call(.sts, "AssumeRole", session).part("Credentials")
+            return try await client([
+                "AWS_ACCESS_KEY_ID": keys["AccessKeyId"], "AWS_SECRET_ACCESS_KEY": keys["SecretAccessKey"],
+                "AWS_SESSION_TOKEN": keys["SessionToken"],
+            ]).proof(of: "key")
+        }
+        func isGood(_ proof: [String: String], of subject: String = "key", by worker: Int = 0) async throws -> Bool {
+            try await client().verify(proof, of: subject, by: workers[worker], in: "demo.example.com")
+        }
+        let (own, foreign) = try await (proof(as: "nodes.demo.example.com"), proof(as: "masters.demo.example.com"))
+        try await checkSignatures(true)
+        #expect(try await isGood(own))
+        #expect(try await !isGood(own, of: "another key"))
+        #expect(try await !isGood(own, by: 1))
+        #expect(try await !isGood(foreign))
+        #expect(try await !isGood(own.merging(["Token": "a\r\nHost: elsewhere"]) { $1 }))
+        try await checkSignatures(false)
+    }
+
+    @Test("what has no effect on AWS is refused by name") func unsupported() async throws {
+        let bench = AWSBench(endpoint: "http://127.0.0.1:1")
+        var text = ""
+        for options in [
+            "--cloud aws", "--zones us-east-1c,us-west-2a", "--zones us-east-1c --control-plane-count 3",
+            "--zones us-east-1c --network-cidr 10.0.0.0/8", "--zones us-east-1c --admin-access ::/0",
+            "--zones us-east-1c --image debian", "--cloud aws --zones cn-north-1a", "--node-size t3.large",
+        ] {
+            text += "$ kopslite create cluster \(options)\n" + (await bench.run("create cluster \(options)").text)
+        }
+        try await bench.succeed(Self.create)
+        for (object, old, new) in [
+            ("ig nodes", "role: Node", "role: Node\n  maxPrice: \"0.1\""),
+            ("ig nodes", "role: Node", "role: Node\n  cloudLabels: {Name: a}"),
+            ("cluster", "cloudProvider: aws", "cloudProvider: aws\n  networkID: vpc-1"),
+            ("cluster", "    dns: {}", "    loadBalancer: {type: Public}"),
+            ("cluster", "nodes: public", "nodes: private"),
+        ] {
+            text += "# \(new)\n" + (try await bench.edit(object, old, new).text)
+        }
+        try expectGolden(text, "aws-refusals.txt")
+    }
+}
