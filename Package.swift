@@ -187,7 +187,8 @@ let package = Package(
         tests(
             "KopsLite",
             [
-                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders", "Nodeup",
+                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
+                "Nodeup",
                 "Operations", "PKI", "StateStore", argumentParser, system,
             ],
             resources: [.copy("Golden")]

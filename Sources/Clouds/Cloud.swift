@@ -96,6 +96,10 @@ public struct DesiredMachine: Sendable, Equatable {
     public var labels: [String: String]
     /// The operating system; `nil` for the cloud's default.
     public var image: String?
+    /// What cannot be changed once the machine is launched, by a name that people can read.
+    public var template: [String: String] = [:]
+    /// The address of its predecessor, which it gets again if that is free.
+    public var formerAddress: String?
 
     /// Creates a value from its parts.
     public init(
@@ -175,6 +179,8 @@ public struct CloudInventory: Sendable, Equatable {
         public var state: String
         /// When it was last started; `nil` if it is stopped or the cloud does not know.
         public var launched: Date?
+        /// The ``DesiredMachine/template`` that it was launched from; empty if the cloud does not know.
+        public var template: [String: String] = [:]
 
         /// Creates a value from its parts.
         public init(

@@ -5,7 +5,12 @@ import HTTP
 extension KubeError {
     private struct Status: Decodable {
         struct Details: Decodable {
+            struct Cause: Decodable {
+                let reason: String?
+                let message: String?
+            }
             let retryAfterSeconds: Int?
+            let causes: [Cause]?
         }
         let kind: String?
         let message: String?
@@ -17,10 +22,12 @@ extension KubeError {
     init(_ response: HTTPResponse, method: String, path: String) {
         let status = try? JSONDecoder().decode(Status.self, from: Data(response.body))
         let text = status?.kind == "Status" ? status?.message : nil
+        // The message of a refused eviction does not say which budget has refused it.
+        let budget = status?.details?.causes?.first { $0.reason == "DisruptionBudget" }?.message
         self.init(
             code: response.status,
             reason: status?.reason ?? Self.reason(of: response.status),
-            message: "\(method) \(path): " + (text ?? "the server answered \(response.status)"),
+            message: "\(method) \(path): " + (budget ?? text ?? "the server answered \(response.status)"),
             retryAfter: status?.details?.retryAfterSeconds.map { .seconds($0) }
         )
     }

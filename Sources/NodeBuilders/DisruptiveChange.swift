@@ -54,7 +54,7 @@ public enum DisruptiveChange: Sendable, Equatable {
             .waiting,
             code: Self.code,
             "\(machine) cannot follow generation \(generation) by itself: \(reason)",
-            hint: hint
+            hint: "kopslite rolling-update cluster \(cluster) --yes; or by hand: \(hint)"
         )
     }
 }

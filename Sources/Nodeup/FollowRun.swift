@@ -96,6 +96,7 @@ struct FollowRun: Sendable {
         if sight.isFollowed, status?.phase == .converged, status?.failure == nil, isReported { return false }
         guard last.map({ $0.found == sight.found }) ?? sight.isFollowed else { return true }
         if status?.failure?.code == DisruptiveChange.code { return false }
+        if status?.failure?.code == CanaryAnnotation.code { return true }
         let since = max(last?.began ?? .distantPast, status?.updated ?? .distantPast)
         return now.timeIntervalSince(since) >= TimeInterval(RetryPause.limit.components.seconds)
     }

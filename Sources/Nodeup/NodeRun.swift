@@ -72,8 +72,19 @@ struct NodeRun {
         await reporter.enter(.acquiring, "reading \(boot.store)")
         let seal = SealedInputs(node: node)
         let acquisition = try await acquisition(boot, store, node)
-        let outcome = try await acquisition.run(sealed: try await seal.read(), clock: ContinuousClock())
+        let sealed = try await seal.read()
+        var outcome = try await acquisition.run(sealed: sealed, clock: ContinuousClock())
         try acquisition.checkMachineKey()
+        if let sealed, sealed.boot == boot, acquisition.standing != .new {
+            // A disruptive change only gets this far if the node has been drained or has just booted.
+            let isUrged = isAttended || DisruptiveChange(from: sealed.config, to: outcome.inputs.config) != nil
+            let wait = try await canary(sealed, node).admit(
+                from: sealed.config,
+                to: outcome.inputs.config,
+                isUrged: isUrged
+            )
+            if let wait { outcome = .init(inputs: sealed, obstacle: wait) }
+        }
         try await seal.write(outcome.inputs)
         if let obstacle = outcome.obstacle {
             Console.error(ErrorReport(obstacle).text(usage: nil))
@@ -91,14 +102,29 @@ struct NodeRun {
         if let root = report.rootFailures.first {
             await reporter.end(.failed, root.id.name, failure: root.failure)
         } else {
+            let warning = try await checkKubelet(outcome.inputs, acquisition.standing, node)
             try await Standing.noteConverged(on: node)
             await reporter.end(
                 .converged,
                 report.changedCount == 0 ? "nothing to do" : "done",
-                failure: outcome.obstacle
+                failure: outcome.obstacle ?? warning
             )
         }
         return report
+    }
+
+    /// Waits for a kubelet that is new or has new settings, and returns a warning if other machines cannot be told.
+    private func checkKubelet(_ inputs: NodeInputs, _ standing: Standing, _ node: LiveNode) async throws -> Failure? {
+        let canary = canary(inputs, node)
+        let isOnTrial = try await canary.isOnTrial()
+        guard isOnTrial || standing == .new else { return nil }
+        try await KubeletHealth(node: node, http: CurlClient(), clock: ContinuousClock()).wait(on: inputs.boot)
+        return isOnTrial ? try await canary.pass(inputs.config) : nil
+    }
+
+    private func canary(_ inputs: NodeInputs, _ node: LiveNode) -> KubeletCanary {
+        let registry = LiveNodeRegistry(inputs: inputs, node: node, http: CurlClient())
+        return KubeletCanary(boot: inputs.boot, node: node, registry: registry)
     }
 
     private func boot(on node: LiveNode) async throws -> BootConfig {

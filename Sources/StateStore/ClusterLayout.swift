@@ -17,6 +17,7 @@ public import ClusterAPI
 /// <cluster>/join/<role>/<instance>.json                                     a host's keys, until it has joined
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
+/// <cluster>/rollout/progress.json                                           a rolling update that is not finished
 /// <cluster>/discovery/api.json                                              where the API servers answer
 /// <cluster>/etcd/changed                                                    wakes control planes that are idle
 /// <cluster>/etcd/<main|events>/identity.json                                the members, and which data they hold
@@ -109,6 +110,8 @@ public struct ClusterLayout: Sendable, Equatable {
     public func statuses(on instance: String) throws(StoreError) -> StoreKey { try key("status", instance) }
     /// A machine's drift report.
     public func drift(on instance: String) throws(StoreError) -> StoreKey { try status(of: "drift", on: instance) }
+    /// The progress of a rolling update, which only operators read.
+    public func rollout() throws(StoreError) -> StoreKey { try key("rollout", "progress.json") }
     /// The addresses of the API servers: one object, so that workers need not list.
     public func endpoints() throws(StoreError) -> StoreKey { try key("discovery", "api.json") }
     /// Everything of all etcd clusters.

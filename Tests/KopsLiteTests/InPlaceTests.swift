@@ -21,44 +21,6 @@ import Testing
         return bench
     }
 
-    /// Changes from docker to a release without it, by running the printed commands.
-    @Test func aRuntimeIsChangedByReplacingMachines() async throws {
-        var bench = try await bench()
-        try await bench.edit("all", "kubernetesVersion: 1.20.2", "kubernetesVersion: 1.24.0")
-        let writes = await bench.store.count
-        for option in ["", "--yes", "--yes --by-replacement"] {
-            let refused = await bench.run("update cluster demo.example.com", option)
-            #expect(refused.code == 1 && refused.notes.contains("each would run every workload twice"))
-            #expect(refused.notes.contains("set kubernetesVersion 1.20.2 and containerRuntime containerd"))
-            #expect(Remedy.commands(in: refused.notes) == ["revert 1 --name demo.example.com --yes"])
-        }
-        #expect(await bench.store.count == writes)
-
-        try await bench.edit(
-            "all",
-            "  cloudProvider: local\n",
-            "  cloudProvider: local\n  containerRuntime: containerd\n"
-        )
-        try await bench.edit("all", "kubernetesVersion: 1.24.0", "kubernetesVersion: 1.20.2")
-        let refused = await bench.run("update cluster demo.example.com --yes")
-        try expectGolden(refused.text, "runtime-refused.txt")
-        for line in Remedy.commands(in: refused.notes) where !line.hasPrefix("validate") {
-            let result = await bench.run(line)
-            #expect(result.code == 0, "\(line): \(result.text)")
-        }
-        // The worker follows in the same way as the control plane.
-        #expect(await bench.run("delete instance nodes-1 --name demo.example.com --yes").code == 0)
-        #expect(await bench.run("update cluster demo.example.com --yes").output.contains("create machine nodes-1"))
-        #expect(
-            await bench.cloud.log.suffix(4) == [
-                "delete machine control-plane-local-a-1", "create machine control-plane-local-a-1",
-                "delete machine nodes-1", "create machine nodes-1",
-            ]
-        )
-        try await bench.edit("all", "kubernetesVersion: 1.20.2", "kubernetesVersion: 1.24.0")
-        #expect(await bench.run("update cluster demo.example.com --yes").code == 0)
-    }
-
     @Test("the networks of pods and Services cannot change while machines use them, and the change can be undone")
     func networks() async throws {
         var bench = try await bench()
@@ -89,7 +51,6 @@ import Testing
                 cluster: cluster,
                 inForce: CurrentConfiguration(number: 1, nodes: nodes),
                 machines: machines,
-                isByReplacement: false,
                 commands: UpdateCommands(clusterName: "demo.example.com")
             ).run()
         }

@@ -166,6 +166,8 @@ struct TestKube: KubeReading {
     }
 
     func delete(_ path: String) { removals.add(path) }
+    func merge(_ patch: JSONValue, into path: String) throws { throw CommandFailure("\(path) is read-only") }
+    func create(_ object: JSONValue, in path: String) throws { throw CommandFailure("\(path) is read-only") }
 }
 
 /// A clock that only advances when somebody sleeps, and runs a closure each time.

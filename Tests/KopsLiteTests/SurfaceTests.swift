@@ -40,12 +40,14 @@ struct SurfaceTests {
         "masterPublicName": ["api.example.org"], "mirrors": [["http://10.0.0.2/files"]],
         "networkCIDR": ["10.70.0.0/24"], "nonMasqueradeCIDR": ["10.128.0.0/10"], "podCIDR": ["100.112.0.0/12"],
         "serverIP": ["100.64.0.20"], "serviceClusterIPRange": ["100.72.0.0/16"], "subnets": [["a"], ["b"]],
+        "maxSurge": [1], "maxUnavailable": [2],
         "sysctlParameters": [["vm.max_map_count=262144"]], "taints": [["a=b:NoSchedule"]],
         "upstreamNameservers": [["10.0.0.1"]], "version": ["3.5.9"], "volumeSize": [5], "zones": [["local-a"], ["b"]],
     ]
     /// Fields that may only be set to their default, and fields that others refer to or are limited by.
     private static let statements: Set = [
         "spec.api.dns", "spec.authorization.rbac", "spec.maxSize", "spec.networking.kubenet", "spec.subnets.[].name",
+        "spec.rollingUpdate.drainAndTerminate",
     ]
 
     private struct Field {
@@ -102,6 +104,7 @@ struct SurfaceTests {
             lines.append("\(machine) \(resolved.cloudLabels(of: machine.group).sorted(by: <))")
         }
         lines += resolved.groups.map { UserData.combining("", with: $0.spec.additionalUserData) }
+        lines += resolved.groups.map { "\($0.spec.rollingUpdate as Any) \(resolved.cluster.spec.rollingUpdate as Any)" }
         for volume in DesiredVolumes(cluster: resolved).all { lines.append("\(volume.name) \(volume.size)") }
         lines.append("\(resolved.networkCIDR) \(String(describing: resolved.cluster.spec.assets))")
         return lines

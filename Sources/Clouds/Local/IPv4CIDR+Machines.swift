@@ -28,12 +28,20 @@ extension IPv4CIDR {
         base.number + 10...base.number + min(254, UInt32.max >> UInt32(prefix) - 2)
     }
 
-    /// Assigns the lowest free addresses to machines without one, in the order of `names`.
+    /// Gives machines without an address their preferred one, or else the lowest free one in the order of `names`.
     ///
     /// - Throws: ``Failure`` `network-full`.
-    func allocate(_ names: [String], keeping taken: [String: IPv4Address]) throws -> [String: IPv4Address] {
+    func allocate(
+        _ names: [String],
+        keeping taken: [String: IPv4Address],
+        preferring preferred: [String: IPv4Address] = [:]
+    ) throws -> [String: IPv4Address] {
         var result = taken
         var used = Set(taken.values)
+        for name in names where result[name] == nil {
+            guard let address = preferred[name], machineAddresses.contains(address.number) else { continue }
+            if used.insert(address).inserted { result[name] = address }
+        }
         for name in names where result[name] == nil {
             let free = machineAddresses.lazy.map { IPv4Address(number: $0) }.first { !used.contains($0) }
             guard let free else {

@@ -45,7 +45,7 @@ public struct LocalCloud: Cloud {
     public func snapshot(of clusterName: String) async throws -> any CloudSnapshot {
         let host = try host(of: clusterName).reader.remembering()
         let machines = try host.machines().map { record in
-            CloudInventory.Machine(
+            var machine = CloudInventory.Machine(
                 name: record.name,
                 instanceGroup: record.instanceGroup,
                 role: record.role,
@@ -54,6 +54,8 @@ public struct LocalCloud: Cloud {
                 state: try host.isRunning(record) ? "running" : "stopped",
                 launched: try host.launched(record)
             )
+            machine.template = record.template ?? [:]
+            return machine
         }
         let hasNetwork = host.hasBridge || LocalFiles.exists(host.layout.network)
         let inventory = CloudInventory(
@@ -118,7 +120,10 @@ public struct LocalCloud: Cloud {
         let known = try host.machines()
         let addresses = try subnet.allocate(
             machineNames,
-            keeping: Dictionary(try known.map { ($0.name, try host.address(of: $0)) }, uniquingKeysWith: { $1 })
+            keeping: Dictionary(try known.map { ($0.name, try host.address(of: $0)) }, uniquingKeysWith: { $1 }),
+            preferring: desired.machines.reduce(into: [:]) {
+                $0[$1.name] = $1.formerAddress.flatMap { IPv4Address($0) }
+            }
         )
         let repository = Self.directory(desired.fileRepository)
         _ = try base(of: desired)

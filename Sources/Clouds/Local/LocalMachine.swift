@@ -98,7 +98,8 @@ struct LocalMachine: CloudObject {
             base: base.string,
             store: launch.store,
             fileRepository: launch.fileRepository,
-            labels: desired.labels.isEmpty ? nil : desired.labels
+            labels: desired.labels.isEmpty ? nil : desired.labels,
+            template: desired.template
         )
         try LocalFiles.makeDirectory(host.layout.machine(name), mode: .ownerReadWriteExecute)
         try LocalFiles.write(LocalJSON.encode(record), to: host.layout.record(ofMachine: name))

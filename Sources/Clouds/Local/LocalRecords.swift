@@ -27,6 +27,7 @@ struct MachineRecord: Codable, Sendable, Equatable {
     /// The file repository's directory on the host; `nil` if it is accessed over the network.
     var fileRepository: String?
     var labels: [String: String]?
+    var template: [String: String]?
 }
 
 struct VolumeRecord: Codable, Sendable, Equatable {

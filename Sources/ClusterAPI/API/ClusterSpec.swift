@@ -61,6 +61,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var packages: [String] = []
     /// The pods' network.
     public var podCIDR: IPv4CIDR?
+    /// How many machines of each group are updated at a time.
+    public var rollingUpdate: RollingUpdateSpec?
     /// The URL of the secrets, as kops writes it.
     public var secretStore: String?
     /// The Services' network.
@@ -108,6 +110,7 @@ extension ClusterSpec: SpecObject {
         fields.field("nonMasqueradeCIDR", &nonMasqueradeCIDR)
         fields.field("packages", &packages)
         fields.field("podCIDR", &podCIDR)
+        fields.field("rollingUpdate", &rollingUpdate)
         fields.field("secretStore", &secretStore)
         fields.field("serviceClusterIPRange", &serviceClusterIPRange)
         fields.field("sshAccess", &sshAccess)

@@ -71,6 +71,8 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var packages: [String] = []
     /// The machines' role.
     public var role: SpecRole = SpecRole(.node)
+    /// How many machines are updated at a time, which overrides the cluster's setting.
+    public var rollingUpdate: RollingUpdateSpec?
     /// The subnets over which machines are distributed in turn; empty for all.
     public var subnets: [String] = []
     /// Kernel parameters, each as `key=value`, which override the cluster's.
@@ -105,6 +107,7 @@ extension InstanceGroupSpec: SpecObject {
         fields.field("nodeLabels", &nodeLabels)
         fields.field("packages", &packages)
         fields.required("role", &role, remedy: "use ControlPlane or Node")
+        fields.field("rollingUpdate", &rollingUpdate)
         fields.field("subnets", &subnets)
         fields.field("sysctlParameters", &sysctlParameters)
         fields.field("taints", &taints)

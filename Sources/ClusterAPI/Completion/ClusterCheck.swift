@@ -48,6 +48,7 @@ public struct ClusterCheck: Sendable {
             unsupported.isEmpty
             ? identityProblems() + storeProblems() + networkProblems() + subnetProblems() + settingProblems()
                 + accessProblems() + fileProblems() + etcdProblems() + metalProblems()
+                + (full.rollingUpdate?.problems() ?? [])
             : unsupported
         if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
         for group in groups {

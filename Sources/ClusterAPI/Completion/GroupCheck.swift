@@ -9,6 +9,7 @@ struct GroupCheck {
         guard group.written.problems.isEmpty else { return group.written.problems }
         return identityProblems() + sizeProblems() + placeProblems() + taintProblems() + labelProblems()
             + cluster.problems(ofCloudLabels: group.spec.cloudLabels) + launchProblems()
+            + rollingUpdateProblems()
             + group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) }
     }
 
@@ -50,6 +51,10 @@ struct GroupCheck {
             problems.append(SpecProblem(spec.key("image"), "the local cloud has no image \"\(image)\"", remedy: remedy))
         }
         return problems
+    }
+
+    private func rollingUpdateProblems() -> [SpecProblem] {
+        group.spec.rollingUpdate?.problems(of: group.spec, inheriting: cluster.spec.rollingUpdate) ?? []
     }
 
     private func sizeProblems() -> [SpecProblem] {

@@ -15,6 +15,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public let etcd: EtcdClusterSpec
     /// The machines of a bare-metal cluster, which its specs do not name.
     public var hosts: [EnrolledHost] = []
+    /// The number of extra machines that a rolling update has added, by instance group.
+    public var surge: [String: Int] = [:]
     /// All etcd clusters as in machines' configurations, `main` first.
     public var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in
@@ -92,7 +94,7 @@ public struct ResolvedCluster: Sendable, Equatable {
         }
         let zones = group.spec.subnets.compactMap { name in cluster.spec.subnets.first { $0.name == name }?.zone }
         guard let size = group.spec.minSize, size > 0, !zones.isEmpty else { return [] }
-        return (0..<size).map {
+        return (0..<size + min(size, max(0, surge[name] ?? 0))).map {
             ResolvedMachine(name: "\(name)-\($0 + 1)", group: name, role: role, zone: zones[$0 % zones.count])
         }
     }

@@ -7,6 +7,10 @@ struct CommandContext: Sendable {
     var console = Console.standard
     /// The contents of a file, or of standard input for `-`.
     var readFile: @Sendable (String) throws -> [UInt8] = InputFile.read
+    /// The operator's answer to a question; `nil` if standard input has ended.
+    var readAnswer: @Sendable () -> String? = { readLine() }
+    /// Runs one of the operator's programs with additional environment variables, and returns its exit status.
+    var runProgram: @Sendable ([String], [String: String]) async throws -> Int32 = Program.run
 
     /// Creates the keyring if a declaration is that of a new cluster, and says where it is.
     func beginKeyring(for declaration: Declaration, in repository: ClusterRepository) async throws {

@@ -85,17 +85,6 @@ struct TargetOption: ParsableArguments {
     var leavesMachines: Bool { target == .store }
 }
 
-/// What to do about machines that cannot apply a change in place.
-struct ReplacementOption: ParsableArguments {
-    @Flag(
-        help: """
-            Publish changes that machines cannot apply in place, such as another container runtime. Existing machines \
-            stay as they are until each is deleted and created again.
-            """
-    )
-    var byReplacement = false
-}
-
 struct DigestOption: ParsableArguments {
     @Flag(help: "Publish files even if their digests have changed in the file repository.")
     var acceptNewDigests = false

@@ -9,7 +9,8 @@ struct Root: ParsableCommand {
         abstract: "Create and operate Kubernetes clusters from a state store.",
         version: Release.version,
         subcommands: [
-            CreateCommand.self, ReplaceCommand.self, GetCommand.self, UpdateCommand.self, PreflightCommand.self,
+            CreateCommand.self, ReplaceCommand.self, GetCommand.self, UpdateCommand.self,
+            RollingUpdateCommand.self, ReconcileCommand.self, PreflightCommand.self,
             BundleCommand.self,
             LogCommand.self,
             DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,

@@ -26,7 +26,6 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var rollback: RollbackOption
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
     var wait: DurationArgument?
-    @OptionGroup var replacement: ReplacementOption
     @OptionGroup var digests: DigestOption
 
     func validate() throws {
@@ -39,7 +38,6 @@ struct UpdateClusterCommand: ContextCommand {
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.acceptsRollback = rollback.acceptRollback
-        request.isByReplacement = replacement.byReplacement
         request.acceptsNewDigests = digests.acceptNewDigests
         try await context.update(request, isConfirmed: yes)
         guard let wait else { return }

@@ -28,10 +28,20 @@ struct ValidateClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(help: "How long to wait for the cluster to become ready, such as 10m.")
     var wait: DurationArgument?
+    @Option(help: "How many checks in a row have to pass, five seconds apart.")
+    var count = 1
+    @Option(help: "How many workers may be unready.")
+    var maxUnreadyNodes = 0
     @Flag(help: "Also download and verify every generation and backup in the state store.")
     var wholeStore = false
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
+
+    func validate() throws {
+        if count < 0 || maxUnreadyNodes < 0 {
+            throw ValidationError("--count and --max-unready-nodes cannot be negative")
+        }
+    }
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
@@ -45,6 +55,8 @@ struct ValidateClusterCommand: ContextCommand {
             in: repository,
             world: context.world,
             wait: wait?.duration,
+            count: count,
+            maxUnreadyNodes: maxUnreadyNodes,
             checksWholeStore: wholeStore,
             note: context.console.note
         )

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudObjects
 import ClusterAPI
 import Operations
 
@@ -6,6 +7,15 @@ import Operations
 struct UpdateReport {
     let update: ClusterUpdate
     let console: Console
+
+    /// Says what the changes cost the machines, if that is more than a reload.
+    private func printCosts(of plan: UpdatePlan) async throws -> Bool {
+        let rollout = try await update.rollout(after: plan)
+        guard rollout.groups.contains(where: { $0.cost >= .restart }) else { return false }
+        console.line("What it costs the machines:")
+        for step in rollout.steps { console.line("  \(step)") }
+        return true
+    }
 
     /// Shows the changes, or applies them if confirmed.
     func run(isConfirmed: Bool) async throws {
@@ -23,6 +33,7 @@ struct UpdateReport {
         guard isConfirmed else {
             console.line(plan.text)
             console.line()
+            if try await printCosts(of: plan) { console.line() }
             return console.line("Must specify --yes to apply changes")
         }
         let console = console

@@ -25,6 +25,13 @@ enum BootstrapAddon {
                 role: "\(requests):selfnodeclient",
                 subject: Manifest.group("system:nodes")
             ),
+            // Lets a machine see whether another has tried new kubelet settings; from 1.32 on it only sees itself.
+            Manifest.clusterRole("kopslite:list-nodes", rules: [Manifest.rule(["nodes"], ["list"])]),
+            Manifest.clusterRoleBinding(
+                "kopslite:list-nodes",
+                role: "kopslite:list-nodes",
+                subject: Manifest.group("system:nodes")
+            ),
             // Lets the API server access kubelet for logs, exec and port forwarding.
             Manifest.clusterRoleBinding(
                 "kopslite:kubelet-api",

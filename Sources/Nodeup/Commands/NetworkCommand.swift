@@ -3,7 +3,6 @@ import ArgumentParser
 import ClusterAPI
 import Core
 import HTTP
-import KubeAPI
 import NodeBuilders
 import NodeOS
 
@@ -39,18 +38,8 @@ struct NetworkCommand: AsyncParsableCommand {
         guard let pods = IPv4CIDR(network.podCIDR) else {
             throw Failure(.permanent, code: "config-damaged", "\(network.podCIDR) is not a network")
         }
-        // Read each time, since it is renewed.
-        var pem = ""
-        for path in NodePaths.nodeIdentity(of: inputs.config.role) {
-            guard try await node.status(of: path) != nil else {
-                throw Failure(.waiting, code: "kubelet-certificate-awaited", "kubelet has no certificate yet")
-            }
-            pem += String(decoding: try await node.read(path), as: UTF8.self) + "\n"
-        }
-        let authorities = inputs.config.certificateAuthorities[KeysetName.kubernetes] ?? ""
-        let identity = TLSIdentity(authorities: authorities, certificate: pem, privateKey: pem)
-        let api = KubeClient(endpoint: "https://\(network.apiHost):\(network.apiPort)", identity: identity, http: http)
-        let routes = PodRoutes(try await api.list("/api/v1/nodes"), of: inputs.boot.instance, in: pods)
+        let nodes = try await LiveNodeRegistry(inputs: inputs, node: node, http: http).nodes()
+        let routes = PodRoutes(nodes, of: inputs.boot.instance, in: pods)
         try await PodNetwork(node: node, runner: SubprocessRunner(), pods: pods).converge(routes)
         return routes.others.count
     }

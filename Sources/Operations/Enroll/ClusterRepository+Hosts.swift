@@ -12,6 +12,7 @@ extension ClusterRepository {
     func withHosts(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
         var cluster = cluster
         if cluster.isMetal { cluster.hosts = try await hosts(of: cluster.name) }
+        if !cluster.isMetal { cluster.surge = try await rollout(of: cluster.name)?.record.surge ?? [:] }
         return cluster
     }
 }

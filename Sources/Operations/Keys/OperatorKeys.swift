@@ -38,6 +38,7 @@ actor OperatorKeys: AuthenticationKeys {
             let key = try keyring.key(of: .controlPlane)
             let isRequired = kind == .addresses || key.authenticatesEtcd == true || hasMachineKeys
             return Authentication(by: [ObjectAuthenticator(key)], isRequired: isRequired)
+        case .rollout: return Authentication(by: [ObjectAuthenticator(try keyring.key(of: .admin))])
         case .spec, .certificates, .secret:
             return keyring.requiresCodes == true
                 ? Authentication(by: [ObjectAuthenticator(try keyring.key(of: .admin))]) : nil
@@ -49,7 +50,7 @@ actor OperatorKeys: AuthenticationKeys {
         switch kind {
         case .report(let machine): return try keyring.authenticators(ofMachine: machine).first
         case .etcdRecord, .addresses: return ObjectAuthenticator(try keyring.key(of: .controlPlane))
-        case .certificates: return ObjectAuthenticator(try keyring.key(of: .admin))
+        case .certificates, .rollout: return ObjectAuthenticator(try keyring.key(of: .admin))
         case .spec, .secret:
             return try await ObjectAuthenticator(keyring.key(of: .admin), after: generation(signedWith: keyring))
         }

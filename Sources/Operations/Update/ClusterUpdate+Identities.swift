@@ -31,8 +31,9 @@ extension ClusterUpdate {
         guard plan.changes.contains(where: { ["machine", Self.addressesKind].contains($0.kind) }) else { return }
         let launched = try await cloud.inventory(of: cluster.name).machines
         try await addresses.change { known in
-            for machine in launched { known[machine.name] = machine.address }
             for machine in plan.removal.machines { known[machine] = nil }
+            let leaving = plan.removal.controlPlanes
+            for machine in launched where !leaving.contains(machine.name) { known[machine.name] = machine.address }
         }
     }
 

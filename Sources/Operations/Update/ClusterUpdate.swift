@@ -71,7 +71,8 @@ public struct ClusterUpdate: Sendable {
             lock: lock,
             standing: standing,
             desired: desired,
-            removal: removal
+            removal: removal,
+            launched: found?.inventory.machines ?? []
         )
     }
 
@@ -147,13 +148,7 @@ public struct ClusterUpdate: Sendable {
     }
 
     private func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {
-        MachineRenderer(
-            cluster: cluster,
-            store: store.url,
-            keyring: keyring,
-            credentials: MachineCredentials(environment: world.environment),
-            nodeup: lock.assets.first { $0.name == AssetInventory.agent }
-        )
+        MachineRenderer(cluster, lock, keyring, in: repository, world)
     }
 
     /// What the generation publishes about the keys; empty until all of them exist.

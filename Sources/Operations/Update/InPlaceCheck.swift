@@ -2,7 +2,7 @@
 import ClusterAPI
 import Core
 
-/// Refuses changes that existing machines cannot apply in place.
+/// Refuses changes that existing machines cannot apply, not even in a rolling update.
 struct InPlaceCheck {
     let cluster: ResolvedCluster
     let inForce: CurrentConfiguration
@@ -10,8 +10,6 @@ struct InPlaceCheck {
     let machines: [String: [String]]
     /// The addresses of the machines in their network.
     var addresses: [String] = []
-    /// Whether machines will be replaced one at a time, and stay unchanged until then.
-    let isByReplacement: Bool
     let commands: UpdateCommands
 
     private var undo: String { commands.undo(current: inForce.number) }
@@ -37,7 +35,6 @@ struct InPlaceCheck {
                 remedy: undo
             )
         }
-        try refuseRuntime()
     }
 
     private func refuseNetwork(from old: NetworkConfig) throws {
@@ -66,57 +63,5 @@ struct InPlaceCheck {
                 + " to \(new.rawValue)",
             remedy: "create another group, and \(undo)"
         )
-    }
-
-    /// The old runtime's containers would keep running next to those of the new one.
-    private func refuseRuntime() throws {
-        let new = cluster.containerRuntime
-        let groups = cluster.groups.compactMap { inForce.nodes[$0.metadata.name] }.filter { config in
-            config.containerRuntime != new && machines[config.instanceGroup] != nil
-        }
-        guard let old = groups.first else { return }
-        let names = groups.sorted { ($0.role.rawValue, $0.instanceGroup) < ($1.role.rawValue, $1.instanceGroup) }
-            .flatMap { machines[$0.instanceGroup] ?? [] }
-        let reason =
-            "these machines of \(cluster.name) run \(old.containerRuntime.rawValue) and cannot change to"
-            + " \(new.rawValue) in place, because each would run every workload twice:"
-            + " \(names.joined(separator: ", "))"
-        guard KubernetesVersion(old.kubernetesVersion)?.minor == cluster.kubernetesVersion.minor else {
-            throw CommandFailure(
-                reason,
-                remedy:
-                    "make one change at a time: set \(firstStep(from: old)), and change the rest once every machine has"
-                    + " applied that; or \(undo)"
-            )
-        }
-        guard !isByReplacement else { return }
-        let details = [
-            "replace them one at a time instead. First publish the change, which leaves existing machines as they are:"
-                + " \(commands.byReplacement)",
-            "then, for each machine in the order above: \(replacement(of: names[0]))",
-        ]
-        throw CommandFailure(reasons: [reason], details: details)
-    }
-
-    /// How to replace a machine and wait for the new one.
-    private func replacement(of machine: String) -> String {
-        let name = cluster.name
-        let wait = "kopslite validate cluster \(name) --wait 10m, which then names only machines still to be replaced"
-        if cluster.isMetal {
-            return
-                "kopslite delete instance \(machine) --name \(name) --yes; run nodeup reset on it, and enroll it again; \(wait)"
-        }
-        guard !commands.leavesMachines else { return "set up its operating system again; \(wait)" }
-        return "kopslite delete instance \(machine) --name \(name) --yes; \(commands.update); \(wait)"
-    }
-
-    /// If both the release and the runtime change, the one that has to change first, since only old releases support
-    /// docker.
-    private func firstStep(from old: NodeConfig) -> String {
-        let (release, runtime) =
-            cluster.containerRuntime == .docker
-            ? (cluster.kubernetesVersion.description, old.containerRuntime)
-            : (old.kubernetesVersion, cluster.containerRuntime)
-        return "kubernetesVersion \(release) and containerRuntime \(runtime.rawValue)"
     }
 }

@@ -58,7 +58,7 @@ struct MachineLeftovers: Sendable {
     private static func node(_ machine: String) -> String { "/api/v1/nodes/\(machine)" }
 
     /// Deletes the machine's reports, which would otherwise be taken for those of its successor.
-    private func forget(_ machine: String) async throws {
+    func forget(_ machine: String) async throws {
         // First, since the machine's status tells when its members last served.
         for name in EtcdClusterConfig.names { try await forget(machine, in: EtcdPlace(clusterName, name, in: store)) }
         for key in try await store.list(layout.statuses(on: machine)) { try await store.remove(key, when: .always) }

@@ -51,7 +51,6 @@ extension ClusterUpdate {
                 inForce: inForce,
                 machines: Dictionary(grouping: there, by: \.group).mapValues { $0.map(\.name).sorted() },
                 addresses: launched.map(\.address),
-                isByReplacement: request.isByReplacement,
                 commands: commands
             ).run()
         } else {
@@ -93,7 +92,7 @@ extension ClusterUpdate {
             past: request.past?.number,
             deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
             overrides: [
-                "--by-replacement": request.isByReplacement, "--accept-new-digests": request.acceptsNewDigests,
+                "--accept-new-digests": request.acceptsNewDigests,
                 "--accept-rollback": request.acceptsRollback,
             ].filter(\.value).keys.sorted()
         )
@@ -184,8 +183,9 @@ extension ClusterUpdate {
         progress: @escaping @Sendable (String) -> Void
     ) async throws {
         let removal = plan.removal
+        let desired = request.defersWorkers ? plan.withoutResizing(desired) : desired
         var first = desired
-        first.retained = removal.retained
+        first.retained.formUnion(removal.retained)
         try await cloud.apply(first, approved: plan.changes) { progress($0.description) }
         try await recordAddresses(after: plan)
         if !removal.retained.isEmpty {
@@ -199,7 +199,8 @@ extension ClusterUpdate {
             .run(removal.departures)
             try await cloud.apply(desired, approved: plan.changes) { progress($0.description) }
         }
-        guard !removal.machines.isEmpty else { return }
+        let deleted = removal.machines.filter { !desired.retained.contains($0) }
+        guard !deleted.isEmpty else { return }
         let remains = MachineLeftovers(
             clusterName: cluster.name,
             store: store,
@@ -207,7 +208,7 @@ extension ClusterUpdate {
             clock: clock,
             now: now
         )
-        for line in try await remains.remove(of: removal.machines, tries: 15) { progress(line) }
+        for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
     }
 
     private func board() async throws -> StatusBoard { try await StatusBoard.read(of: cluster.name, in: store) }

@@ -19,9 +19,23 @@ struct MachineRenderer {
     /// The keys of the machines that may be launched, by name.
     var keys: [String: MachineKey] = [:]
 
+    init(
+        _ cluster: ResolvedCluster,
+        _ lock: AssetLock,
+        _ keyring: Keyring?,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) {
+        self.cluster = cluster
+        self.keyring = keyring
+        store = repository.store.url
+        credentials = MachineCredentials(environment: world.environment)
+        nodeup = lock.assets.first { $0.name == AssetInventory.agent }
+    }
+
     func all() throws -> [DesiredMachine] { cluster.isMetal ? [] : try cluster.machines.map(machine) }
 
-    private func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
+    func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
         guard let nodeup else {
             throw Failure(.permanent, code: "asset-unknown", "the file repository has no nodeup", hint: "make release")
         }
@@ -44,6 +58,13 @@ struct MachineRenderer {
             labels: cluster.cloudLabels(of: machine.group)
         )
         desired.image = group?.image
+        desired.template = [
+            "image": group?.image ?? CloudCatalog.localImages[0],
+            "additionalUserData": UserData.combining("", with: group?.additionalUserData ?? []).utf8.sha256,
+            "nodeup": nodeup.sha256,
+            "reader key": try keyring?.key(of: SecretReader(machine.role)).id ?? "",
+            "zone": machine.zone,
+        ]
         return desired
     }
 

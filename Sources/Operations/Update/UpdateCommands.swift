@@ -26,11 +26,6 @@ struct UpdateCommands: Sendable, Equatable {
             "kopslite delete instancegroup \(deletedGroups.joined(separator: " ")) --name \(clusterName)\(target) --yes"
     }
 
-    /// Publishes a change that machines cannot apply in place, and leaves existing machines as they are.
-    var byReplacement: String {
-        (past.map(revert(to:)) ?? update) + ([" --by-replacement"] + overrides).joined(separator: " ")
-    }
-
     /// Repeats the update, so that another option can be added.
     var retry: String { ([resume] + overrides).joined(separator: " ") }
 

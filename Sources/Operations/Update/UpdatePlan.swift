@@ -18,6 +18,8 @@ public struct UpdatePlan {
     /// The objects for nodes and the resources in the cloud, as far as they do not depend on missing keys.
     let desired: (objects: [String: [UInt8]], cloud: DesiredCloud)
     let removal: MachineRemoval
+    /// The machines that exist.
+    let launched: [CloudInventory.Machine]
 
     /// Whether the cluster already matches its specs.
     public var isEmpty: Bool { changes.isEmpty }
@@ -38,6 +40,15 @@ public struct UpdatePlan {
         let steps = removal.order.enumerated().map { "  \($0 + 1). \($1)" }
         return (sections + (steps.isEmpty ? [] : [(["In this order:"] + steps).joined(separator: "\n")]))
             .joined(separator: "\n\n")
+    }
+
+    /// The resources with the same workers as now.
+    func withoutResizing(_ desired: DesiredCloud) -> DesiredCloud {
+        let existing = Set(launched.map(\.name))
+        var result = desired
+        result.machines.removeAll { $0.role == .node && !existing.contains($0.name) }
+        result.retained.formUnion(Set(removal.machines).subtracting(removal.controlPlanes))
+        return result
     }
 
     /// One line per added (`+`), removed (`-`) or changed (`~`) object, the latter followed by the lines that differ.

@@ -14,8 +14,8 @@ public struct UpdateRequest: Sendable {
     var past: PastGeneration?
     /// New specs that replace those in the store; `nil` for none.
     var edit: DeclarationEdit?
-    /// Whether machines that cannot apply the change in place will be replaced.
-    public var isByReplacement = false
+    /// Whether adding and removing workers is left to a ``RollingUpdate``, which does so after the control plane.
+    public var defersWorkers = false
     /// Whether to publish files whose digests have changed in the file repository.
     public var acceptsNewDigests = false
     /// Whether to publish specs, secrets and keys that come from an older copy of the store.

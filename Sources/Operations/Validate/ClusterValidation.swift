@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import Core
 import EtcdManager
+import KubeAPI
 
 /// Decides whether a cluster works, based on an observation.
 ///
@@ -116,7 +117,7 @@ struct ClusterValidation {
             } else {
                 return nil
             }
-            return .init(kind: "Machine", name: name, message: "machine \"\(name)\" \(message)")
+            return .init(kind: "Machine", name: name, message: "machine \"\(name)\" \(message)", unreadyNode: name)
         }
     }
 
@@ -128,13 +129,19 @@ struct ClusterValidation {
             return .init(
                 kind: "Node",
                 name: node.row.name,
-                message: "\(node.row.role) \"\(node.row.name)\" is not ready" + reason
+                message: "\(node.row.role) \"\(node.row.name)\" is not ready" + reason,
+                unreadyNode: node.row.name
             )
         }
     }
 
     private func podProblems() -> [ValidationReport.Problem] {
-        observation.pods.compactMap(PodHealth.problem(of:))
+        let unready = nodes.filter { !$0.row.isReady }.map(\.row.name)
+        return observation.pods.compactMap { pod in
+            var problem = PodHealth.problem(of: pod)
+            problem?.unreadyNode = unready.first { $0 == pod["spec"]?["nodeName"]?.string }
+            return problem
+        }
     }
 
     /// Declared etcd members that have not joined, or are not running although their machines are.
@@ -189,7 +196,7 @@ struct ObservedNode {
         let silence = observation.silence(of: name).flatMap { $0 > Self.patience ? $0 : nil }
         let isStopped = machine.map { $0.state != "running" } ?? false
         let isUnheard = observation.hasStarted(name, since: observation.renewals[name])
-        let ready = node["status"]?["conditions"]?.array?.first { $0["type"]?.string == "Ready" }
+        let ready = node.readyCondition
         let isControlPlane =
             machine?.role == .controlPlane
             || ["control-plane", "master"].contains { labels["node-role.kubernetes.io/\($0)"] != nil }
@@ -206,37 +213,5 @@ struct ObservedNode {
             ?? (isUnheard ? "its kubelet has not reported since the machine started" : nil)
             ?? ready?["message"]?.string
             ?? (ready == nil ? "it has not reported any condition" : nil)
-    }
-}
-
-/// Checks the pods that a cluster requires.
-enum PodHealth {
-    private static let criticalClasses = ["system-cluster-critical", "system-node-critical"]
-
-    /// What is wrong with a pod; `nil` if it works or is not required.
-    static func problem(of pod: JSONValue) -> ValidationReport.Problem? {
-        let namespace = pod["metadata"]?["namespace"]?.string ?? ""
-        let name = pod["metadata"]?["name"]?.string ?? ""
-        let priority = pod["spec"]?["priorityClassName"]?.string ?? ""
-        let isCritical = criticalClasses.contains(priority)
-        let phase = pod["status"]?["phase"]?.string ?? "Unknown"
-        guard namespace == "kube-system" || isCritical, phase != "Succeeded" else { return nil }
-        guard let fault = fault(of: pod, phase: phase) else { return nil }
-        return .init(
-            kind: "Pod",
-            name: "\(namespace)/\(name)",
-            message: "\(isCritical ? priority : namespace) pod \"\(name)\" \(fault)"
-        )
-    }
-
-    private static func fault(of pod: JSONValue, phase: String) -> String? {
-        let statuses = pod["status"]?["containerStatuses"]?.array ?? []
-        let waiting = statuses.lazy.compactMap { $0["state"]?["waiting"]?["reason"]?.string }.first
-        if phase == "Pending" { return "is pending" + (waiting.map { " (\($0))" } ?? "") }
-        if phase == "Failed" || phase == "Unknown" { return "is \(phase.lowercased())" }
-        let unready = statuses.filter { $0["ready"] != .bool(true) }.compactMap { $0["name"]?.string }
-        guard !unready.isEmpty || statuses.isEmpty else { return nil }
-        let names = unready.isEmpty ? "" : " (\(unready.joined(separator: ",")))"
-        return "is not ready" + names + (waiting.map { ": \($0)" } ?? "")
     }
 }

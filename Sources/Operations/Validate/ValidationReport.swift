@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
+import Core
 
 /// The result of `validate cluster`.
 public struct ValidationReport: Sendable, Equatable {
@@ -13,6 +14,8 @@ public struct ValidationReport: Sendable, Equatable {
         public var message: String
         /// Whether it stays until an operator does something, so that waiting is of no use.
         public var needsOperator = false
+        /// The node that is not ready, if that is the problem or its cause.
+        var unreadyNode: String?
     }
 
     /// A node that has joined.
@@ -43,6 +46,16 @@ public struct ValidationReport: Sendable, Equatable {
     public var isValid: Bool { problems.isEmpty }
     /// Whether the problems may disappear by themselves.
     var mayImprove: Bool { problems.contains { !$0.needsOperator } }
+
+    /// Turns workers that are not ready into warnings, unless there are too many.
+    mutating func tolerateUnreadyWorkers(_ limit: Int, in cluster: ResolvedCluster) {
+        let workers = Set(cluster.machines.filter { $0.role == .node }.map(\.name))
+            .intersection(problems.compactMap(\.unreadyNode))
+        guard workers.count <= limit else { return }
+        let isTolerated = { (problem: Problem) in problem.unreadyNode.map(workers.contains) ?? false }
+        warnings += problems.filter(isTolerated)
+        problems.removeAll(where: isTolerated)
+    }
 }
 
 extension ValidationReport {
@@ -50,22 +63,33 @@ extension ValidationReport {
     ///
     /// With `wait`, checks again until the cluster is valid and has applied the last update, only an operator can
     /// help, or the time is up; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
-    /// all generations and backups.
+    /// all generations and backups. The cluster has to be valid `count` times in a row, and up to `maxUnreadyNodes`
+    /// workers that are not ready are only a warning.
     public static func validating(
         _ cluster: ResolvedCluster,
         in repository: ClusterRepository,
         world: any World,
         wait: Duration? = nil,
+        count: Int = 1,
+        maxUnreadyNodes: Int = 0,
         checksWholeStore: Bool = false,
         note: (String) -> Void = { _ in }
     ) async throws -> ValidationReport {
         let elapsed = world.stopwatch()
         let limit = wait ?? .zero
-        var said = ""
+        var (said, successes) = ("", 0)
         while true {
             let observation = try await ClusterObservation.take(of: cluster, repository: repository, world: world)
             var report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
+            report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)
+            report.warnings += try await repository.rolloutWarnings(of: cluster.name)
             let left = limit - elapsed()
+            successes = report.isValid ? successes + 1 : 0
+            if report.isValid, successes < count {
+                note("valid \(successes) of \(count) times")
+                try await world.clock.sleep(for: .seconds(5))
+                continue
+            }
             guard report.mayImprove, left > .zero else {
                 let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore).findings()
                 report.problems += findings.problems.map {
@@ -74,10 +98,9 @@ extension ValidationReport {
                 report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
                 return report
             }
-            let count = report.problems.count
             let names = Set(report.problems.map(\.name)).sorted().joined(separator: ", ")
             let line =
-                "waiting for \(names): \(count) \(count == 1 ? "problem" : "problems"), the first:"
+                "waiting for \(names): \(Count.of(report.problems.count, "problem")), the first:"
                 + " \(report.problems[0].message)"
             if line != said { note(line) }
             said = line

@@ -10,15 +10,20 @@ package struct StatusBoard: Sendable, Equatable {
     /// The keys of unreadable reports, sorted.
     var damaged: [String] = []
 
-    /// Reads all reports, skipping those that are deleted meanwhile.
-    package static func read(of cluster: String, in store: any StateStore) async throws -> StatusBoard {
+    /// Reads all reports, or those of one machine, skipping those that are deleted meanwhile.
+    package static func read(
+        of cluster: String,
+        in store: any StateStore,
+        machine: String? = nil
+    ) async throws -> StatusBoard {
         var board = StatusBoard()
-        for key in try await store.list(ClusterLayout(clusterName: cluster).statuses())
+        let layout = ClusterLayout(clusterName: cluster)
+        for key in try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
         where key.parts.last?.hasSuffix(".json") == true && key.parts.last != DriftBoard.name {
             guard let object = try await store.read(key) else { continue }
             // A machine's key proves only where it wrote, not whom the report claims to be from.
             if let report = try? AgentStatus(parsing: object.bytes),
-                key == (try? ClusterLayout(clusterName: cluster).status(of: report.agent, on: report.instance))
+                key == (try? layout.status(of: report.agent, on: report.instance))
             {
                 board.reports.append(report)
             } else {

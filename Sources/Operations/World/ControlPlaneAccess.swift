@@ -88,6 +88,14 @@ private struct LiveKubeAPI: KubeReading {
     func get(_ path: String) async throws -> JSONValue { try await first { try await $0.get(path) } ?? .null }
     func delete(_ path: String) async throws { _ = try await first { try await $0.delete(path) } }
 
+    func merge(_ patch: JSONValue, into path: String) async throws {
+        _ = try await first { try await $0.merge(patch, into: path) }
+    }
+
+    func create(_ object: JSONValue, in path: String) async throws {
+        _ = try await first { try await $0.create(object, in: path) }
+    }
+
     private func first<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
         for client in clients.dropLast() {
             do { return try await body(client) } catch is FetchError {}

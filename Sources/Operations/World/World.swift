@@ -60,6 +60,10 @@ public protocol KubeReading: Sendable {
     func get(_ path: String) async throws -> JSONValue
     /// Deletes an object; a missing one is not an error.
     func delete(_ path: String) async throws
+    /// Changes fields of an existing object (JSON merge patch, RFC 7386).
+    func merge(_ patch: JSONValue, into path: String) async throws
+    /// Posts an object to a collection, or to a subresource such as a pod's `eviction`.
+    func create(_ object: JSONValue, in path: String) async throws
 }
 
 /// The credentials in a kubeconfig.

@@ -11,6 +11,8 @@ public enum ProtectedObject: Sendable, Equatable {
     case etcdRecord
     /// The ``MachineAddresses``.
     case addresses
+    /// The progress of a rolling update.
+    case rollout
     /// A machine's report, which is written with its ``MachineKey``.
     case report(machine: String)
 
@@ -21,6 +23,7 @@ public enum ProtectedObject: Sendable, Equatable {
         switch key.parts[1] {
         case "spec": self = .spec
         case "pki" where key != (try? layout.trust()): self = .certificates
+        case "rollout": self = .rollout
         case "status": self = .report(machine: key.parts[2])
         case "private" where key == (try? layout.addresses()): self = .addresses
         case "private" where key != (try? layout.keyring()): self = .secret

@@ -22,7 +22,6 @@ struct RevertCommand: ContextCommand {
     var yes = false
     @OptionGroup var scope: TargetOption
     @OptionGroup var rollback: RollbackOption
-    @OptionGroup var replacement: ReplacementOption
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
@@ -30,7 +29,6 @@ struct RevertCommand: ContextCommand {
         var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
         request.leavesMachines = scope.leavesMachines
         request.acceptsRollback = rollback.acceptRollback
-        request.isByReplacement = replacement.byReplacement
         try await context.update(request, isConfirmed: yes)
     }
 }

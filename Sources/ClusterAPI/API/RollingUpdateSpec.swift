@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// How many machines of an instance group are updated at the same time.
+///
+/// - Source: kops v1alpha2, `rollingUpdate`.
+public struct RollingUpdateSpec: Sendable, Equatable {
+    /// How many extra machines may run while others are drained; a percentage is rounded up.
+    public var maxSurge: MachineCount?
+    /// How many of the group's machines may be out of service; a percentage is rounded down.
+    public var maxUnavailable: MachineCount?
+
+    /// Creates a specification without any field set.
+    public init() {}
+
+    /// The problems of a cluster's settings, or of a group's together with those that it inherits.
+    func problems(of group: InstanceGroupSpec? = nil, inheriting cluster: RollingUpdateSpec? = nil) -> [SpecProblem] {
+        let path = SpecPath("spec", "rollingUpdate")
+        let surge = maxSurge ?? cluster?.maxSurge
+        if (maxUnavailable ?? cluster?.maxUnavailable)?.value == 0, surge?.value == 0 {
+            let remedy = "allow at least 1 in one of them"
+            return [
+                SpecProblem(path, "maxSurge and maxUnavailable are both 0, so nothing could be updated", remedy: remedy)
+            ]
+        }
+        guard let group, let maxSurge, maxSurge.value > 0 else { return [] }
+        if group.role.role == .controlPlane {
+            return [SpecProblem(path.key("maxSurge"), "control planes are updated one at a time", remedy: "remove it")]
+        }
+        guard let size = group.maxSize ?? group.minSize, size > 0, !maxSurge.isPercentage, maxSurge.value > size else {
+            return []
+        }
+        return [
+            SpecProblem(path.key("maxSurge"), "\(maxSurge) is more than the group has", remedy: "use at most \(size)")
+        ]
+    }
+}
+
+extension RollingUpdateSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.fixed("drainAndTerminate", true)
+        fields.field("maxSurge", &maxSurge)
+        fields.field("maxUnavailable", &maxUnavailable)
+    }
+}
+
+/// A number of machines, or a percentage of a group.
+public struct MachineCount: Sendable, Equatable, CustomStringConvertible {
+    let value: Int
+    let isPercentage: Bool
+
+    /// Parses `3` or `25%`; `nil` for anything else.
+    public init?(_ text: String) {
+        isPercentage = text.hasSuffix("%")
+        guard let value = Int(isPercentage ? String(text.dropLast()) : text), (0...(isPercentage ? 100 : 1000)) ~= value
+        else { return nil }
+        self.value = value
+    }
+
+    /// The number for a group, which is at most the group's size.
+    public func of(_ size: Int, roundingUp: Bool) -> Int {
+        min(size, isPercentage ? (size * value + (roundingUp ? 99 : 0)) / 100 : value)
+    }
+
+    /// `3` or `25%`.
+    public var description: String { "\(value)\(isPercentage ? "%" : "")" }
+}
+
+extension MachineCount: SpecText {
+    static var shape: String { "a number of machines, or a percentage such as 25%" }
+    var encoded: JSONValue { isPercentage ? .string(description) : .int(value) }
+}

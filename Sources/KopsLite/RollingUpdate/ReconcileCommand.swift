@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import Operations
+
+struct ReconcileCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "reconcile",
+        abstract: "Update a cluster and then its machines.",
+        subcommands: [ReconcileClusterCommand.self]
+    )
+}
+
+struct ReconcileClusterCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cluster",
+        abstract: "Make a cluster and its machines match its spec; without --yes, only show what that takes.",
+        discussion: """
+            Publishes the spec, updates the control plane one machine at a time, then adds and updates workers, \
+            drains and deletes those that are no longer declared, and validates the cluster.
+            """
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Flag(name: [.short, .long], help: "Apply the changes.")
+    var yes = false
+    @OptionGroup var rollout: RolloutArguments
+    @OptionGroup var rollback: RollbackOption
+    @OptionGroup var digests: DigestOption
+
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
+        var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        request.acceptsRollback = rollback.acceptRollback
+        request.acceptsNewDigests = digests.acceptNewDigests
+        let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
+        let console = context.console
+        console.line(reconciliation.changes.text)
+        guard !reconciliation.isEmpty else { return }
+        if !reconciliation.rollout.isEmpty { console.line("\n" + reconciliation.rollout.text) }
+        console.line()
+        guard yes else { return console.line("Must specify --yes to apply changes") }
+        let outcome = try await reconciliation.apply(observer: rollout.observer(of: name, in: context)) {
+            console.line($0)
+        }
+        console.line(outcome == .completed ? "Your cluster \(name) is up to date and ready" : outcome.text(for: name))
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Operations
+
+struct RollingUpdateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "rolling-update",
+        abstract: "Bring a cluster's machines up to date.",
+        subcommands: [RollingUpdateClusterCommand.self]
+    )
+}
+
+struct RollingUpdateClusterCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cluster",
+        abstract: "Bring machines to the last update, in order; without --yes, only show what that takes.",
+        discussion: """
+            Control planes come first, one at a time. A machine is drained or replaced only if the change needs it. \
+            The update stops at the first machine that fails; running the command again, anywhere, resumes it.
+            """
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Flag(name: [.short, .long], help: "Update the machines.")
+    var yes = false
+    @Option(name: .customLong("instance-group"), help: "Only these instance groups, separated by commas.")
+    var groups: [String] = []
+    @Option(name: .customLong("instance-group-roles"), help: "Only these roles: control-plane, node.")
+    var roles: [String] = []
+    @Flag(help: "Replace machines even if they are up to date.")
+    var force = false
+    @Flag(help: "Do without the Kubernetes API: drain nothing, and wait only for machines' reports.")
+    var cloudonly = false
+    @OptionGroup var rollout: RolloutArguments
+    @Flag(help: "Stop the running update, wherever it runs, once its current machines are ready.")
+    var pause = false
+    @Flag(help: "With --yes: end an unfinished update, and leave the remaining machines as they are.")
+    var abort = false
+
+    func validate() throws {
+        if pause, abort { throw ValidationError("--pause and --abort exclude each other") }
+        if abort, !yes { throw ValidationError("--abort requires --yes") }
+    }
+
+    func run(in context: CommandContext) async throws {
+        let name = try nameOption.resolve(clusterName, in: context)
+        let update = try await RollingUpdate(
+            of: name,
+            options: options(),
+            in: state.repository(in: context),
+            context.world
+        )
+        let (console, observer) = (context.console, rollout.observer(of: name, in: context))
+        if pause {
+            let holder = try await update.pause()
+            return console.line(
+                holder.map { "\($0) will pause once the current machines are ready." }
+                    ?? "Nobody is running the rolling update."
+            )
+        }
+        if abort {
+            let holder = try await update.abort(observer: observer)
+            return console.line(
+                holder.map { "\($0) will abort once the current machines are ready." } ?? "Rolling update aborted."
+            )
+        }
+        let plan = try await update.plan()
+        console.output(plan.table)
+        console.line()
+        guard !plan.isEmpty else { return console.line("No rolling-update required.") }
+        console.line(plan.text)
+        console.line()
+        guard yes else { return console.line("Must specify --yes to rolling-update.") }
+        console.line(try await update.run(observer: observer).text(for: name))
+    }
+
+    private func options() throws -> RolloutOptions {
+        func items(_ lists: [String]) -> [String] { lists.flatMap { $0.split(separator: ",").map(String.init) } }
+        var options = rollout.options
+        options.groups = items(groups)
+        options.roles = try items(roles).map { text in
+            switch text.lowercased() {
+            case "control-plane", "controlplane", "master": return .controlPlane
+            case "node": return .node
+            default: throw CommandFailure("\"\(text)\" is not a role", remedy: "use control-plane or node")
+            }
+        }
+        (options.isForced, options.isCloudOnly) = (force, cloudonly)
+        return options
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Operations
+
+extension RolloutPlan {
+    /// The table of kops' `rolling-update`.
+    var table: String {
+        let hasNodes = groups.allSatisfy { $0.nodes != nil }
+        let rows = groups.map { group in
+            let (spec, outdated) = (group.spec.spec, group.outdated.count)
+            let numbers = [outdated, group.machines.count - outdated, spec.minSize, spec.minSize, spec.maxSize]
+            return [group.name, outdated == 0 ? "Ready" : "NeedsUpdate"]
+                + (numbers + (hasNodes ? [group.nodes] : [])).map { $0.map(String.init) ?? "-" }
+        }
+        let columns = ["NAME", "STATUS", "NEEDUPDATE", "READY", "MIN", "TARGET", "MAX"] + (hasNodes ? ["NODES"] : [])
+        return Table(columns, rows: rows, isSorted: false).text
+    }
+
+    /// What will happen, in order.
+    var text: String {
+        let resumed = unfinished.map { ["An earlier rolling update is not finished; \($0)"] } ?? []
+        let lines = steps.isEmpty ? [] : ["Will update machines, in this order:"] + steps.map { "  \($0)" }
+        return (resumed + lines).joined(separator: "\n")
+    }
+}
+
+extension RollingUpdate.Outcome {
+    func text(for cluster: String) -> String {
+        switch self {
+        case .completed: "Rolling update completed for cluster \"\(cluster)\"!"
+        case .paused: "Rolling update paused; to resume: kopslite rolling-update cluster \(cluster) --yes"
+        case .aborted: "Rolling update aborted."
+        }
+    }
+}

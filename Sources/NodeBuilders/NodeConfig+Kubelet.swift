@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+import Core
+
+extension NodeConfig {
+    /// A short digest of kubelet's program and declared flags, either of which can keep it from starting.
+    package var kubeletSettings: String {
+        let flags = (flags["kubelet"] ?? [:]).map { "\($0)=\($1)" }.sorted()
+        return String((flags + [assets["kubelet"]?.sha256 ?? ""]).joined(separator: "\0").utf8.sha256.prefix(16))
+    }
+}
+
+/// The annotation with which a node tells others that it tries new kubelet settings, and whether they work.
+package enum CanaryAnnotation {
+    package static let name = "kopslite.io/kubelet-settings"
+    /// The failure code of a machine that waits for such a node.
+    package static let code = "waits-for-canary"
+}

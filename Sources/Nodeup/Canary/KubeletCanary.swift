@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import KubeAPI
+import NodeBuilders
+import NodeOS
+import SystemPackage
+
+/// Lets one machine try new kubelet settings before any other applies them.
+///
+/// The machines agree through an annotation on their Nodes, which nobody else can write.
+struct KubeletCanary: Sendable {
+    /// Holds the settings that this machine is about to use, until kubelet has been seen to work.
+    static let marker: FilePath = "/var/lib/kopslite/kubelet-on-trial"
+
+    let boot: BootConfig
+    let node: any NodeWriter
+    let registry: any NodeRegistry
+
+    /// What a node says about its settings.
+    private struct Trial {
+        static let started = "trying"
+        static let passed = "working"
+
+        let machine: String
+        let words: [Substring]
+        let isReady: Bool
+
+        init(_ node: JSONValue) {
+            machine = node["metadata"]?["name"]?.string ?? ""
+            words = node["metadata"]?["annotations"]?[CanaryAnnotation.name]?.string?.split(separator: " ") ?? []
+            isReady = node.readyCondition?["status"]?.string == "True"
+        }
+
+        var isUnderWay: Bool { words.first == Self.started[...] }
+        func hasPassed(_ settings: String) -> Bool { words == [Self.passed[...], settings[...]] }
+    }
+
+    /// Whether this machine has settings that kubelet has not been seen to work with.
+    func isOnTrial() async throws -> Bool { try await node.status(of: Self.marker) != nil }
+
+    /// Asks to change kubelet's settings; `isUrged` goes ahead whatever other machines do.
+    ///
+    /// - Returns: Why the machine has to keep its configuration for now; `nil` if it may go ahead.
+    func admit(from old: NodeConfig, to new: NodeConfig, isUrged: Bool) async throws -> Failure? {
+        let (before, after) = (old.kubeletSettings, new.kubeletSettings)
+        guard before != after else { return nil }
+        // A machine whose kubelet does not work has nothing to lose.
+        let isBroken = (try? await node.read(Self.marker)) == [UInt8](before.utf8)
+        try await node.write([UInt8](after.utf8), to: Self.marker, attributes: FileAttributes(mode: 0o600))
+        let reason: String?
+        do {
+            reason = try await objection(to: after)
+        } catch {
+            reason = "the API server does not say whether another machine has tried them: \(error)"
+        }
+        guard let reason, !isUrged, !isBroken else { return nil }
+        return waiting("\(boot.instance) has not applied the new kubelet settings yet, because \(reason)")
+    }
+
+    /// Tells other machines that kubelet works with these settings.
+    ///
+    /// - Returns: Why they could not be told; the next run then tries again.
+    func pass(_ config: NodeConfig) async throws -> Failure? {
+        do {
+            try await registry.annotate(CanaryAnnotation.name, "\(Trial.passed) \(config.kubeletSettings)")
+        } catch {
+            // Even so, the machine must not count as broken.
+            try await node.write([], to: Self.marker, attributes: FileAttributes(mode: 0o600))
+            return waiting("\(boot.instance) cannot tell other machines that its kubelet works: \(error)")
+        }
+        try await node.remove(Self.marker)
+        return nil
+    }
+
+    private func objection(to settings: String) async throws -> String? {
+        let trials = try await others()
+        if trials.contains(where: { $0.hasPassed(settings) && $0.isReady }) { return nil }
+        if let canary = trials.first(where: { $0.isUnderWay || $0.hasPassed(settings) }) {
+            return canary.isUnderWay ? "\(canary.machine) tries them first" : "\(canary.machine) is not ready with them"
+        }
+        // Each machine announces itself before it looks again, so of two at the same time at least one sees the other.
+        try await registry.annotate(CanaryAnnotation.name, "\(Trial.started) \(settings)")
+        return try await others().first(where: \.isUnderWay).map { "\($0.machine) tries them first" }
+    }
+
+    private func others() async throws -> [Trial] {
+        try await registry.nodes().map(Trial.init).filter { $0.machine != boot.instance }
+    }
+
+    private func waiting(_ message: String) -> Failure {
+        Failure(
+            .waiting,
+            code: CanaryAnnotation.code,
+            message,
+            hint: "it looks again every minute; see kopslite validate cluster \(boot.clusterName)"
+        )
+    }
+}

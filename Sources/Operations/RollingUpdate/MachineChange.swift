@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import ClusterAPI
+import Core
+import NodeBuilders
+
+/// What it takes to bring one machine up to date, and why.
+struct MachineChange: Sendable, Equatable {
+    var cost = MachineCost.nothing
+    var reason = ""
+}
+
+extension MachineChange {
+    /// The most expensive difference between two configurations.
+    init(from old: NodeConfig, to new: NodeConfig) {
+        switch DisruptiveChange(from: old, to: new) {
+        case .replacement(let reason): self.init(cost: .replace, reason: reason)
+        case .drain(let reason): self.init(cost: .drain, reason: reason)
+        case nil:
+            if let reason = Self.restart(from: old, to: new) {
+                self.init(cost: .restart, reason: reason)
+            } else {
+                self.init(cost: old == new ? .nothing : .reload, reason: old == new ? "" : "its configuration changes")
+            }
+        }
+    }
+
+    /// A replacement for what a machine was launched with; `nil` if that is the same, or unknown.
+    init?(launchedFrom old: [String: String], instead new: [String: String]) {
+        let changed = new.filter { old[$0] ?? $1 != $1 }.keys.sorted()
+        guard !changed.isEmpty else { return nil }
+        self.init(cost: .replace, reason: "it was launched with a different \(changed.joined(separator: " and "))")
+    }
+
+    private static func restart(from old: NodeConfig, to new: NodeConfig) -> String? {
+        if old.kubernetesVersion != new.kubernetesVersion {
+            return "Kubernetes changes from \(old.kubernetesVersion) to \(new.kubernetesVersion)"
+        }
+        // kube-proxy is an add-on, which Kubernetes rolls out itself.
+        let components = Set(old.flags.keys).union(new.flags.keys)
+            .filter { $0 != Component.proxy.rawValue && old.flags[$0] != new.flags[$0] }.sorted()
+        if !components.isEmpty { return "the flags of \(components.joined(separator: " and ")) change" }
+        let programs = new.assets.filter { old.assets[$0]?.sha256 != $1.sha256 }.keys.sorted()
+        if !programs.isEmpty { return "it gets a new \(programs.joined(separator: " and "))" }
+        if old.certificateAuthorities != new.certificateAuthorities || old.signingPairs != new.signingPairs {
+            return "its certificate authorities change"
+        }
+        let servers = [old, new].map { $0.controlPlane?.etcdClusters.map(\.name) }
+        if old.network != new.network || servers[0] != servers[1] { return "the API servers change" }
+        return nil
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import KubeAPI
+import NodeBuilders
+
+/// Takes nodes out of service as `kubectl drain --ignore-daemonsets --delete-emptydir-data --force` does, and back.
+struct NodeDrain {
+    /// Marks a node that a rolling update has cordoned, so that an operator's own cordon stays.
+    static let annotation = "kopslite.io/cordoned-for-update"
+
+    let api: any KubeReading
+
+    /// A Node; `nil` if there is none.
+    func node(_ name: String) async throws -> JSONValue? {
+        let node = try await api.get(Self.path(name))
+        return node.object == nil ? .none : .some(node)
+    }
+
+    func pods(on name: String) async throws -> [JSONValue] {
+        try await api.get("/api/v1/pods?fieldSelector=spec.nodeName%3D\(name)")["items"]?.array ?? []
+    }
+
+    /// Keeps new pods away from a node, if it exists.
+    func cordon(_ name: String) async throws {
+        guard let node = try await node(name), node["spec"]?["unschedulable"] != .bool(true) else { return }
+        let marks = JSONValue.object([Self.annotation: "true"])
+        try await api.merge(
+            ["metadata": ["annotations": marks], "spec": ["unschedulable": true]],
+            into: Self.path(name)
+        )
+    }
+
+    /// Undoes ``cordon(_:)``, and removes what was said about the former machine if there is a new one.
+    func uncordon(_ name: String, isReplaced: Bool = false) async throws {
+        guard let annotations = try await node(name)?["metadata"]?["annotations"]?.object else { return }
+        let names = [Self.annotation] + (isReplaced ? [RolloutPlanner.needsUpdate, CanaryAnnotation.name] : [])
+        let removed = annotations.filter { names.contains($0.key) }.mapValues { _ in JSONValue.null }
+        guard !removed.isEmpty else { return }
+        var patch: [String: JSONValue] = ["metadata": ["annotations": .object(removed)]]
+        if removed.keys.contains(Self.annotation) { patch["spec"] = ["unschedulable": false] }
+        try await api.merge(.object(patch), into: Self.path(name))
+    }
+
+    func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
+
+    /// Asks a node's pods to leave, through the API that respects PodDisruptionBudgets.
+    ///
+    /// - Returns: Why the node is not empty yet; `nil` if it is.
+    func evict(from name: String) async throws -> String? {
+        guard let node = try await node(name) else { return nil }
+        var (refusals, leaving) = ([String](), [String]())
+        for pod in try await pods(on: name) where Self.hasToLeave(pod) {
+            let metadata = pod["metadata"] ?? [:]
+            let (namespace, pod) = (metadata["namespace"]?.string ?? "", metadata["name"]?.string ?? "")
+            if metadata["deletionTimestamp"]?.string == .none, let refusal = try await evict(pod, in: namespace) {
+                refusals.append("pod \(namespace)/\(pod) on \(name) cannot be evicted: \(refusal)")
+            } else if node.readyCondition?["status"]?.string == "True" {
+                // A kubelet that is down would never confirm that its pods have ended.
+                leaving.append("pod \(namespace)/\(pod) on \(name) is terminating")
+            }
+        }
+        return refusals.first ?? leaving.first
+    }
+
+    /// Returns why the API server has refused the eviction, if it has.
+    private func evict(_ pod: String, in namespace: String) async throws -> String? {
+        let version = try await api.get("/version")["gitVersion"]?.string ?? ""
+        let isBeta = version.hasPrefix("v1.20.") || version.hasPrefix("v1.21.")
+        let eviction: JSONValue = [
+            "apiVersion": isBeta ? "policy/v1beta1" : "policy/v1", "kind": "Eviction",
+            "metadata": ["name": .string(pod), "namespace": .string(namespace)],
+        ]
+        let path = "/api/v1/namespaces/\(namespace)/pods/\(pod)/eviction"
+        do {
+            try await api.create(eviction, in: path)
+            return nil
+        } catch let error as KubeError {
+            return error.code == 404 ? nil : String(error.message.trimmingPrefix("POST \(path): "))
+        }
+    }
+
+    /// DaemonSets would put their pods back, and static pods belong to kubelet.
+    private static func hasToLeave(_ pod: JSONValue) -> Bool {
+        let owners = pod["metadata"]?["ownerReferences"]?.array ?? []
+        return !owners.contains { $0["kind"]?.string == "DaemonSet" }
+            && pod["metadata"]?["annotations"]?["kubernetes.io/config.mirror"]?.string == .none
+            && !["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
+    }
+
+    private static func path(_ node: String) -> String { "/api/v1/nodes/\(node)" }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+
+/// An update followed by a rolling update, so that workers never run ahead of the control plane.
+public struct Reconciliation {
+    /// The changes to the store and the cloud.
+    public let changes: UpdatePlan
+    /// What they cost the machines.
+    public let rollout: RolloutPlan
+    private let update: ClusterUpdate
+    private var options: RolloutOptions
+
+    /// Plans, without changing anything.
+    public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
+    {
+        var request = request
+        request.defersWorkers = !request.cluster.isMetal
+        self.options = options
+        self.options.resizes = true
+        update = try ClusterUpdate(request, in: world)
+        changes = try await update.plan()
+        rollout = try await update.rollout(after: changes, options: self.options)
+    }
+
+    /// Whether the cluster and its machines already match the specs.
+    public var isEmpty: Bool { changes.isEmpty && rollout.isEmpty }
+
+    /// Applies the changes, updates the machines, and waits until the cluster is valid.
+    ///
+    /// - Throws: ``CommandFailure`` as ``RollingUpdate/run(observer:)`` does, and if the cluster does not become valid.
+    @discardableResult
+    public func apply(
+        observer: any RolloutObserver,
+        progress: @escaping @Sendable (String) -> Void
+    ) async throws -> RollingUpdate.Outcome {
+        let (name, repository, world) = (update.cluster.name, update.repository, update.world)
+        try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
+        if !changes.isEmpty { try await update.apply(changes, progress: progress) }
+        let rolling = try await RollingUpdate(of: name, options: options, in: repository, world)
+        let outcome = try await rolling.run(observer: observer)
+        guard outcome == .completed else { return outcome }
+        let report = try await ValidationReport.validating(
+            rolling.cluster,
+            in: repository,
+            world: world,
+            wait: options.validationTimeout,
+            note: progress
+        )
+        guard report.isValid else {
+            throw CommandFailure(
+                reasons: ["the machines of \(name) are up to date, but the cluster is not valid"],
+                details: report.problems.map { "\($0.name): \($0.message)" }
+            )
+        }
+        return outcome
+    }
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+public import ClusterAPI
+import Core
+import StateStore
+
+/// Brings a cluster's machines to its published generation: control planes first and one at a time, then the workers.
+///
+/// See <doc:0001-rolling-updates>.
+public struct RollingUpdate: Sendable {
+    /// How a run has ended without an error.
+    public enum Outcome: Sendable {
+        /// Every machine is up to date.
+        case completed
+        /// The next run goes on where this one has stopped.
+        case paused
+        /// The remaining machines stay as they are.
+        case aborted
+    }
+
+    let options: RolloutOptions
+    let repository: ClusterRepository
+    let world: any World
+    let launcher: MachineLauncher
+
+    /// The published specs.
+    public var cluster: ResolvedCluster { launcher.target.cluster }
+
+    /// Reads a cluster's current generation; throws if there is none, or if its keyring is not at hand.
+    public init(
+        of name: String,
+        options: RolloutOptions = RolloutOptions(),
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws {
+        (self.options, self.repository, self.world) = (options, repository, world)
+        launcher = try await MachineLauncher(of: name, in: repository, world)
+    }
+
+    /// What would be done; if Kubernetes does not answer, the plan does without it.
+    public func plan() async throws -> RolloutPlan {
+        var planner = try await RolloutPlanner(
+            target: launcher.target,
+            options: options,
+            launched: launcher.machines(),
+            in: repository
+        )
+        if !options.isCloudOnly,
+            let nodes = try? await world.kubeAPI(of: cluster, in: repository).get("/api/v1/nodes")["items"]?.array
+        {
+            planner.nodes = nodes.reduce(into: [:]) { $0[$1["metadata"]?["name"]?.string ?? ""] = $1 }
+        }
+        return try planner.plan()
+    }
+
+    /// Updates the machines, or goes on with an update that is not finished.
+    ///
+    /// - Throws: ``CommandFailure`` at the first machine that fails or takes too long, and if somebody else is running
+    ///   a rolling update. No machine is touched afterwards, and the next run resumes.
+    @discardableResult
+    public func run(observer: any RolloutObserver) async throws -> Outcome { try await run(nil, observer) }
+
+    /// Asks whoever runs the update to stop once the current machines are ready.
+    ///
+    /// - Returns: Who that is; `nil` if nobody is running it.
+    public func pause() async throws -> String? {
+        try await repository.request(.pause, of: cluster.name, now: world.now)
+    }
+
+    /// Ends an unfinished update: deleted machines are launched, nodes uncordoned and extra machines removed.
+    ///
+    /// - Returns: Who has been asked to do that; `nil` if nobody was running the update, and it has been done.
+    public func abort(observer: any RolloutObserver) async throws -> String? {
+        if let holder = try await repository.request(.abort, of: cluster.name, now: world.now) { return holder }
+        _ = try await run(.abort, observer)
+        return nil
+    }
+
+    /// Returns once nobody runs a rolling update of a cluster; throws if somebody keeps doing so.
+    public static func refuseOther(
+        of name: String,
+        in repository: ClusterRepository,
+        _ world: any World,
+        note: (String) -> Void
+    ) async throws {
+        try await RolloutLease.vacant(name, in: repository, world, note: note)
+    }
+
+    private func run(_ request: RolloutRecord.Request?, _ observer: any RolloutObserver) async throws -> Outcome {
+        if request == nil { try refuseReplacingHosts(try await plan()) }
+        let lease = try await RolloutLease(of: cluster.name, in: repository, world, note: observer.progress)
+        if let request { try await lease.change { $0.request = request } }
+        do {
+            let outcome = try await Rollout(self, lease: lease, observer: observer).run()
+            if outcome == .paused {
+                try await lease.release(because: "it was paused")
+            } else {
+                try await lease.finish()
+            }
+            return outcome
+        } catch {
+            let lines = CommandFailure.lines(of: error)
+            try? await lease.release(because: "it stopped: \(lines.first ?? "")")
+            throw CommandFailure(
+                reasons: Array(lines.prefix(1)),
+                details: lines.dropFirst() + [
+                    "to resume: kopslite rolling-update cluster \(cluster.name) --yes",
+                    "to give up: kopslite rolling-update cluster \(cluster.name) --abort --yes",
+                ]
+            )
+        }
+    }
+
+    private func refuseReplacingHosts(_ plan: RolloutPlan) throws {
+        guard cluster.isMetal, let host = plan.groups.flatMap(\.outdated).first(where: { $0.cost == .replace }) else {
+            return
+        }
+        throw CommandFailure(
+            "\(host.name) has to be replaced (\(host.reason)), which only you can do on bare metal",
+            remedy: "drain it; then kopslite delete instance \(host.name) --name \(cluster.name) --yes; then run nodeup"
+                + " reset on it, and enroll it again"
+        )
+    }
+}
+
+extension ClusterUpdate {
+    /// What a plan will cost the machines once it is applied.
+    public func rollout(after plan: UpdatePlan, options: RolloutOptions = RolloutOptions()) async throws -> RolloutPlan
+    {
+        let isNew = plan.changes.contains { $0.kind == "generation" }
+        let target = try RolloutTarget(
+            cluster: cluster,
+            generation: plan.standing.place.number + (isNew ? 1 : 0),
+            objects: plan.desired.objects,
+            machines: plan.desired.cloud.machines
+        )
+        return try await RolloutPlanner(target: target, options: options, launched: plan.launched, in: repository)
+            .plan()
+    }
+}

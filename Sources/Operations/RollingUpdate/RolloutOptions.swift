@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
+
+/// Which machines a rolling update covers, and how long it waits for them.
+public struct RolloutOptions: Sendable {
+    /// The instance groups to update; empty for all.
+    public var groups: [String] = []
+    /// The roles to update; empty for all.
+    public var roles: [InstanceRole] = []
+    /// Whether to replace machines even if they are up to date.
+    public var isForced = false
+    /// Whether to do without the Kubernetes API, so that nothing is drained and only machines' reports are awaited.
+    public var isCloudOnly = false
+    /// Whether to add and remove workers until each group has its size.
+    public var resizes = false
+    /// How long pods may take to leave a node.
+    public var drainTimeout = Duration.seconds(900)
+    /// How long a machine may take to become ready.
+    public var validationTimeout = Duration.seconds(900)
+
+    /// Creates the options for updating whatever needs it.
+    public init() {}
+
+    /// The groups to update, control planes first.
+    ///
+    /// - Throws: ``CommandFailure`` if a named group does not exist.
+    func select(from cluster: ResolvedCluster) throws -> [InstanceGroup] {
+        let names = cluster.groups.map(\.metadata.name)
+        if let unknown = groups.first(where: { !names.contains($0) }) {
+            throw CommandFailure(
+                "\(cluster.name) has no published instance group \(unknown)",
+                remedy: "existing instance groups: \(names.joined(separator: ", "))"
+            )
+        }
+        return [InstanceRole.controlPlane, .node].filter { roles.isEmpty || roles.contains($0) }.flatMap { role in
+            cluster.groups.filter { $0.spec.role.role == role && (groups.isEmpty || groups.contains($0.metadata.name)) }
+        }
+    }
+}
+
+/// Accompanies a rolling update; an error that it throws stops the update.
+public protocol RolloutObserver {
+    /// Tells what is happening, in one line.
+    func progress(_ line: String)
+    /// Called before a machine is disturbed; again if the update is resumed before the machine is done.
+    func willUpdate(_ machine: RolloutPlan.Machine) async throws
+    /// Called once such a machine is ready again.
+    func didUpdate(_ machine: RolloutPlan.Machine) async throws
+    /// Whether to go on with the next machines; otherwise the update is paused.
+    func shouldContinue() async throws -> Bool
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+public import CloudObjects
+public import ClusterAPI
+import Core
+
+/// What a rolling update will do to each instance group.
+public struct RolloutPlan: Sendable {
+    /// A machine that exists.
+    public struct Machine: Sendable, Equatable {
+        /// The name, which is also that of its Node.
+        public let name: String
+        /// The instance group's name.
+        public let group: String
+        /// The machine's role.
+        public let role: InstanceRole
+        /// Its address in the machines' network.
+        public let address: String
+        /// `running` or `stopped`.
+        public let state: String
+        /// The generation that it reports; `nil` if it has not reported one.
+        public let generation: Int?
+        /// What bringing it up to date costs.
+        public internal(set) var cost = MachineCost.nothing
+        /// Why it costs that; empty if it costs nothing.
+        public internal(set) var reason = ""
+        /// Whether it has yet to apply the generation, or to be seen ready afterwards.
+        public internal(set) var needsUpdate = false
+        /// Whether it works at the moment.
+        var isHealthy = true
+        /// Whether it is replaced only because somebody has asked for it.
+        var isForced = false
+    }
+
+    /// An instance group.
+    public struct Group: Sendable {
+        /// The group's completed spec.
+        public let spec: InstanceGroup
+        /// The machines that stay.
+        public let machines: [Machine]
+        /// The workers to launch.
+        public internal(set) var missing: [String] = []
+        /// The workers to drain and delete.
+        public internal(set) var surplus: [String] = []
+        /// How many of the machines have a Node; `nil` if Kubernetes was not asked.
+        public internal(set) var nodes: Int?
+        /// How many extra machines run while others are drained.
+        public internal(set) var surge = 0
+        /// How many machines are updated at a time.
+        public internal(set) var width = 1
+
+        /// The group's name.
+        public var name: String { spec.metadata.name }
+        /// The machines to update, in their order.
+        public var outdated: [Machine] { machines.filter(\.needsUpdate) }
+        /// The highest cost of any machine.
+        public var cost: MachineCost { outdated.map(\.cost).max() ?? .nothing }
+        /// Whether there is nothing to do.
+        public var isEmpty: Bool { outdated.isEmpty && missing.isEmpty && surplus.isEmpty }
+    }
+
+    /// The groups in their order: control planes first.
+    public let groups: [Group]
+    /// What became of an earlier rolling update that this one finishes; `nil` if there is none.
+    public let unfinished: String?
+
+    /// Whether there is nothing to do.
+    public var isEmpty: Bool { unfinished == nil && groups.allSatisfy(\.isEmpty) }
+
+    /// One line for each kind of thing that happens to a group, in the order of the groups.
+    public var steps: [String] { groups.flatMap { group in group.steps.map { "\(group.name): \($0)" } } }
+}
+
+extension RolloutPlan.Group {
+    fileprivate var steps: [String] {
+        var lines = missing.isEmpty ? [] : ["launch \(missing.joined(separator: ", "))"]
+        let kinds = Dictionary(grouping: outdated) { "\($0.cost) \($0.reason)" }.values
+        for machines in kinds.sorted(by: { ($0[0].cost, $1[0].reason) > ($1[0].cost, $0[0].reason) }) {
+            let (first, count) = (machines[0], Count.of(machines.count, "machine"))
+            let pace = first.cost < .restart || machines.count == 1 ? "" : ", \(min(width, machines.count)) at a time"
+            let extra = first.cost < .drain || surge == 0 ? "" : ", with \(Count.of(surge, "extra machine"))"
+            let action =
+                switch first.cost {
+                case .nothing: "nothing changes on \(count)"
+                case .reload: "reload \(count) without disturbing pods"
+                case .restart: "restart services on \(count)"
+                case .drain: "drain and update \(count)"
+                case .replace: "drain and replace \(count)"
+                }
+            lines.append(action + pace + extra + (first.reason.isEmpty ? "" : " (\(first.reason))"))
+        }
+        return lines + (surplus.isEmpty ? [] : ["drain and delete \(surplus.joined(separator: ", "))"])
+    }
+}

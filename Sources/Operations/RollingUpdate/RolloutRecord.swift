@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Foundation
+import StateStore
+
+/// The progress of a rolling update, from which any operator can finish it.
+///
+/// It holds only what cannot be seen in the cloud or in machines' reports; everything else is planned again.
+///
+/// - Shape: JSON at `rollout/progress.json`, removed when the update is finished.
+struct RolloutRecord: Codable, Sendable, Equatable {
+    /// The process that runs the update.
+    struct Holder: Codable, Sendable, Equatable {
+        var author: String
+        var id: String
+        var renewed: Date
+    }
+
+    /// What another operator has asked the holder to do once the current machines are ready.
+    enum Request: String, Codable, Sendable {
+        case pause
+        case abort
+    }
+
+    /// A machine that has been touched, and has not been seen ready since.
+    struct Turn: Codable, Sendable, Equatable {
+        enum Step: String, Codable, Sendable {
+            /// The machine exists.
+            case started
+            /// It is drained; the machine in the cloud, if there is one, is the old one.
+            case deleting
+            /// The machine in the cloud, if there is one, is the new one.
+            case launching
+        }
+
+        var step = Step.started
+        /// The boot ID of the machine that is replaced, by which its Node's old status is recognized.
+        var formerBoot: String?
+        /// Whether the observer has been told of it, and so has to be told when it is ready.
+        var isAnnounced = false
+    }
+
+    var holder: Holder?
+    var request: Request?
+    /// Why the last run ended early.
+    var interruption: String?
+    /// Whether `--force` has been given, so that giving it again does not start over.
+    var isForced = false
+    /// The machines that still have to be replaced although they are up to date, sorted.
+    var forced: [String] = []
+    /// By machine.
+    var turns: [String: Turn] = [:]
+    /// The number of extra machines, by instance group.
+    var surge: [String: Int] = [:]
+    /// The machines that are being drained to be deleted for good, sorted.
+    var leaving: [String] = []
+
+    /// How the update stands, in words that follow "it is not finished".
+    var state: String { interruption ?? "it was started by \(holder?.author ?? "somebody else")" }
+
+    /// The machines at a step, sorted.
+    func machines(at step: Turn.Step) -> [String] { turns.filter { $1.step == step }.keys.sorted() }
+}
+
+extension ClusterRepository {
+    /// The unfinished rolling update of a cluster; a damaged record counts as one without progress.
+    func rollout(of name: String) async throws -> (record: RolloutRecord, version: ObjectVersion)? {
+        let key = try ClusterLayout(clusterName: name).rollout()
+        guard let object = try await store.read(key) else { return nil }
+        var damaged = RolloutRecord()
+        damaged.interruption = "\(key) is damaged"
+        return ((try? JSONDecoder().decodeBounded(RolloutRecord.self, from: object.bytes)) ?? damaged, object.version)
+    }
+
+    /// What `validate` says about an unfinished rolling update.
+    func rolloutWarnings(of name: String) async throws -> [ValidationReport.Problem] {
+        guard let record = try await rollout(of: name)?.record else { return [] }
+        let message = "is not finished; \(record.state); see kopslite rolling-update cluster \(name)"
+        return [.init(kind: "RollingUpdate", name: name, message: message)]
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import HTTP
+import KubeAPI
+import StateStore
+
+/// Waits on behalf of a rolling update, while it keeps the lease and looks out for reasons to stop.
+final class RolloutWatch {
+    /// What did not happen in time, and why.
+    struct Timeout: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    /// How soon an event is noticed.
+    private static let interval = Duration.milliseconds(500)
+    /// How often the lease is renewed and the whole cluster is looked at.
+    static let round = Duration.seconds(5)
+
+    let update: RollingUpdate
+    let lease: RolloutLease
+    /// The machines that will be replaced, so that their failures do not matter.
+    var doomed: Set<String> = []
+    private let observer: any RolloutObserver
+    private let elapsed: () -> Duration
+    private var lastRound = Duration.zero
+    private var client: (drain: NodeDrain, since: Duration)?
+
+    var cluster: ResolvedCluster { update.cluster }
+    var generation: Int { update.launcher.target.generation }
+
+    init(_ update: RollingUpdate, lease: RolloutLease, observer: any RolloutObserver) {
+        (self.update, self.lease, self.observer) = (update, lease, observer)
+        elapsed = update.world.stopwatch()
+    }
+
+    /// Repeats a check until it returns `nil` instead of a reason to wait.
+    ///
+    /// - Throws: ``Timeout``, which starts with `failure` and ends with the last reason.
+    func until(_ failure: String, within limit: Duration, _ check: () async throws -> String?) async throws {
+        let start = elapsed()
+        var said = ""
+        while let reason = try await check() {
+            let now = elapsed()
+            guard now - start < limit else {
+                throw Timeout(description: "\(failure) within \(limit.components.seconds) s: \(reason)")
+            }
+            if now - lastRound >= Self.round {
+                lastRound = now
+                try await lease.change { _ in }
+                if reason != said, now - start >= Self.round { observer.progress("waiting: \(reason)") }
+                if now - start >= Self.round { said = reason }
+                if lease.record.request != .abort { try await refuseFailures() }
+            }
+            try await update.world.clock.sleep(for: Self.interval)
+        }
+    }
+
+    /// The same for a check that needs Kubernetes.
+    func until(_ failure: String, within limit: Duration, _ check: (NodeDrain) async throws -> String?) async throws {
+        try await until(failure, within: limit) { try await asking(check) }
+    }
+
+    /// Does something in Kubernetes as soon as it answers; nothing with `--cloudonly`.
+    func kubernetes(_ attempt: String, _ body: (NodeDrain) async throws -> Void) async throws {
+        try await until("\(attempt) did not succeed", within: update.options.validationTimeout) { drain in
+            try await body(drain)
+            return nil
+        }
+    }
+
+    /// Runs a check, for which an API server that does not answer is a reason to wait; it passes with `--cloudonly`.
+    func asking(_ check: (NodeDrain) async throws -> String?) async throws -> String? {
+        guard !update.options.isCloudOnly else { return nil }
+        do {
+            return try await check(drain())
+        } catch let error where error is FetchError || error is KubeError || (error as? Failure)?.kind == .waiting {
+            client = nil
+            return "Kubernetes does not answer (\(CommandFailure.lines(of: error).joined(separator: "; ")))"
+        }
+    }
+
+    /// Connects again before the client's certificate expires.
+    func drain() async throws -> NodeDrain {
+        if let client, elapsed() - client.since < .seconds(1800) { return client.drain }
+        let drain = NodeDrain(api: try await update.world.kubeAPI(of: cluster, in: update.repository))
+        client = (drain, elapsed())
+        return drain
+    }
+
+    /// Whether a program has run on a machine.
+    func execute(_ command: [String], on machine: String) async -> Bool {
+        (try? await update.launcher.cloud.execute(command, in: machine, of: cluster.name))?.status == 0
+    }
+
+    /// Throws if any machine has failed with the generation, or if it is no longer the current one.
+    func refuseFailures() async throws {
+        let head = try await update.repository.generations(of: cluster.name).head()?.head.generation
+        guard head == generation else {
+            throw CommandFailure("generation \(generation) of \(cluster.name) was replaced during its rolling update")
+        }
+        let existing = Set(try await update.launcher.machines().map(\.name))
+        let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store)
+        for report in board.reports where existing.contains(report.instance) { try refuseFailure(in: report) }
+    }
+
+    func refuseFailure(in report: AgentStatus) throws {
+        guard report.agent == "nodeup", report.phase == .failed, report.generation ?? generation == generation,
+            !doomed.contains(report.instance)
+        else { return }
+        let failure = report.failure ?? AgentFailure(code: "unknown", message: "it gave no reason")
+        throw CommandFailure(
+            "\(report.instance) has failed to apply generation \(generation): [\(failure.code)] \(failure.message)",
+            remedy: failure.hint.isEmpty ? nil : failure.hint
+        )
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// Checks the pods that a cluster requires.
+enum PodHealth {
+    private static let criticalClasses = ["system-cluster-critical", "system-node-critical"]
+
+    /// What is wrong with a pod; `nil` if it works or is not required.
+    static func problem(of pod: JSONValue) -> ValidationReport.Problem? {
+        let namespace = pod["metadata"]?["namespace"]?.string ?? ""
+        let name = pod["metadata"]?["name"]?.string ?? ""
+        let priority = pod["spec"]?["priorityClassName"]?.string ?? ""
+        let isCritical = criticalClasses.contains(priority)
+        let phase = pod["status"]?["phase"]?.string ?? "Unknown"
+        guard namespace == "kube-system" || isCritical, phase != "Succeeded" else { return nil }
+        guard let fault = fault(of: pod, phase: phase) else { return nil }
+        return .init(
+            kind: "Pod",
+            name: "\(namespace)/\(name)",
+            message: "\(isCritical ? priority : namespace) pod \"\(name)\" \(fault)"
+        )
+    }
+
+    private static func fault(of pod: JSONValue, phase: String) -> String? {
+        let statuses = pod["status"]?["containerStatuses"]?.array ?? []
+        let waiting = statuses.lazy.compactMap { $0["state"]?["waiting"]?["reason"]?.string }.first
+        if phase == "Pending" { return "is pending" + (waiting.map { " (\($0))" } ?? "") }
+        if phase == "Failed" || phase == "Unknown" { return "is \(phase.lowercased())" }
+        let unready = statuses.filter { $0["ready"] != .bool(true) }.compactMap { $0["name"]?.string }
+        guard !unready.isEmpty || statuses.isEmpty else { return nil }
+        let names = unready.isEmpty ? "" : " (\(unready.joined(separator: ",")))"
+        return "is not ready" + names + (waiting.map { ": \($0)" } ?? "")
+    }
+}

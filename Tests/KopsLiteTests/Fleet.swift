@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import EtcdManager
+import Foundation
+import KubeAPI
+import NodeBuilders
+import StateStore
+import Testing
+
+@testable import Operations
+
+/// Simulated machines with their agents, and the Kubernetes on them; time passes in ticks.
+///
+/// It runs a deployment with a disruption budget, and records an issue for whatever would hurt it or etcd.
+actor Fleet: MachineControl, KubeReading {
+    struct Killed: Error {}
+
+    struct Machine {
+        var found: CloudInventory.Machine
+        var boot: Int
+        var config: NodeConfig?
+        /// The ticks until nodeup has run, and whether an operator has started it.
+        var run: (ticks: Int, isAttended: Bool)?
+        var isReady = false
+    }
+
+    struct Node {
+        var boot = 0
+        var isCordoned = false
+        var annotations: [String: JSONValue] = [:]
+    }
+
+    static let cluster = "demo.example.com"
+    nonisolated let name = "local"
+    private let bench: Bench
+    private(set) var machines: [String: Machine] = [:]
+    private(set) var nodes: [String: Node] = [:]
+    /// The nodes of the deployment's pods; `nil` for a pod that is not running yet.
+    private(set) var pods: [String?] = [nil, nil, nil]
+    private var minAvailable = 2
+    /// What has been done to machines, such as `delete nodes-1`.
+    private(set) var log: [String] = []
+    private(set) var ticks = 0
+    /// How many more changes the CLI makes before it is killed.
+    private var changesLeft = Int.max
+    private(set) var isKilled = false
+    private var boots = 0
+
+    init(_ bench: Bench) { self.bench = bench }
+
+    // MARK: Tests' controls
+
+    func kill(after changes: Int) { (changesLeft, isKilled) = (changes, false) }
+    func require(available: Int) { minAvailable = available }
+    func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
+    func clearLog() { log = [] }
+
+    /// Every request of the CLI passes here.
+    func admit(isChange: Bool) throws {
+        if isChange { changesLeft -= 1 }
+        if changesLeft < 0 { isKilled = true }
+        if isKilled { throw Killed() }
+    }
+
+    func tick() async throws {
+        ticks += 1
+        for (name, machine) in machines.sorted(by: { $0.key < $1.key }) {
+            guard let run = machine.run else { continue }
+            machines[name]?.run = run.ticks > 1 ? (run.ticks - 1, run.isAttended) : nil
+            if run.ticks == 1 { try await nodeup(on: name, isAttended: run.isAttended) }
+        }
+        let free = nodes.filter { !$1.isCordoned && machines[$0]?.isReady == true && machines[$0]?.found.role == .node }
+        for index in pods.indices where pods[index] == nil {
+            pods[index] = free.keys.sorted().min { a, b in pods.count { $0 == a } < pods.count { $0 == b } }
+        }
+    }
+
+    private func nodeup(on name: String, isAttended: Bool) async throws {
+        guard let machine = machines[name] else { return }
+        let generation = try await bench.repository.generations(of: Self.cluster).current()
+        let config = try await NodeConfig("nodes/\(machine.found.instanceGroup).json", in: generation)
+        if let old = machine.config, let change = DisruptiveChange(from: old, to: config) {
+            guard case .drain = change, isAttended else { return }
+            #expect(!pods.contains(name), "\(name) was updated under its pods")
+        }
+        let isBroken = config.flags["kubelet"]?["feature-gates"] != nil
+        if machine.config != nil, machine.config != config { log.append("apply \(name)") }
+        (machines[name]!.config, machines[name]!.isReady) = (config, !isBroken)
+        nodes[name, default: Node()].boot = machine.boot
+        for agent in machine.found.role == .node ? ["nodeup"] : ["nodeup", "protokube"] {
+            let failure = isBroken ? AgentFailure(code: "kubelet-unhealthy", message: "kubelet exits") : nil
+            var status = AgentStatus.sample(name, isBroken ? .failed : .converged, agent: agent, failure: failure)
+            (status.instanceGroup, status.generation) = (machine.found.instanceGroup, generation.number)
+            status.looksForGenerations = true
+            try await bench.report(status)
+        }
+        for etcd in EtcdClusterConfig.names where machine.found.role == .controlPlane {
+            let registers = EtcdPlace(Self.cluster, etcd, in: bench.authenticated).registers
+            let member = String(machine.found.instanceGroup.suffix(1))
+            guard let held = try await registers.read(.report(of: member)) else { continue }
+            var report = held.value
+            report.isRunning = true
+            try await registers.write(report, to: .report(of: member), replacing: held.version)
+        }
+    }
+
+    // MARK: The cloud
+
+    func snapshot(of clusterName: String) throws -> any CloudSnapshot {
+        try admit(isChange: false)
+        return TestCloud.Snapshot(machines: machines.values.map(\.found).sorted { $0.name < $1.name }, isReal: true)
+    }
+
+    func apply(_ desired: DesiredCloud, approved: [ResourceChange], progress: @Sendable (ResourceChange) -> Void) throws
+    {
+        for change in TestCloud.Snapshot(machines: machines.values.map(\.found), isReal: true).plan(desired) {
+            #expect(approved.contains(change), "\(change) was not planned")
+            progress(change)
+            guard let wanted = desired.machines.first(where: { $0.name == change.name }) else {
+                try deleteMachine(change.name, of: desired.clusterName)
+                continue
+            }
+            try admit(isChange: true)
+            boots += 1
+            var found = CloudInventory.Machine(
+                name: wanted.name,
+                instanceGroup: wanted.instanceGroup,
+                role: wanted.role,
+                zone: wanted.zone,
+                address: wanted.formerAddress ?? "10.64.0.\(boots + 9)",
+                state: "running"
+            )
+            found.template = wanted.template
+            machines[wanted.name] = Machine(found: found, boot: boots, run: (3, false))
+            log.append("launch \(wanted.name)")
+        }
+    }
+
+    func deleteMachine(_ name: String, of clusterName: String) throws {
+        try admit(isChange: true)
+        #expect(!pods.contains(name), "\(name) was deleted under its pods")
+        if machines.removeValue(forKey: name)?.found.role == .controlPlane {
+            let others = machines.values.filter { $0.found.role == .controlPlane }
+            #expect(others.count != 1 && others.allSatisfy(\.isReady), "\(name) was needed for the quorum")
+        }
+        log.append("delete \(name)")
+    }
+
+    func execute(_ arguments: [String], in name: String, of clusterName: String) throws -> Execution {
+        try admit(isChange: true)
+        let isAttended = arguments.suffix(2) == ["nodeup", "apply"]
+        if machines[name]?.run == nil || isAttended { machines[name]?.run = (1, isAttended) }
+        return Execution(status: 0)
+    }
+
+    func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) { machines = [:] }
+    func stop(machine: String, of clusterName: String) { machines[machine]?.found.state = "stopped" }
+    func start(machine: String, of clusterName: String) { machines[machine]?.found.state = "running" }
+    func console(of machine: String, of clusterName: String) -> [UInt8] { [] }
+
+    // MARK: Kubernetes
+
+    func get(_ path: String) throws -> JSONValue {
+        try admit(isChange: false)
+        if path == "/version" { return ["gitVersion": "v1.20.2"] }
+        if path == "/api/v1/nodes" { return ["items": .array(nodes.keys.sorted().map(node))] }
+        if path.hasPrefix("/api/v1/nodes/") { return node(String(path.dropFirst(14))) }
+        guard let name = path.split(separator: "nodeName%3D").dropFirst().first else { return ["items": []] }
+        let own = pods.indices.filter { pods[$0] == String(name) }.map { index -> JSONValue in
+            ["metadata": ["name": .string("web-\(index)"), "namespace": "default"]]
+        }
+        let daemon: JSONValue = ["metadata": ["name": "agent", "ownerReferences": [["kind": "DaemonSet"]]]]
+        return ["items": .array(own + [daemon])]
+    }
+
+    /// As in Kubernetes, the Node of a machine that has just been deleted still says that it is ready.
+    private func node(_ name: String) -> JSONValue {
+        guard let node = nodes[name] else { return .null }
+        let isReady = machines[name].map { $0.isReady || $0.boot != node.boot } ?? true
+        return [
+            "metadata": ["name": .string(name), "annotations": .object(node.annotations)],
+            "spec": ["unschedulable": .bool(node.isCordoned)],
+            "status": [
+                "conditions": [["type": "Ready", "status": isReady ? "True" : "False"]],
+                "nodeInfo": ["bootID": .string("\(node.boot)")],
+            ],
+        ]
+    }
+
+    func merge(_ patch: JSONValue, into path: String) throws {
+        try admit(isChange: true)
+        let name = String(path.dropFirst(14))
+        if let value = patch["spec"]?["unschedulable"] { nodes[name]?.isCordoned = value == .bool(true) }
+        for (key, value) in patch["metadata"]?["annotations"]?.object ?? [:] {
+            nodes[name]?.annotations[key] = value == .null ? .none : .some(value)
+        }
+    }
+
+    func create(_ object: JSONValue, in path: String) throws {
+        try admit(isChange: true)
+        let index = try #require(object["metadata"]?["name"]?.string?.last?.wholeNumberValue)
+        guard pods.count(where: { $0 != nil }) > minAvailable else {
+            let message = "POST \(path): The disruption budget web needs \(minAvailable) healthy pods"
+            throw KubeError(code: 429, reason: "TooManyRequests", message: message)
+        }
+        pods[index] = nil
+    }
+
+    func delete(_ path: String) throws {
+        try admit(isChange: true)
+        nodes[String(path.dropFirst(14))] = nil
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Foundation
+import HTTP
+import StateStore
+import Testing
+
+@testable import KopsLite
+@testable import Operations
+
+/// A bench whose cloud and Kubernetes are a ``Fleet``, which moves on whenever the CLI waits.
+struct FleetWorld: World {
+    var bench: Bench
+    let fleet: Fleet
+    var clock: any Clock<Duration>
+    var author = "test@host"
+    /// What the operator answers, and the exit status of hooks.
+    var answer: String? = "y"
+    var hookStatus: Int32 = 0
+    let hooks = Bench.Recorder()
+
+    /// A running cluster with three control planes, from a store that only has to be made once.
+    init(workers: Int, rollingUpdate: String? = nil) async throws {
+        bench = Bench()
+        await bench.store.restore(try await Self.template.value)
+        let fleet = Fleet(bench)
+        self.fleet = fleet
+        clock = TestClock { _ in try? await fleet.tick() }
+        let settings = rollingUpdate.map { "  rollingUpdate: {\($0)}\n" } ?? ""
+        let size = "  maxSize: \(workers)\n  minSize: \(workers)\n"
+        try await bench.edit("ig nodes", "  maxSize: 1\n  minSize: 1\n", size + settings)
+        try await succeed("update cluster demo.example.com --yes")
+        for _ in 0..<3 { try await fleet.tick() }
+        await fleet.clearLog()
+    }
+
+    private static let template = Task { try await EtcdScene().bench.store.objects }
+
+    var now: Date { bench.now }
+    var environment: [String: String] { bench.environment }
+    var keyringDirectory: String? { nil }
+    var http: any HTTPClient { bench.http }
+    var shell: any RemoteShell { bench.shell }
+
+    func store(at url: String, credentialsFile: String?) -> any StateStore { Store(base: bench.store, fleet: fleet) }
+    func agent(named name: String) -> [UInt8]? { nil }
+    func cloud(named name: String) -> any Cloud { fleet }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubeReading { fleet }
+
+    func run(_ line: String) async -> Bench.Result {
+        let transcript = Transcript()
+        var context = CommandContext(world: self, console: transcript.console())
+        context.readAnswer = { answer }
+        context.runProgram = { arguments, variables in
+            hooks.add((arguments + [variables["KOPSLITE_COST"] ?? ""]).joined(separator: " "))
+            return hookStatus
+        }
+        let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
+        return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
+    }
+
+    @discardableResult
+    func succeed(_ line: String) async throws -> String {
+        let result = await run(line)
+        try #require(result.code == 0, "\(line): \(result.text)")
+        return result.output
+    }
+
+    /// Declares a change to the cluster's spec.
+    mutating func declare(_ field: String) async throws {
+        try await bench.edit("all", "  cloudProvider: local\n", "  cloudProvider: local\n  \(field)\n")
+    }
+
+    /// Checks that nothing is left of a rolling update.
+    func expectTidy(workers: Int, _ comment: String = "") async throws {
+        let names = EtcdScene.controlPlanes.map { "\($0)-1" } + (1...workers).map { "nodes-\($0)" }
+        #expect(await Set(fleet.machines.keys) == Set(names), "\(comment)")
+        #expect(await Set(fleet.nodes.keys) == Set(names), "\(comment)")
+        #expect(await fleet.nodes.values.allSatisfy { !$0.isCordoned && $0.annotations.isEmpty }, "\(comment)")
+        #expect(try await bench.repository.rollout(of: Fleet.cluster)?.record == nil, "\(comment)")
+    }
+
+    /// The store, which a killed CLI cannot use any more.
+    private struct Store: StateStore {
+        let base: TestStore
+        let fleet: Fleet
+        var url: String { base.url }
+
+        func read(_ key: StoreKey) async throws -> StoredObject? {
+            try await fleet.admit(isChange: false)
+            return await base.read(key)
+        }
+
+        func list(_ prefix: StoreKey) async -> [StoreKey] { await base.list(prefix) }
+
+        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
+            try await fleet.admit(isChange: true)
+            return try await base.write(bytes, to: key, when: condition)
+        }
+
+        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
+            try await fleet.admit(isChange: true)
+            await base.remove(key, when: condition)
+        }
+    }
+}

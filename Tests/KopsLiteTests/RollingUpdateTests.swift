@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Foundation
+import StateStore
+import Testing
+
+@testable import KopsLite
+@testable import Operations
+
+/// Rolling updates of a ``Fleet``, which also checks that neither its pods nor etcd get hurt.
+@Suite struct RollingUpdateTests {
+    private static let roll = "rolling-update cluster demo.example.com"
+    private static let reconcile = "reconcile cluster demo.example.com"
+    private static let update = "update cluster demo.example.com"
+    private static let controlPlanes = EtcdScene.controlPlanes.map { "\($0)-1" }
+
+    @Test("another runtime replaces every machine, control planes first")
+    func runtime() async throws {
+        var world = try await FleetWorld(workers: 2)
+        try await world.declare("containerRuntime: containerd")
+        #expect(try await world.succeed(Self.update).contains("nodes: drain and replace 2 machines, 1 at a time"))
+        try await world.succeed("\(Self.update) --yes")
+        var text = await world.run(Self.roll).text + world.run("get instances demo.example.com").text
+        #expect(await world.fleet.log.isEmpty)
+        text += await world.run("\(Self.roll) --yes").text + world.run(Self.roll).text
+        try expectGolden(text, "rolling-update.txt")
+        let names = Self.controlPlanes + ["nodes-1", "nodes-2"]
+        #expect(await world.fleet.log == names.flatMap { ["delete \($0)", "launch \($0)"] })
+        try await world.expectTidy(workers: 2)
+    }
+
+    static let costs = [
+        ("  nodeLabels:\n", "  nodeLabels:\n    team: blue\n", "reload 2 machines", "apply"),
+        ("  nodeLabels:\n", "  kubelet: {maxPods: 50}\n  nodeLabels:\n", "restart services on 2 machines", "apply"),
+        ("  nodeLabels:\n", "  image: debian-13\n  nodeLabels:\n", "drain and replace 2 machines", "launch"),
+    ]
+
+    @Test("machines are disturbed no more than the plan says", arguments: costs.indices)
+    func cost(index: Int) async throws {
+        let (old, new, step, verb) = Self.costs[index]
+        var world = try await FleetWorld(workers: 2)
+        try await world.bench.edit("ig nodes", old, new.replacing("debian-13", with: CloudCatalog.localImages[1]))
+        #expect(try await world.succeed(Self.reconcile).contains("nodes: \(step)"))
+        try await world.succeed("\(Self.update) --yes")
+        try await world.succeed("\(Self.roll) --yes")
+        let log = await world.fleet.log.filter { $0.contains("nodes") && !$0.hasPrefix("delete") }
+        #expect(log == ["\(verb) nodes-1", "\(verb) nodes-2"])
+        #expect(await !world.fleet.log.contains { $0.hasPrefix("delete control") })
+        try await world.expectTidy(workers: 2)
+    }
+
+    @Test("another minor release drains nodes, and keeps their machines")
+    func minor() async throws {
+        var world = try await FleetWorld(workers: 2)
+        try await world.bench.edit("all", "kubernetesVersion: 1.20.2", "kubernetesVersion: 1.21.14")
+        try await world.succeed("\(Self.update) --yes")
+        try await world.succeed("\(Self.roll) --yes")
+        #expect(await world.fleet.log == (Self.controlPlanes + ["nodes-1", "nodes-2"]).map { "apply \($0)" })
+    }
+
+    @Test("reconcile adds workers after the control plane, and drains those that it deletes")
+    func resizing() async throws {
+        var world = try await FleetWorld(workers: 2)
+        for (old, new, log) in [(2, 3, "launch nodes-3"), (3, 1, "delete nodes-3")] {
+            try await world.bench.edit("ig nodes", "Size: \(old)", "Size: \(new)")
+            try await world.bench.edit("all", "kubernetesVersion: 1.20.\(old)", "kubernetesVersion: 1.20.\(old + 1)")
+            await world.fleet.clearLog()
+            // The fleet has no backups, which is all that the final validation may find.
+            let result = await world.run("\(Self.reconcile) --yes --validation-timeout 10s")
+            #expect(result.code == 0 || result.notes.contains("are up to date"), "\(result.text)")
+            #expect(await Array(world.fleet.log.prefix(3)) == Self.controlPlanes.map { "apply \($0)" })
+            #expect(await world.fleet.log.contains(log))
+            try await world.expectTidy(workers: new)
+        }
+        #expect(try await world.succeed(Self.reconcile) == "No changes need to be applied\n")
+    }
+
+    @Test("the CLI may be killed before any of its changes: no machine is left cordoned, or replaced twice")
+    func killed() async throws {
+        let isThorough = ProcessInfo.processInfo.environment["TEST_THOROUGH"] == "1"
+        let line = "\(Self.roll) --yes --force --instance-group control-plane-local-a,nodes"
+        for changes in stride(from: 1, to: .max, by: isThorough ? 1 : 7) {
+            let world = try await FleetWorld(workers: 2, rollingUpdate: "maxSurge: 1")
+            await world.fleet.kill(after: changes)
+            _ = await world.run(line)
+            guard await world.fleet.isKilled else { return #expect(changes > 30) }
+            await world.fleet.kill(after: .max)
+            try await world.succeed(line)
+            let launches = await world.fleet.log.filter { $0.hasPrefix("launch") && $0 != "launch nodes-3" }
+            #expect(
+                launches == [Self.controlPlanes[0], "nodes-1", "nodes-2"].map { "launch \($0)" },
+                "after \(changes)"
+            )
+            try await world.expectTidy(workers: 2, "after \(changes)")
+        }
+    }
+
+    @Test("a bad generation stops at the first machine, and a revert heals that")
+    func badGeneration() async throws {
+        var world = try await FleetWorld(workers: 3, rollingUpdate: "maxUnavailable: 3")
+        try await world.bench.edit("ig nodes", "  role:", "  kubelet: {featureGates: {Bogus: \"true\"}}\n  role:")
+        for line in [Self.reconcile, Self.roll] {
+            let result = await world.run("\(line) --yes")
+            #expect(
+                result.notes.contains("nodes-1 has failed to apply generation 3: [kubelet-unhealthy]"),
+                "\(result.text)"
+            )
+        }
+        try await world.succeed("revert 2 --name demo.example.com --yes")
+        try await world.succeed("\(Self.roll) --yes")
+        #expect(await world.fleet.log == ["apply nodes-1", "apply nodes-1"])
+        try await world.expectTidy(workers: 3)
+    }
+
+    @Test("a budget that cannot be met is named with the pod, and nothing is deleted")
+    func budget() async throws {
+        let world = try await FleetWorld(workers: 2, rollingUpdate: "maxSurge: 1")
+        await world.fleet.require(available: 3)
+        let result = await world.run("\(Self.roll) --yes --force --instance-group-roles node --drain-timeout 5s")
+        try expectGolden(result.text, "rolling-update-budget.txt")
+        #expect(await world.fleet.log == ["launch nodes-3"])
+        #expect(await world.fleet.nodes.values.allSatisfy { !$0.isCordoned })
+        // The extra machine belongs to the cluster until the update ends.
+        #expect(try await world.succeed(Self.update) == "No changes need to be applied\n")
+        #expect(await world.run("validate cluster demo.example.com").output.contains("is not finished; it stopped"))
+        try await world.succeed("\(Self.roll) --abort --yes")
+        try await world.expectTidy(workers: 2)
+    }
+
+    @Test("an operator's own cordon stays, and kops' annotation replaces one machine once")
+    func annotated() async throws {
+        let world = try await FleetWorld(workers: 3)
+        await world.fleet.edit("nodes-2") { $0.annotations[RolloutPlanner.needsUpdate] = "" }
+        await world.fleet.edit("nodes-2") { $0.isCordoned = true }
+        for _ in 0..<2 { try await world.succeed("\(Self.roll) --yes") }
+        #expect(await world.fleet.log == ["delete nodes-2", "launch nodes-2"])
+        #expect(await world.fleet.nodes["nodes-2"]?.isCordoned == true)
+    }
+
+    @Test("a second operator cannot run at the same time, but can pause and then resume")
+    func twoOperators() async throws {
+        var world = try await FleetWorld(workers: 2)
+        var other = world
+        other.author = "other@laptop"
+        // The first operator is alive, and so renews the lease while the second waits.
+        other.clock = TestClock { [bench = world.bench] _ in
+            guard let key = try? ClusterLayout(clusterName: Fleet.cluster).rollout(),
+                let object = await bench.store.read(key)
+            else { return }
+            _ = try? await bench.store.write(object.bytes, to: key, when: .always)
+        }
+        world.clock = TestClock { [other] number in
+            try? await other.fleet.tick()
+            guard number == 1 else { return }
+            #expect(await other.run("\(Self.roll) --yes").notes.contains("test@host is running a rolling update"))
+            #expect(await other.run("\(Self.roll) --pause").output.contains("test@host will pause"))
+        }
+        #expect(try await world.succeed("\(Self.roll) --yes --force").contains("Rolling update paused"))
+        #expect(await world.fleet.log.count == 2)
+        other.clock = TestClock { [fleet = world.fleet] _ in try? await fleet.tick() }
+        try await other.succeed("\(Self.roll) --yes")
+        #expect(await world.fleet.log.count == 10)
+    }
+
+    @Test("whoever has lost the lease stops before the next step")
+    func fenced() async throws {
+        let world = try await FleetWorld(workers: 1)
+        let slow = try await RolloutLease(of: Fleet.cluster, in: world.bench.repository, world) { _ in }
+        _ = try await RolloutLease(of: Fleet.cluster, in: world.bench.repository, world) { _ in }
+        await #expect(throws: CommandFailure.self) { try await slow.change { _ in } }
+    }
+
+    @Test("hooks surround each turn, a failing one stops the update, and so does the operator's no")
+    func hooksAndQuestions() async throws {
+        var world = try await FleetWorld(workers: 2)
+        let line = "\(Self.roll) --yes --force --instance-group nodes --pre-hook pre --post-hook post --interactive"
+        world.hookStatus = 3
+        #expect(await world.run(line).notes.contains("the hook pre failed for nodes-1 with status 3"))
+        #expect(await world.fleet.log.isEmpty)
+        (world.hookStatus, world.answer) = (0, "n")
+        #expect(try await world.succeed(line).contains("Continue? (Y)es, (N)o, (A)lwaysYes: [Y] Rolling update paused"))
+        #expect(world.hooks.all == ["pre nodes-1 replace", "pre nodes-1 replace", "post nodes-1 replace"])
+    }
+
+    @Test("a surge replaces as many machines at a time")
+    func surge() async throws {
+        let world = try await FleetWorld(workers: 4, rollingUpdate: "maxSurge: 50%")
+        try await world.succeed("\(Self.roll) --yes --force --instance-group nodes")
+        let batches = [("launch", 5), ("delete", 1), ("launch", 1), ("delete", 3), ("launch", 3), ("delete", 5)]
+        #expect(await world.fleet.log == batches.flatMap { ["\($0) nodes-\($1)", "\($0) nodes-\($1 + 1)"] })
+        try await world.expectTidy(workers: 4)
+    }
+
+    @Test("bad input is refused by name")
+    func badInput() async throws {
+        var world = try await FleetWorld(workers: 2)
+        for (options, message) in [
+            ("--instance-group gone", "has no published instance group gone"), ("--pause", "no unfinished rolling"),
+            ("--instance-group-roles bastion", "is not a role"), ("--abort --yes", "no unfinished rolling"),
+        ] {
+            #expect(await world.run("\(Self.roll) \(options)").notes.contains(message), "\(options)")
+        }
+        let shown = await world.run("get ig nodes --name demo.example.com -o yaml").output
+        for (settings, message) in [
+            ("maxSurge: 3", "maxSurge: 3 is more than the group has"), ("maxSurge: 0, maxUnavailable: 0%", "both 0"),
+            ("maxUnavailable: -1", "is not a number of machines"), ("maxSurge: 200%", "is not a number of machines"),
+        ] {
+            world.bench.files["bad.yaml"] = shown.replacing("  role:", with: "  rollingUpdate: {\(settings)}\n  role:")
+            #expect(await world.bench.run("replace -f bad.yaml").notes.contains(message), "\(settings)")
+        }
+    }
+
+    @Test("validate tolerates as many unready workers as it is told to")
+    func unready() async throws {
+        let world = try await FleetWorld(workers: 2)
+        let line = "validate cluster demo.example.com --max-unready-nodes 1"
+        await world.fleet.stop(machine: "nodes-1", of: Fleet.cluster)
+        let errors = { (text: String) in text.split(separator: "VALIDATION ERRORS").dropFirst().joined() }
+        #expect(await !errors(world.run(line).output).contains("nodes-1"))
+        await world.fleet.stop(machine: "nodes-2", of: Fleet.cluster)
+        #expect(await errors(world.run(line).output).contains("nodes-1"))
+    }
+}

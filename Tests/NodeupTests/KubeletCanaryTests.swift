@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import NodeBuilders
+import NodeOS
+import NodeTesting
+import SystemPackage
+import Testing
+
+@testable import Nodeup
+
+/// How machines agree on which of them tries new kubelet settings.
+@Suite struct KubeletCanaryTests {
+    private actor Cluster {
+        var annotations: [String: String] = [:]
+        var unready: Set<String> = []
+        var isDown = false
+
+        func set(unready: Set<String> = [], isDown: Bool = false) { (self.unready, self.isDown) = (unready, isDown) }
+        func annotate(_ machine: String, _ value: String) throws {
+            _ = try nodes()
+            annotations[machine] = value
+        }
+
+        func nodes() throws -> [JSONValue] {
+            if isDown { throw Failure(.transient, code: "down", "no answer") }
+            return annotations.map { name, value in
+                [
+                    "metadata": [
+                        "name": .string(name), "annotations": .object([CanaryAnnotation.name: .string(value)]),
+                    ],
+                    "status": ["conditions": [["type": "Ready", "status": unready.contains(name) ? "False" : "True"]]],
+                ]
+            }
+        }
+    }
+
+    private struct Registry: NodeRegistry {
+        let cluster: Cluster
+        let machine: String
+        /// What happens between this machine's first look and its announcement.
+        var meanwhile: @Sendable () async throws -> Void = {}
+
+        func nodes() async throws -> [JSONValue] { try await cluster.nodes() }
+        func annotate(_ name: String, _ value: String) async throws {
+            try await meanwhile()
+            try await cluster.annotate(machine, value)
+        }
+    }
+
+    private let cluster = Cluster()
+    private let inputs: NodeInputs
+    private var old: NodeConfig { inputs.config }
+    private var new: NodeConfig { config(maxPods: 50) }
+
+    init() async throws { inputs = try await Fixture().inputs }
+
+    private func config(maxPods: Int) -> NodeConfig {
+        var config = old
+        config.flags["kubelet"] = ["max-pods": "\(maxPods)"]
+        return config
+    }
+
+    private func machine(
+        _ name: String,
+        meanwhile: @escaping @Sendable () async throws -> Void = {}
+    ) async -> KubeletCanary {
+        let node = FakeNode()
+        await node.change { $0.putDirectory("/var/lib/kopslite") }
+        var boot = inputs.boot
+        boot.instance = name
+        let registry = Registry(cluster: cluster, machine: name, meanwhile: meanwhile)
+        return KubeletCanary(boot: boot, node: node, registry: registry)
+    }
+
+    @Test func othersWaitUntilTheFirstIsReady() async throws {
+        let (a, b, c) = await (machine("a"), machine("b"), machine("c"))
+        #expect(try await a.admit(from: old, to: new, isUrged: false) == nil)
+        #expect(try await b.admit(from: old, to: new, isUrged: false)?.message.contains("a tries them first") == true)
+        #expect(try await b.pass(old) == nil)
+        #expect(try await a.pass(new) == nil)
+        await cluster.set(unready: ["a"])
+        #expect(try await b.admit(from: old, to: new, isUrged: false)?.message.contains("a is not ready") == true)
+        await cluster.set()
+        for other in [b, c] { #expect(try await other.admit(from: old, to: new, isUrged: false) == nil) }
+    }
+
+    @Test func aBrokenMachineBlocksAnySettingsAndHealsWithoutKubernetes() async throws {
+        let (a, b) = await (machine("a"), machine("b"))
+        #expect(try await a.admit(from: old, to: new, isUrged: false) == nil)
+        #expect(try await b.admit(from: old, to: config(maxPods: 60), isUrged: false)?.code == "waits-for-canary")
+        await cluster.set(isDown: true)
+        #expect(try await b.admit(from: old, to: new, isUrged: false) != nil)
+        #expect(try await b.admit(from: old, to: new, isUrged: true) == nil)
+        #expect(try await a.admit(from: new, to: old, isUrged: false) == nil)
+        // It works again, even if it cannot say so.
+        #expect(try await a.pass(old) != nil)
+        #expect(try await a.admit(from: old, to: new, isUrged: false) != nil)
+    }
+
+    @Test func ofTwoAtTheSameTimeOnlyOneGoesAhead() async throws {
+        let a = await machine("a")
+        let b = await machine("b") { [old, new] in #expect(try await a.admit(from: old, to: new, isUrged: false) == nil)
+        }
+        #expect(try await b.admit(from: old, to: new, isUrged: false) != nil)
+    }
+
+    @Test func otherChangesNeedNoKubernetes() async throws {
+        var other = old
+        other.packages = ["jq"]
+        await cluster.set(isDown: true)
+        let a = await machine("a")
+        #expect(try await a.admit(from: old, to: other, isUrged: false) == nil)
+        #expect(try await !a.isOnTrial())
+    }
+}
