@@ -189,7 +189,8 @@ let package = Package(
         tests(
             "KopsLite",
             [
-                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "NodeBuilders",
+                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI",
+                "NodeBuilders",
                 "Nodeup", "ObjectStores", "Operations", "PKI", "StateStore", argumentParser, subprocess, system,
             ],
             resources: [.copy("Golden")]

@@ -10,7 +10,7 @@ import SystemPackage
 /// Checks whether this machine has to follow a new generation.
 ///
 /// nodeup.service does the actual work: it reports, and pauses between failed attempts. This check changes nothing on
-/// the machine and costs one request.
+/// the machine and costs one request, or two for a worker on AWS.
 struct FollowRun: Sendable {
     /// What a check found in the store, and when it last made the machine follow that.
     struct Attempt: Codable, Equatable {
@@ -72,6 +72,17 @@ struct FollowRun: Sendable {
             }
             let isFollowed = head.generation == inputs.followed.number && head.manifest == inputs.followed.manifest
             if isFollowed, let expiry = inputs.followed.expiry(of: layout.clusterName, at: now()) { throw expiry }
+            // An autoscaling group gives a new control plane a new address.
+            if isFollowed, inputs.boot.awsRegion != nil, inputs.config.role == .node {
+                let found = try await APIEndpoints(store: store, layout: layout).records().values.map(\.address)
+                    .sorted()
+                if !found.isEmpty, found != inputs.apiAddresses {
+                    return Sight(
+                        found: "\(found)",
+                        text: "the API server has moved to \(found.joined(separator: ", "))"
+                    )
+                }
+            }
             return Sight(
                 found: head.manifest,
                 isFollowed: isFollowed,
@@ -96,6 +107,7 @@ struct FollowRun: Sendable {
         if sight.isFollowed, status?.phase == .converged, status?.failure == nil, isReported { return false }
         guard last.map({ $0.found == sight.found }) ?? sight.isFollowed else { return true }
         if status?.failure?.code == DisruptiveChange.code { return false }
+        if status?.failure?.code == CanaryAnnotation.code { return true }
         let since = max(last?.began ?? .distantPast, status?.updated ?? .distantPast)
         return now.timeIntervalSince(since) >= TimeInterval(RetryPause.limit.components.seconds)
     }

@@ -73,6 +73,8 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var packages: [String] = []
     /// The machines' role.
     public var role: SpecRole = SpecRole(.node)
+    /// How many machines are updated at a time, which overrides the cluster's setting.
+    public var rollingUpdate: RollingUpdateSpec?
     /// The size of each machine's own disk on AWS, in GiB.
     public var rootVolumeSize: Int?
     /// The subnets over which machines are distributed in turn; empty for all.
@@ -110,6 +112,7 @@ extension InstanceGroupSpec: SpecObject {
         fields.field("nodeLabels", &nodeLabels)
         fields.field("packages", &packages)
         fields.required("role", &role, remedy: "use ControlPlane or Node")
+        fields.field("rollingUpdate", &rollingUpdate)
         fields.field("rootVolumeSize", &rootVolumeSize)
         fields.field("subnets", &subnets)
         fields.field("sysctlParameters", &sysctlParameters)

@@ -47,6 +47,7 @@ struct InstancesStep: Step {
         for node in nodes.subtracting(instances.map(\.id)) where AWSNames.isInstanceID(node) {
             _ = try await kube.delete("\(Self.nodes)/\(node)")
         }
+        try await retireControlPlanes(in: store, kube, besides: instances.map(\.id))
         try await record(instances, in: store)
         // Pods' packets keep their own addresses.
         for instance in instances.filter(\.checksAddresses).prefix(Self.limit) {
@@ -58,6 +59,26 @@ struct InstancesStep: Step {
         try await admit(instances.filter { $0.role == .node && !nodes.contains($0.id) }, in: store, observer)
     }
 
+    /// Pods that know an earlier control plane's address from their hosts file have to start again. A kubelet learns of
+    /// that only once its own machine has the new address.
+    private func retireControlPlanes(
+        in store: any StateStore,
+        _ kube: KubeClient,
+        besides existing: [String]
+    ) async throws {
+        let endpoints = try APIEndpoints(store: store, layout: layout)
+        let gone = try await endpoints.records().keys.filter { !existing.contains($0) }
+        guard !gone.isEmpty else { return }
+        let pods = "/api/v1/namespaces/kube-system/pods"
+        for pod in try await kube.list(pods) {
+            guard ["kube-proxy", "pod-network"].contains(pod["metadata"]?["labels"]?["k8s-app"]?.string ?? ""),
+                let name = pod["metadata"]?["name"]?.string
+            else { continue }
+            try await kube.delete("\(pods)/\(name)")
+        }
+        for machine in gone { try await endpoints.remove(machine) }
+    }
+
     /// The list changes last, so that an interrupted run finds the same machines gone again.
     private func record(_ instances: [EC2Instance], in store: any StateStore) async throws {
         let list = MachineAddresses(store: AuthenticatedStore(store, keys: nodeState), layout: layout)
@@ -65,7 +86,6 @@ struct InstancesStep: Step {
         let known = try await list.all()
         guard known != addresses else { return }
         for gone in known.keys where addresses[gone] == nil {
-            try await APIEndpoints(store: store, layout: layout).remove(gone)
             let reports = try ["nodeup", "protokube", "drift"].map { try layout.status(of: $0, on: gone) }
             for key in try reports + [layout.admission(of: gone)] { try await store.remove(key, when: .always) }
         }
