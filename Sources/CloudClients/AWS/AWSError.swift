@@ -41,7 +41,10 @@ struct AWSError: Error {
     /// Whether the call may or may not have had its effect.
     var isUncertain: Bool { status == 0 || status == 200 || status >= 500 }
 
-    var isAbsence: Bool { code.contains("NotFound") || code == "NoSuchEntity" }
+    /// Auto Scaling has no code for this.
+    var isAbsence: Bool {
+        code.contains("NotFound") || code == "NoSuchEntity" || message.hasPrefix("AutoScalingGroup name not found")
+    }
 
     var failure: Failure {
         let reason = [code, message].filter { !$0.isEmpty }.joined(separator: ": ")

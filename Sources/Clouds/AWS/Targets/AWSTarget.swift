@@ -38,6 +38,8 @@ package enum AWSTarget: Sendable {
             let template: JSONValue = [
                 "AWSTemplateFormatVersion": "2010-09-09", "Description": "\(mark) do not edit.",
                 "Resources": .object(members),
+                // The spec names the zone.
+                "Metadata": ["cfn-lint": ["config": ["ignore_checks": ["W3010"]]]],
             ]
             let name = "kubernetes.json"
             return TemplateFiles(directory: directory, main: name, mark: mark, files: [name: try template.encoded()])

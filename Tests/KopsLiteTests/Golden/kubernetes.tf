@@ -1,0 +1,485 @@
+# Written by kopslite for the cluster demo.example.com; do not edit.
+
+terraform {
+  required_providers {
+    aws = {
+      "source"  = "hashicorp/aws"
+      "version" = ">= 5.0.0"
+    }
+  }
+}
+
+provider "aws" {
+  region = "us-east-1"
+}
+
+resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-com" {
+  max_size            = 1
+  min_size            = 1
+  name                = "control-plane-us-east-1c.masters.demo.example.com"
+  vpc_zone_identifier = [aws_subnet.us-east-1c-demo-example-com.id]
+
+  launch_template {
+    id      = aws_launch_template.control-plane-us-east-1c-masters-demo-example-com.id
+    version = aws_launch_template.control-plane-us-east-1c-masters-demo-example-com.latest_version
+  }
+
+  tag {
+    key                 = "KubernetesCluster"
+    propagate_at_launch = true
+    value               = "demo.example.com"
+  }
+
+  tag {
+    key                 = "Name"
+    propagate_at_launch = true
+    value               = "control-plane-us-east-1c.masters.demo.example.com"
+  }
+
+  tag {
+    key                 = "k8s.io/role/master"
+    propagate_at_launch = true
+    value               = "1"
+  }
+
+  tag {
+    key                 = "kops.k8s.io/instancegroup"
+    propagate_at_launch = true
+    value               = "control-plane-us-east-1c"
+  }
+
+  tag {
+    key                 = "kubernetes.io/cluster/demo.example.com"
+    propagate_at_launch = true
+    value               = "owned"
+  }
+}
+
+resource "aws_autoscaling_group" "nodes-demo-example-com" {
+  max_size            = 2
+  min_size            = 2
+  name                = "nodes.demo.example.com"
+  vpc_zone_identifier = [aws_subnet.us-east-1c-demo-example-com.id]
+
+  launch_template {
+    id      = aws_launch_template.nodes-demo-example-com.id
+    version = aws_launch_template.nodes-demo-example-com.latest_version
+  }
+
+  tag {
+    key                 = "KubernetesCluster"
+    propagate_at_launch = true
+    value               = "demo.example.com"
+  }
+
+  tag {
+    key                 = "Name"
+    propagate_at_launch = true
+    value               = "nodes.demo.example.com"
+  }
+
+  tag {
+    key                 = "k8s.io/role/node"
+    propagate_at_launch = true
+    value               = "1"
+  }
+
+  tag {
+    key                 = "kops.k8s.io/instancegroup"
+    propagate_at_launch = true
+    value               = "nodes"
+  }
+
+  tag {
+    key                 = "kubernetes.io/cluster/demo.example.com"
+    propagate_at_launch = true
+    value               = "owned"
+  }
+}
+
+resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
+  availability_zone = "us-east-1c"
+  encrypted         = true
+  size              = 20
+  type              = "gp3"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "c.etcd-events.demo.example.com"
+    "k8s.io/etcd/events"                     = "c/c"
+    "k8s.io/role/master"                     = "1"
+    "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_ebs_volume" "c-etcd-main-demo-example-com" {
+  availability_zone = "us-east-1c"
+  encrypted         = true
+  size              = 20
+  type              = "gp3"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "c.etcd-main.demo.example.com"
+    "k8s.io/etcd/main"                       = "c/c"
+    "k8s.io/role/master"                     = "1"
+    "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_iam_instance_profile" "masters-demo-example-com" {
+  name = "masters.demo.example.com"
+  path = "/kopslite/us-east-1/"
+  role = aws_iam_role.masters-demo-example-com.name
+}
+
+resource "aws_iam_instance_profile" "nodes-demo-example-com" {
+  name = "nodes.demo.example.com"
+  path = "/kopslite/us-east-1/"
+  role = aws_iam_role.nodes-demo-example-com.name
+}
+
+resource "aws_iam_role" "masters-demo-example-com" {
+  assume_role_policy = file("${path.module}/data/aws_iam_role_masters-demo-example-com_assume_role_policy")
+  name               = "masters.demo.example.com"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "masters.demo.example.com"
+    "kopslite.io/region"                     = "us-east-1"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_iam_role" "nodes-demo-example-com" {
+  assume_role_policy = file("${path.module}/data/aws_iam_role_nodes-demo-example-com_assume_role_policy")
+  name               = "nodes.demo.example.com"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "nodes.demo.example.com"
+    "kopslite.io/region"                     = "us-east-1"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_iam_role_policy" "masters-demo-example-com" {
+  name   = "masters.demo.example.com"
+  policy = file("${path.module}/data/aws_iam_role_policy_masters-demo-example-com_policy")
+  role   = aws_iam_role.masters-demo-example-com.name
+}
+
+resource "aws_iam_role_policy" "nodes-demo-example-com" {
+  name   = "nodes.demo.example.com"
+  policy = file("${path.module}/data/aws_iam_role_policy_nodes-demo-example-com_policy")
+  role   = aws_iam_role.nodes-demo-example-com.name
+}
+
+resource "aws_internet_gateway" "demo-example-com" {
+  vpc_id = aws_vpc.demo-example-com.id
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo.example.com"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_launch_template" "control-plane-us-east-1c-masters-demo-example-com" {
+  image_id      = "ami-00000000000000003"
+  instance_type = "t3.medium"
+  name          = "control-plane-us-east-1c.masters.demo.example.com"
+  user_data     = filebase64("${path.module}/data/aws_launch_template_control-plane-us-east-1c-masters-demo-example-com_user_data")
+
+  block_device_mappings {
+    device_name = "/dev/xvda"
+
+    ebs {
+      delete_on_termination = true
+      encrypted             = true
+      volume_size           = 64
+      volume_type           = "gp3"
+    }
+  }
+
+  iam_instance_profile {
+    name = aws_iam_instance_profile.masters-demo-example-com.name
+  }
+
+  metadata_options {
+    http_endpoint               = "enabled"
+    http_put_response_hop_limit = 1
+    http_tokens                 = "required"
+  }
+
+  network_interfaces {
+    associate_public_ip_address = true
+    delete_on_termination       = true
+    device_index                = 0
+    security_groups             = [aws_security_group.masters-demo-example-com.id]
+  }
+
+  tag_specifications {
+    resource_type = "volume"
+
+    tags = {
+      "KubernetesCluster"                      = "demo.example.com"
+      "Name"                                   = "control-plane-us-east-1c.masters.demo.example.com"
+      "k8s.io/role/master"                     = "1"
+      "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
+      "kubernetes.io/cluster/demo.example.com" = "owned"
+    }
+  }
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "control-plane-us-east-1c.masters.demo.example.com"
+    "k8s.io/role/master"                     = "1"
+    "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_launch_template" "nodes-demo-example-com" {
+  image_id      = "ami-00000000000000003"
+  instance_type = "t3.medium"
+  name          = "nodes.demo.example.com"
+  user_data     = filebase64("${path.module}/data/aws_launch_template_nodes-demo-example-com_user_data")
+
+  block_device_mappings {
+    device_name = "/dev/xvda"
+
+    ebs {
+      delete_on_termination = true
+      encrypted             = true
+      volume_size           = 128
+      volume_type           = "gp3"
+    }
+  }
+
+  iam_instance_profile {
+    name = aws_iam_instance_profile.nodes-demo-example-com.name
+  }
+
+  metadata_options {
+    http_endpoint               = "enabled"
+    http_put_response_hop_limit = 1
+    http_tokens                 = "required"
+  }
+
+  network_interfaces {
+    associate_public_ip_address = true
+    delete_on_termination       = true
+    device_index                = 0
+    security_groups             = [aws_security_group.nodes-demo-example-com.id]
+  }
+
+  tag_specifications {
+    resource_type = "volume"
+
+    tags = {
+      "KubernetesCluster"                      = "demo.example.com"
+      "Name"                                   = "nodes.demo.example.com"
+      "k8s.io/role/node"                       = "1"
+      "kops.k8s.io/instancegroup"              = "nodes"
+      "kubernetes.io/cluster/demo.example.com" = "owned"
+    }
+  }
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "nodes.demo.example.com"
+    "k8s.io/role/node"                       = "1"
+    "kops.k8s.io/instancegroup"              = "nodes"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_route" "route-0-0-0-0-0" {
+  destination_cidr_block = "0.0.0.0/0"
+  gateway_id             = aws_internet_gateway.demo-example-com.id
+  route_table_id         = aws_route_table.demo-example-com.id
+}
+
+resource "aws_route_table" "demo-example-com" {
+  vpc_id = aws_vpc.demo-example-com.id
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo.example.com"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+    "kubernetes.io/kops/role"                = "public"
+  }
+}
+
+resource "aws_route_table_association" "us-east-1c-demo-example-com" {
+  route_table_id = aws_route_table.demo-example-com.id
+  subnet_id      = aws_subnet.us-east-1c-demo-example-com.id
+}
+
+resource "aws_security_group" "masters-demo-example-com" {
+  description = "Security group for masters"
+  name        = "masters.demo.example.com"
+  vpc_id      = aws_vpc.demo-example-com.id
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "masters.demo.example.com"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_security_group" "nodes-demo-example-com" {
+  description = "Security group for nodes"
+  name        = "nodes.demo.example.com"
+  vpc_id      = aws_vpc.demo-example-com.id
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "nodes.demo.example.com"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-all-from-masters-demo-example-com" {
+  from_port                = 0
+  protocol                 = "-1"
+  security_group_id        = aws_security_group.masters-demo-example-com.id
+  source_security_group_id = aws_security_group.masters-demo-example-com.id
+  to_port                  = 0
+  type                     = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-egress" {
+  cidr_blocks       = ["0.0.0.0/0"]
+  from_port         = 0
+  protocol          = "-1"
+  security_group_id = aws_security_group.masters-demo-example-com.id
+  to_port           = 0
+  type              = "egress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-tcp-1-2378-from-100-96-0-0-11" {
+  cidr_blocks       = ["100.96.0.0/11"]
+  from_port         = 1
+  protocol          = "tcp"
+  security_group_id = aws_security_group.masters-demo-example-com.id
+  to_port           = 2378
+  type              = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-tcp-1-2378-from-nodes-demo-example-com" {
+  from_port                = 1
+  protocol                 = "tcp"
+  security_group_id        = aws_security_group.masters-demo-example-com.id
+  source_security_group_id = aws_security_group.nodes-demo-example-com.id
+  to_port                  = 2378
+  type                     = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-tcp-2384-65535-from-100-96-0-0-11" {
+  cidr_blocks       = ["100.96.0.0/11"]
+  from_port         = 2384
+  protocol          = "tcp"
+  security_group_id = aws_security_group.masters-demo-example-com.id
+  to_port           = 65535
+  type              = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-tcp-2384-65535-from-nodes-demo-example-com" {
+  from_port                = 2384
+  protocol                 = "tcp"
+  security_group_id        = aws_security_group.masters-demo-example-com.id
+  source_security_group_id = aws_security_group.nodes-demo-example-com.id
+  to_port                  = 65535
+  type                     = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-tcp-443-from-0-0-0-0-0" {
+  cidr_blocks       = ["0.0.0.0/0"]
+  from_port         = 443
+  protocol          = "tcp"
+  security_group_id = aws_security_group.masters-demo-example-com.id
+  to_port           = 443
+  type              = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-udp-1-65535-from-100-96-0-0-11" {
+  cidr_blocks       = ["100.96.0.0/11"]
+  from_port         = 1
+  protocol          = "udp"
+  security_group_id = aws_security_group.masters-demo-example-com.id
+  to_port           = 65535
+  type              = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-udp-1-65535-from-nodes-demo-example-com" {
+  from_port                = 1
+  protocol                 = "udp"
+  security_group_id        = aws_security_group.masters-demo-example-com.id
+  source_security_group_id = aws_security_group.nodes-demo-example-com.id
+  to_port                  = 65535
+  type                     = "ingress"
+}
+
+resource "aws_security_group_rule" "nodes-demo-example-com-all-from-100-96-0-0-11" {
+  cidr_blocks       = ["100.96.0.0/11"]
+  from_port         = 0
+  protocol          = "-1"
+  security_group_id = aws_security_group.nodes-demo-example-com.id
+  to_port           = 0
+  type              = "ingress"
+}
+
+resource "aws_security_group_rule" "nodes-demo-example-com-all-from-masters-demo-example-com" {
+  from_port                = 0
+  protocol                 = "-1"
+  security_group_id        = aws_security_group.nodes-demo-example-com.id
+  source_security_group_id = aws_security_group.masters-demo-example-com.id
+  to_port                  = 0
+  type                     = "ingress"
+}
+
+resource "aws_security_group_rule" "nodes-demo-example-com-all-from-nodes-demo-example-com" {
+  from_port                = 0
+  protocol                 = "-1"
+  security_group_id        = aws_security_group.nodes-demo-example-com.id
+  source_security_group_id = aws_security_group.nodes-demo-example-com.id
+  to_port                  = 0
+  type                     = "ingress"
+}
+
+resource "aws_security_group_rule" "nodes-demo-example-com-egress" {
+  cidr_blocks       = ["0.0.0.0/0"]
+  from_port         = 0
+  protocol          = "-1"
+  security_group_id = aws_security_group.nodes-demo-example-com.id
+  to_port           = 0
+  type              = "egress"
+}
+
+resource "aws_subnet" "us-east-1c-demo-example-com" {
+  availability_zone = "us-east-1c"
+  cidr_block        = "172.20.32.0/19"
+  vpc_id            = aws_vpc.demo-example-com.id
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "us-east-1c.demo.example.com"
+    "SubnetType"                             = "Public"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
+
+resource "aws_vpc" "demo-example-com" {
+  cidr_block = "172.20.0.0/16"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo.example.com"
+    "kopslite.io/target"                     = "terraform"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+  }
+}
