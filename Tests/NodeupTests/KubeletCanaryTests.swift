@@ -100,7 +100,9 @@ import Testing
 
     @Test func ofTwoAtTheSameTimeOnlyOneGoesAhead() async throws {
         let a = await machine("a")
-        let b = await machine("b") { [old, new] in #expect(try await a.admit(from: old, to: new, isUrged: false) == nil)
+        let b = await machine("b") { [old, new] in
+            let objection = try await a.admit(from: old, to: new, isUrged: false)
+            #expect(objection == nil)
         }
         #expect(try await b.admit(from: old, to: new, isUrged: false) != nil)
     }
