@@ -140,7 +140,7 @@ let package = Package(
             "KopsLite",
             [
                 "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI", "StateStore",
-                argumentParser, system, yams,
+                argumentParser, subprocess, system, yams,
             ]
         ),
         tests("ClusterAPI", ["Core"], resources: [.copy("Golden")]),

@@ -6,6 +6,7 @@ public import ClusterAPI
 /// ```
 /// kopslite-store.json                                                       the store's capabilities, probed once
 /// <cluster>/spec/cluster.json  spec/instancegroups/<name>.json  spec/sshcredentials/<name>.json  declared by the user
+/// <cluster>/applied/…                                                       each spec as files last had it
 /// <cluster>/generations/<n>/manifest.json  generations/<n>/objects/<key>     what machines follow: immutable
 /// <cluster>/head                                                            the one mutable pointer
 /// <cluster>/pki/<keyset>.json                                               public certificates
@@ -52,6 +53,12 @@ public struct ClusterLayout: Sendable, Equatable {
     /// A declared SSH key.
     public func sshCredential(_ name: String) throws(StoreError) -> StoreKey {
         try key("spec", "sshcredentials", name + ".json")
+    }
+    /// The records of what was last applied from files.
+    public func applied() throws(StoreError) -> StoreKey { try key("applied") }
+    /// The record of what was last applied from files to one declared object.
+    public func applied(to spec: StoreKey) throws(StoreError) -> StoreKey {
+        try StoreKey(parts: applied().parts + spec.parts.dropFirst(2))
     }
     /// The pointer to the current generation.
     public func head() throws(StoreError) -> StoreKey { try key("head") }

@@ -31,9 +31,7 @@ struct CreateTests {
         #expect(await bench.store.count == 0)
         bench.files["demo.yaml"] = result.output
         try expectGolden(await bench.run("create -f demo.yaml").text, "create-file.txt")
-        let shown = await bench.run("get all demo.example.com -o yaml").output
-            .split(separator: "\n", omittingEmptySubsequences: false)
-        #expect(shown.filter { !$0.hasPrefix("  resourceVersion: ") }.joined(separator: "\n") == result.output)
+        #expect(await bench.run("get all demo.example.com -o yaml").output == result.output)
     }
 
     @Test(

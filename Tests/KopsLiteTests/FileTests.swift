@@ -179,7 +179,8 @@ struct FileTests {
         let result = await bench.run("replace -f demo.yaml")
         #expect(
             result.output
-                == "Unchanged instancegroup/control-plane-local-a\nReplaced instancegroup/nodes\nUnchanged cluster/demo.example.com\n"
+                == "Unchanged instancegroup/control-plane-local-a\nReplaced instancegroup/nodes\n"
+                + "  ~ spec.maxSize: 2 -> 3\nUnchanged cluster/demo.example.com\n"
         )
         #expect(await bench.run("get ig --name demo.example.com").output.contains("nodes"))
     }

@@ -27,7 +27,8 @@ import Testing
     }()
 
     /// The commands in the guides that are meant to be copied, unlike the synopses in others.
-    static let examples: [Hint] = ["README.md", "docs/bare-metal.md", "docs/troubleshooting.md"].flatMap { name in
+    static let examples: [Hint] = ["README.md", "docs/bare-metal.md", "docs/git.md", "docs/troubleshooting.md"].flatMap
+    { name in
         let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../\(name)").standardized
         return ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n")
             .filter { $0.hasPrefix("kopslite ") }.map {

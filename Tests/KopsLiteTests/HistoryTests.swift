@@ -106,19 +106,4 @@ import Testing
         #expect(keyset.pairs.count == 2)
         #expect(config.certificateAuthorities["etcd-clients-ca"] == keyset.bundle)
     }
-
-    @Test("if two people change an object, the second is shown both changes, and the first change is kept")
-    func collision() async throws {
-        var bench = try await Bench.withGeneration()
-        let mine = await bench.run("get instancegroups nodes --name demo.example.com -o yaml").output
-        try await bench.edit("instancegroups nodes", "  maxSize: 1\n  minSize: 1", "  maxSize: 3\n  minSize: 3")
-        let writes = await bench.store.count
-        bench.files["mine.yaml"] = mine.replacing("  nodeLabels:\n", with: "  nodeLabels:\n    team: blue\n")
-        var text = ""
-        for line in ["replace -f mine.yaml", "replace -f mine.yaml --force"] {
-            text += "$ \(line)\n" + (await bench.run(line).text)
-            if !line.hasSuffix("--force") { #expect(await bench.store.count == writes) }
-        }
-        try expectGolden(text, "collision.txt")
-    }
 }

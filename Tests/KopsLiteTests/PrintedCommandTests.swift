@@ -22,12 +22,13 @@ private let create =
 @Suite("printed commands work where they are printed") struct PrintedCommandTests {
     @Test func withoutACluster() async throws {
         var bench = Bench()
+        bench.environment["EDITOR"] = "true"
         bench.files["FILE"] = try await bench.succeed("\(create) --dry-run -o yaml")
         let hints: [PrintedHint] = [
             .remedy("get clusters", says: "no clusters found", run: "create cluster"),
             .next("create", says: "nothing to create", run: "create cluster"),
             .next("create", says: "nothing to create", run: "create -f"),
-            .next(create, says: "Suggestions", run: "get clusters", "get all", "replace -f", "update"),
+            .next(create, says: "Suggestions", run: "get clusters", "get all", "edit cluster", "update"),
             .next("create -f FILE", says: "To deploy", run: "update"),
         ]
         try await bench.check(hints, filling: ["NAME": cluster])

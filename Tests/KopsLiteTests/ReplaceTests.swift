@@ -50,6 +50,14 @@ import Testing
                 Created instancegroup/control-plane-local-b
                 Created instancegroup/control-plane-local-c
                 Replaced cluster/demo.example.com
+                  + spec.etcdClusters[0].etcdMembers[1].instanceGroup: "control-plane-local-b"
+                  + spec.etcdClusters[0].etcdMembers[1].name: "b"
+                  + spec.etcdClusters[0].etcdMembers[2].instanceGroup: "control-plane-local-c"
+                  + spec.etcdClusters[0].etcdMembers[2].name: "c"
+                  + spec.etcdClusters[1].etcdMembers[1].instanceGroup: "control-plane-local-b"
+                  + spec.etcdClusters[1].etcdMembers[1].name: "b"
+                  + spec.etcdClusters[1].etcdMembers[2].instanceGroup: "control-plane-local-c"
+                  + spec.etcdClusters[1].etcdMembers[2].name: "c"
                 [exit 0]
 
                 """
@@ -76,7 +84,7 @@ import Testing
         #expect(await bench.run("replace -f all").code == 0)
     }
 
-    @Test("replace writes all objects or none, and can be repeated", arguments: [0, 1, 2])
+    @Test("replace writes all objects or none, and can be repeated", arguments: 0..<6)
     func allOrNothing(writes: Int) async throws {
         let (first, cluster) = try await grown()
         var bench = first
@@ -87,7 +95,7 @@ import Testing
         #expect(await bench.store.keys == keys)
         await bench.store.failAfter(writes: .max)
         #expect(await bench.run("replace -f all").code == 0)
-        #expect(await bench.store.keys.count == keys.count + 2)
+        #expect(await bench.store.keys.count == keys.count + 5)
     }
 
     @Test("replace creates a missing cluster only with --force")
@@ -111,24 +119,6 @@ import Testing
         let hint = try #require(Remedy.commands(in: refused.notes).first, "\(refused.text)")
         #expect(try await bench.obey(hint) == ["replace --force -f both"])
         #expect(await bench.run("get clusters").output.contains("two.example.com"))
-    }
-
-    @Test("replace does not silently recreate a group that somebody else has deleted")
-    func removedMeanwhile() async throws {
-        var bench = try await Bench.withGeneration()
-        bench.files["more"] = Self.group("b").replacing("ControlPlane", with: "Node").replacing(
-            "local-b\n",
-            with: "local-a\n"
-        )
-        .replacing("name: control-plane-local-a", with: "name: more")
-        #expect(await bench.run("replace -f more").code == 0)
-        bench.files["seen"] = await bench.run("get ig more --name demo.example.com -o yaml").output
-        #expect(await bench.run("delete ig more --name demo.example.com --yes").code == 0)
-        let refused = await bench.run("replace -f seen")
-        #expect(
-            refused.notes.contains("they deleted it") && refused.notes.contains("remove resourceVersion from yours")
-        )
-        #expect(await bench.run("replace -f seen --force").code == 0)
     }
 }
 

@@ -32,6 +32,8 @@ import Testing
         // Nothing else records that these were written.
         "claims.json": [.delete, .older], "backup-request.json": [.delete, .older],
         "proof.json": [.delete, .older], "drift.json": [.delete, .older],
+        // A merge takes values only from the file and the current spec, whatever its base is.
+        "applied": [.delete, .older],
         // One only wakes machines, and the other only saves testing the store again.
         "changed": Mutation.allCases, "kopslite-store.json": Mutation.allCases,
     ]
@@ -220,7 +222,8 @@ import Testing
                     let found = try await bench.authenticated.read(key)
                     #expect(found?.isRejected == true, "\(key)")
                 }
-                let isMoot = Self.unnoticed[key.parts.last ?? ""]?.contains(mutation) == true
+                let isApplied = key.parts.starts(with: [name, "applied"])
+                let isMoot = Self.unnoticed[isApplied ? "applied" : key.parts.last ?? ""]?.contains(mutation) == true
                 #expect(isMoot || words(for: key).contains { news.contains($0) }, "\(key): \(news)")
                 let isUnmoved = try await machine.run(sealed: sealed, clock: SimulatedClock()).inputs == sealed
                 #expect(isUnmoved, "a machine follows \(key)")

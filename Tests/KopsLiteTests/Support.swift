@@ -224,7 +224,7 @@ struct Bench: World {
     var isTerminal = false
     var keyringDirectory: String?
     var now = Date(timeIntervalSince1970: 1_700_000_000)
-    let author = "test@host"
+    var author = "test@host"
 
     /// Records strings.
     final class Recorder: Sendable {

@@ -12,9 +12,7 @@ public struct ObjectMeta: Sendable, Equatable {
     public var creationTimestamp: String?
     /// kops' count of the object's changes; kept unchanged.
     public var generation: Int?
-    /// The version of the object that a person is editing.
-    ///
-    /// `get` shows it, and `replace` only replaces that version. It is never stored.
+    /// Accepted in files that were exported with it, and never stored.
     public var resourceVersion: String?
 
     /// The label with the name of the object's cluster.

@@ -53,6 +53,7 @@ struct CreateClusterCommand: ContextCommand {
         help: "An image from the file repository to load on every worker at boot; may be repeated."
     )
     var preloadImages: [String] = []
+    @OptionGroup var fields: FieldOptions
     @Flag(help: "Print the spec without writing anything; requires -o yaml or -o json.")
     var dryRun = false
     @Option(name: [.short, .long], help: "The format of --dry-run: yaml or json.")
@@ -68,17 +69,12 @@ struct CreateClusterCommand: ContextCommand {
         if output != nil, !dryRun { throw CommandFailure("-o is only valid with --dry-run", remedy: "add --dry-run") }
         var template = try template(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
         let repository = try state.repository(in: context)
-        _ = try ResolvedCluster(template.cluster, groups: template.groups, store: repository.store.url)
+        _ = try objects(of: template, in: repository)
         if !dryRun { try state.createDirectory(in: context) }
         if template.chosenNetwork == nil { template.takenNetworks = try await repository.networks(besides: name) }
-        let declaration = Declaration(clusterName: name, objects: template.objects)
-        if dryRun {
-            return try ObjectPrinter(console: context.console).documents(
-                template.objects,
-                format: output ?? .yaml,
-                areStored: false
-            )
-        }
+        let objects = try objects(of: template, in: repository)
+        if dryRun { return try ObjectPrinter(console: context.console).documents(objects, format: output ?? .yaml) }
+        let declaration = Declaration(clusterName: name, objects: objects)
         try await context.beginKeyring(for: declaration, in: repository)
         _ = try await declaration.create(in: repository.store, now: context.world.now)
         context.console.line("Cluster configuration has been created.")
@@ -86,6 +82,15 @@ struct CreateClusterCommand: ContextCommand {
         context.console.line()
         let resolved = try await repository.resolved(name)
         try await context.update(UpdateRequest(repository: repository, cluster: resolved), isConfirmed: true)
+    }
+
+    /// The specs after --set and --unset, if they are valid.
+    private func objects(of template: ClusterTemplate, in repository: ClusterRepository) throws -> [APIObject] {
+        let edits = try fields.edits()
+        var cluster = template.cluster
+        if !edits.isEmpty { cluster = try Cluster(document: FieldEdit.apply(edits, to: .cluster(cluster)).document) }
+        _ = try ResolvedCluster(cluster, groups: template.groups, store: repository.store.url)
+        return [.cluster(cluster)] + template.groups.map(APIObject.instanceGroup)
     }
 
     private func template(name: String, mirror: String?) throws -> ClusterTemplate {
@@ -191,7 +196,7 @@ struct CreateClusterCommand: ContextCommand {
         console.line("Suggestions:")
         console.line(" * list clusters with: kopslite get clusters")
         console.line(" * view this cluster with: kopslite get all \(name) -o yaml")
-        console.line(" * edit this cluster with: kopslite replace -f FILE")
+        console.line(" * edit this cluster with: kopslite edit cluster \(name)")
         console.line()
         let keyring = state.keyring.map { " --keyring \($0)" } ?? ""
         console.line("Finally configure your cluster with: kopslite update cluster \(name)\(keyring) --yes")

@@ -7,8 +7,11 @@ import StateStore
 struct CreateCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "create",
-        abstract: "Create a cluster, keypair or secret, or the resources in a file.",
-        subcommands: [CreateClusterCommand.self, CreateSecretCommand.self, CreateKeypairCommand.self]
+        abstract: "Create a cluster, instance group, keypair or secret, or the resources in a file.",
+        subcommands: [
+            CreateClusterCommand.self, CreateInstanceGroupCommand.self, CreateSecretCommand.self,
+            CreateKeypairCommand.self,
+        ]
     )
 
     // ArgumentParser passes a parent's options to its subcommands only if both declare them in groups of the same
@@ -25,13 +28,14 @@ struct CreateCommand: ContextCommand {
             )
         }
         let repository = try state.repository(in: context)
-        let file = try DeclarationFile(input.filenames, in: context)
+        let file = try DeclarationFile(input.filenames, read: context.readFile)
         let declarations = try file.declarations(only: nameOption.name)
         try state.createDirectory(in: context)
         for declaration in declarations { try await file.check(declaration, in: repository) }
         for declaration in declarations {
             try await context.beginKeyring(for: declaration, in: repository)
-            for outcome in try await declaration.create(in: repository.store, now: context.world.now) {
+            let world = context.world
+            for outcome in try await declaration.create(in: repository.store, now: world.now, by: world.author) {
                 context.console.line("\(outcome.isWritten ? "Created" : "Unchanged") \(outcome.reference)")
             }
         }
@@ -43,7 +47,7 @@ struct CreateCommand: ContextCommand {
 }
 
 extension CreateCommand {
-    private static func next(after declaration: Declaration, in repository: ClusterRepository) async -> String {
+    static func next(after declaration: Declaration, in repository: ClusterRepository) async -> String {
         if let cloud = declaration.cluster?.spec.cloudProvider, CloudCatalog.isPlanned(cloud) {
             return
                 "\(declaration.clusterName) cannot be deployed: \(CloudCatalog.refusal(of: cloud).message)"
@@ -57,39 +61,5 @@ extension CreateCommand {
             // An update reports everything else, with the remedy.
         }
         return "To deploy these resources, run: kopslite update cluster \(declaration.clusterName) --yes"
-    }
-}
-
-struct ReplaceCommand: ContextCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "replace",
-        abstract: "Replace cluster and instance group specs with those in files.",
-        discussion: """
-            All objects in all files are checked and written together, or not at all. Instance groups that do not \
-            exist are created; objects that are not in the files stay unchanged.
-            """
-    )
-
-    @OptionGroup var input: FilenameOption
-    @Flag(help: "Also create clusters that do not exist, and overwrite changes made by others in the meantime.")
-    var force = false
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
-
-    func validate() throws {
-        guard !input.filenames.isEmpty else { throw ValidationError("nothing to replace; name a file with -f FILE") }
-    }
-
-    func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
-        let file = try DeclarationFile(input.filenames, in: context)
-        let declarations = try file.declarations(only: nameOption.name)
-        for declaration in declarations { try await file.check(declaration, in: repository) }
-        for declaration in declarations {
-            if force { try await context.beginKeyring(for: declaration, in: repository) }
-            for outcome in try await declaration.replace(in: repository, isForced: force) {
-                context.console.line("\(outcome.text) \(outcome.reference)")
-            }
-        }
     }
 }

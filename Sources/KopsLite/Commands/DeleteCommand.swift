@@ -9,11 +9,12 @@ import StateStore
 struct DeleteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "delete",
-        abstract: "Delete a cluster, instance groups, a machine or a secret.",
+        abstract: "Delete a cluster, instance groups, a machine, a secret, or the resources in a file.",
         subcommands: [
             DeleteClusterCommand.self, DeleteInstanceGroupCommand.self, DeleteInstanceCommand.self,
-            DeleteSecretCommand.self,
-        ]
+            DeleteSecretCommand.self, DeleteFileCommand.self,
+        ],
+        defaultSubcommand: DeleteFileCommand.self
     )
 }
 

@@ -38,6 +38,8 @@ struct DeleteInstanceGroupCommand: ContextCommand {
             request.acceptsNewDigests = digests.acceptNewDigests
             try await context.update(request, isConfirmed: yes)
         }
+        guard yes else { return }
+        try await repository.forgetApplied(groups: groups, of: cluster.metadata.name, by: context.world.author)
     }
 
     /// A cluster that was never published has no machines, only its spec.

@@ -24,8 +24,9 @@ struct GetClusters: ContextCommand {
         aliases: ["cluster"]
     )
 
-    @Argument(help: "The clusters to show; defaults to all.")
+    @Argument(help: "The clusters to show; defaults to that of --name, or else to all.")
     var names: [String] = []
+    @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
@@ -34,6 +35,8 @@ struct GetClusters: ContextCommand {
         let repository = try state.repository(in: context)
         let all = try await repository.names()
         guard !all.isEmpty else { throw repository.noClusters() }
+        let chosen = nameOption.name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
+        let names = names.isEmpty && !chosen.isEmpty ? [chosen] : names
         var clusters: [Cluster] = []
         for name in names.isEmpty ? all : names {
             do {
@@ -84,13 +87,7 @@ struct GetInstanceGroups: ContextCommand {
             )
         }
         guard !names.isEmpty else { return all }
-        return try names.map { name in
-            if let group = all.first(where: { $0.metadata.name == name }) { return group }
-            throw CommandFailure(
-                "there is no instance group \(name) in \(cluster.metadata.name)",
-                remedy: "existing instance groups: \(all.map(\.metadata.name).joined(separator: ", "))"
-            )
-        }
+        return try names.map { try all.named($0, in: cluster.metadata.name) }
     }
 }
 

@@ -9,7 +9,8 @@ struct Root: ParsableCommand {
         abstract: "Create and operate Kubernetes clusters from a state store.",
         version: Release.version,
         subcommands: [
-            CreateCommand.self, ReplaceCommand.self, GetCommand.self, UpdateCommand.self, PreflightCommand.self,
+            CreateCommand.self, EditCommand.self, SetCommand.self, UnsetCommand.self, ReplaceCommand.self,
+            GetCommand.self, UpdateCommand.self, PreflightCommand.self,
             BundleCommand.self,
             LogCommand.self,
             DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,
@@ -31,6 +32,7 @@ struct Runner: Sendable {
     var context: CommandContext
 
     func run(_ arguments: [String]) async -> Int32 {
+        let arguments = KopsSpelling.translate(arguments)
         do {
             let unknown = Spelling.unknownCommand(in: arguments, of: Root.self as any ParsableCommand.Type) {
                 ([$0._commandName] + $0.configuration.aliases, $0.configuration.subcommands)
@@ -49,7 +51,7 @@ struct Runner: Sendable {
     }
 
     private func report(_ error: any Error) -> Int32 {
-        if let failure = error as? CommandFailure ?? (error as? EditConflict)?.failure {
+        if let failure = error as? CommandFailure {
             failure.reasons.forEach(complain)
             failure.details.forEach(context.console.note)
             return failure.exitCode

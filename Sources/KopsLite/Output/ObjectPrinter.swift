@@ -8,20 +8,9 @@ import StateStore
 struct ObjectPrinter {
     let console: Console
 
-    /// Prints objects as documents that `create -f` can read.
-    ///
-    /// Stored objects include their version, so that `replace` detects changes made in the meantime.
-    func documents(_ objects: [APIObject], format: OutputFormat, areStored: Bool = true) throws {
-        let values = try objects.map { object in
-            var document = object.document
-            if areStored {
-                let version = ObjectVersion.shown(of: try document.encoded())
-                document["metadata"]?["resourceVersion"] = .string(version)
-            }
-            // kops always prints this field, and its own parsers expect it.
-            if object.metadata.creationTimestamp == nil { document["metadata"]?["creationTimestamp"] = .null }
-            return document
-        }
+    /// Prints objects as they were declared, so that the same specs always give the same file.
+    func documents(_ objects: [APIObject], format: OutputFormat) throws {
+        let values = objects.map(\.document)
         switch format {
         case .json:
             let value = values.count == 1 ? values[0] : .array(values)

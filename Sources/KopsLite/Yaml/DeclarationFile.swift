@@ -19,12 +19,12 @@ struct DeclarationFile {
     private let entries: [Entry]
 
     /// Reads files; the path `-` means standard input.
-    init(_ paths: [String], in context: CommandContext) throws {
+    init(_ paths: [String], read: (String) throws -> [UInt8]) throws {
         var lines: [String] = []
         var entries: [Entry] = []
         let files = paths.map { $0 == "-" ? "standard input" : $0 }
         for (path, file) in zip(paths, files) {
-            guard let text = String(validating: try context.readFile(path), as: UTF8.self) else {
+            guard let text = String(validating: try read(path), as: UTF8.self) else {
                 throw CommandFailure("\(file): is not a text file", remedy: "save it as UTF-8")
             }
             let documents = try YamlDocument.all(in: text, file: file)
@@ -89,50 +89,17 @@ struct DeclarationFile {
 
     /// Checks specs together with those of the same cluster in the store.
     func check(_ declaration: Declaration, in repository: ClusterRepository) async throws {
-        // What is replaced is not parsed, so that a damaged spec can be.
-        let stored = declaration.cluster == nil ? try await repository.cluster(declaration.clusterName) : nil
-        guard let cluster = declaration.cluster ?? stored else {
+        if declaration.cluster == nil, try await !repository.hasSpec(declaration.clusterName) {
             throw CommandFailure(
                 "\(file): there is no cluster \(declaration.clusterName) in \(repository.store.url)",
                 remedy: "add the Cluster to the file"
             )
         }
-        // The specs of planned clouds are kept until a version supports them.
-        if CloudCatalog.isPlanned(cluster.spec.cloudProvider) { return }
-        var groups = declaration.groups
-        if try await repository.hasSpec(declaration.clusterName) {
-            groups += try await repository.groups(of: declaration.clusterName, except: groups.map(\.metadata.name))
-        }
-        let check = ClusterCheck(cluster: cluster, groups: groups, store: repository.store.url)
-        // A cluster may be created before its groups.
-        let errors = (groups.isEmpty ? check.separate() : check.all()) + declaration.others.compactMap(Self.refusal)
+        let errors = try await declaration.errors(in: repository)
         guard errors.isEmpty else {
             let reasons = errors.flatMap { error in lines(of: error, in: declaration.clusterName) }
-            throw CommandFailure(reasons: reasons, details: advice(for: declaration, errors))
+            throw CommandFailure(reasons: reasons, details: declaration.advice(for: errors))
         }
-    }
-
-    private static func refusal(of object: APIObject) -> SpecError? {
-        guard case .sshCredential(let key) = object else { return nil }
-        let problem = SpecProblem(
-            SpecPath("kind"),
-            "machines of the local cloud do not run SSH",
-            remedy: "remove it"
-        )
-        return SpecError(subject: "SSHCredential \(key.metadata.name)", problems: [problem])
-    }
-
-    /// Explains that a control-plane group and the cluster spec that lists its etcd member have to change together.
-    private func advice(for declaration: Declaration, _ errors: [SpecError]) -> [String] {
-        let paths = errors.filter { $0.subject.hasPrefix("Cluster ") }.flatMap(\.problems).map { "\($0.path)" }
-        guard declaration.cluster == nil, paths.contains(where: { $0.hasPrefix("spec.etcdClusters") }) else {
-            return []
-        }
-        let name = declaration.clusterName
-        return [
-            "the Cluster has to change as well, so add it to the same file; show it with kopslite get clusters \(name)"
-                + " -o yaml"
-        ]
     }
 
     private func failure(_ entry: Entry, _ problem: SpecProblem) -> CommandFailure {

@@ -69,8 +69,6 @@ package struct ClusterTemplate {
             + [group("nodes", .node, size: nodeCount, subnets: zones)]
     }
 
-    package var objects: [APIObject] { [.cluster(cluster)] + groups.map(APIObject.instanceGroup) }
-
     /// One group per control-plane machine, because etcd members refer to groups; they are spread over the zones in
     /// turn, and numbered if there are more groups than zones.
     private var controlPlanes: [(name: String, zone: String)] {
@@ -92,6 +90,23 @@ package struct ClusterTemplate {
             etcd.version = etcdVersion
             return etcd
         }
+    }
+
+    /// A new group for a cluster, with the default size; by default in all subnets, or a control plane in the first.
+    package static func group(
+        _ name: String,
+        _ role: InstanceRole,
+        subnets: [String]?,
+        in cluster: Cluster
+    )
+        -> InstanceGroup
+    {
+        let cloud = CloudCatalog.named(cluster.spec.cloudProvider) ?? .local
+        let template = Self(name: cluster.metadata.name, cloud: cloud)
+        let all = cluster.spec.subnets.map(\.name)
+        return role == .node
+            ? template.group(name, role, size: template.nodeCount, subnets: subnets ?? all)
+            : template.group(name, role, size: 1, subnets: subnets ?? Array(all.prefix(1)))
     }
 
     private func group(_ group: String, _ role: InstanceRole, size: Int, subnets: [String]) -> InstanceGroup {

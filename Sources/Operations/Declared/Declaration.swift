@@ -12,8 +12,6 @@ package struct Declaration: Sendable {
     package let clusterName: String
     package let cluster: Cluster?
     package let others: [APIObject]
-    /// The versions that the author started from, by object reference, if the specs name them.
-    let seen: [String: String]
     /// The files as command-line options name them, such as `demo.yaml` or `a.yaml -f b.yaml`; `nil` if there are none.
     let source: String?
     /// Whether the files also declare other clusters, which may exist already.
@@ -23,10 +21,6 @@ package struct Declaration: Sendable {
         self.clusterName = clusterName
         self.source = source
         self.isShared = isShared
-        seen = Dictionary(
-            objects.compactMap { object in object.metadata.resourceVersion.map { (object.reference, $0) } },
-            uniquingKeysWith: { first, _ in first }
-        )
         let objects = objects.map { object in
             var object = object
             object.metadata.resourceVersion = nil
@@ -45,10 +39,6 @@ package struct Declaration: Sendable {
         package let reference: String
         /// Whether the object was written; false if it was identical already.
         package let isWritten: Bool
-        /// Whether the object is new.
-        var isNew = false
-
-        package var text: String { isWritten ? (isNew ? "Created" : "Replaced") : "Unchanged" }
     }
 
     package var groups: [InstanceGroup] {
@@ -57,88 +47,47 @@ package struct Declaration: Sendable {
         }
     }
 
-    /// Writes objects that must not exist yet.
+    /// Writes objects that must not exist yet; with an `author`, as the base for later versions of the same files.
     ///
     /// Identical objects are accepted, because an interrupted command may have written them.
-    package func create(in store: any StateStore, now: Date) async throws -> [Outcome] {
+    package func create(in store: any StateStore, now: Date, by author: String? = nil) async throws -> [Outcome] {
         try await StoreMarker.ensure(in: store, now: now)
         try await refuseExistingCluster(in: store)
         if cluster != nil { try await refuseRemains(in: store) }
         return try await writeAll(in: store) { object, key, bytes in
-            guard let found = try await store.read(key) else {
-                try await store.write(bytes, to: key, when: .absent)
-                return true
-            }
-            guard found.bytes == bytes else {
+            let found = try await store.read(key)
+            guard found == nil || found?.bytes == bytes else {
                 throw CommandFailure(
                     "\(object.reference) of \(clusterName) already exists",
                     remedy: source.map { "change it with kopslite replace -f \($0)" }
                 )
             }
-            return false
-        }
-    }
-
-    /// Replaces existing objects and creates missing groups and credentials: all of them or none.
-    ///
-    /// - Parameters:
-    ///   - repository: Where the cluster's specs are.
-    ///   - isForced: Also create the cluster, and overwrite changes that the author has not seen.
-    /// - Returns: What happened to each object.
-    /// - Throws: ``EditConflict`` with both changes if somebody else has changed an object in the meantime.
-    package func replace(in repository: ClusterRepository, isForced: Bool) async throws -> [Outcome] {
-        let store = repository.store
-        var changes: [ObjectChanges.Change] = []
-        for object in all {
-            let key = try key(of: object)
-            let found = try await store.read(key)
-            if !isForced { try await refuse(object, over: found, at: key, in: repository) }
-            changes.append(.init(key: key, before: found, after: try object.document.encoded()))
-        }
-        do {
-            try await ObjectChanges(changes).apply(in: store)
-        } catch StoreError.conflict(let key, let expected, let found) {
-            guard let index = changes.firstIndex(where: { $0.key.description == key }) else {
-                throw StoreError.conflict(key: key, expected: expected, found: found)
+            var changes = [ObjectChanges.Change(key: key, before: found, after: bytes)]
+            // First, because the command cannot be repeated once the cluster exists.
+            if let author {
+                let record = try await AppliedRecord(of: key, in: store)
+                changes.insert(try record.change(to: object.document, by: author), at: 0)
             }
-            let theirs = try await store.read(changes[index].key)
-            throw EditConflict(of: all[index], base: changes[index].before?.bytes, theirs: theirs?.bytes)
-        }
-        return zip(all, changes).map { object, change in
-            Outcome(
-                reference: object.reference,
-                isWritten: change.before?.bytes != change.after,
-                isNew: change.before == nil
-            )
+            try await ObjectChanges(changes).apply(in: store)
+            return found == nil
         }
     }
 
-    /// Refuses to create a cluster, and to overwrite changes that the author has not seen.
-    private func refuse(
-        _ object: APIObject,
-        over found: StoredObject?,
-        at key: StoreKey,
-        in repository: ClusterRepository
-    ) async throws {
-        if found == nil, case .cluster = object {
-            throw CommandFailure(
-                "there is no cluster \(clusterName) in \(repository.store.url)",
-                remedy: source.map { source in
-                    isShared
-                        ? "create it with kopslite replace --force -f \(source)"
-                        : "create it with kopslite create -f \(source)"
-                }
-            )
-        }
-        guard let seen = seen[object.reference] else { return }
-        guard let found else { throw EditConflict(of: object, base: nil, theirs: nil) }
-        guard seen != ObjectVersion.shown(of: found.bytes) else { return }
-        throw try await EditConflict(of: object, seen: seen, theirs: found.bytes, at: key, in: repository)
+    func missingCluster(in store: any StateStore) -> CommandFailure {
+        CommandFailure(
+            "there is no cluster \(clusterName) in \(store.url)",
+            remedy: source.map { source in
+                isShared
+                    ? "create it with kopslite replace --force -f \(source)"
+                    : "create it with kopslite create -f \(source)"
+            }
+        )
     }
 
-    private var all: [APIObject] { others + (cluster.map { [.cluster($0)] } ?? []) }
+    /// In the order in which they are written.
+    package var all: [APIObject] { others + (cluster.map { [.cluster($0)] } ?? []) }
 
-    private func key(of object: APIObject) throws -> StoreKey {
+    func key(of object: APIObject) throws -> StoreKey {
         let layout = ClusterLayout(clusterName: clusterName)
         return switch object {
         case .cluster: try layout.cluster()

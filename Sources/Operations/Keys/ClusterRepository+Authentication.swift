@@ -86,7 +86,9 @@ extension ClusterRepository {
         let layout = ClusterLayout(clusterName: cluster)
         let secrets = try SecretReader.allCases.map { try layout.secrets(for: $0) }
         var keys: [StoreKey] = []
-        for prefix in try [layout.declared(), layout.keysets()] + secrets { keys += try await store.list(prefix) }
+        for prefix in try [layout.declared(), layout.applied(), layout.keysets()] + secrets {
+            keys += try await store.list(prefix)
+        }
         return keys.filter { ProtectedObject(at: $0) != nil }
     }
 }

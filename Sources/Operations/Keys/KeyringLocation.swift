@@ -36,9 +36,9 @@ package struct KeyringLocation: Sendable {
         throw KeyringError.missing(cluster: layout.clusterName, place: try description)
     }
 
-    /// Whether the store has only the cluster's specs.
+    /// Whether the store has only the cluster's specs, and the records of their files.
     func isBeforeFirstUpdate() async throws -> Bool {
-        try await store.list(layout.root()).allSatisfy { $0.parts.dropFirst().first == "spec" }
+        try await store.list(layout.root()).allSatisfy { ProtectedObject(at: $0) == .spec }
     }
 
     /// Whether somebody has written the cluster's spec with a keyring.

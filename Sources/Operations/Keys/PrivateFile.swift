@@ -3,13 +3,13 @@ import Foundation
 import SystemPackage
 
 /// A file that only its owner can read.
-struct PrivateFile {
+package struct PrivateFile {
     let path: FilePath
 
-    init(_ path: String) { self.path = FilePath(path) }
+    package init(_ path: String) { self.path = FilePath(path) }
 
     /// The contents; `nil` if the file does not exist.
-    func read() throws -> [UInt8]? {
+    package func read() throws -> [UInt8]? {
         do {
             let file = try FileDescriptor.open(path, .readOnly, options: [.closeOnExec])
             return try file.closeAfter {
@@ -29,7 +29,7 @@ struct PrivateFile {
     }
 
     /// Writes the file atomically; `isNew` refuses to replace an existing one.
-    func write(_ bytes: [UInt8], isNew: Bool) throws {
+    package func write(_ bytes: [UInt8], isNew: Bool) throws {
         // Through a link, so that no outdated copy stays behind it.
         let path = FilePath(URL(fileURLWithPath: path.string).resolvingSymlinksInPath().path)
         let temporary = isNew ? path : FilePath(path.string + ".new")

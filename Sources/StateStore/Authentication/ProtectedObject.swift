@@ -2,6 +2,7 @@
 
 /// The kinds of objects in a ``ClusterLayout`` that carry an authentication code.
 public enum ProtectedObject: Sendable, Equatable {
+    /// A spec, or the record of what was last applied to it.
     case spec
     /// The public part of a keyset.
     case certificates
@@ -19,7 +20,7 @@ public enum ProtectedObject: Sendable, Equatable {
         guard key.parts.count > 2 else { return nil }
         let layout = ClusterLayout(clusterName: key.parts[0])
         switch key.parts[1] {
-        case "spec": self = .spec
+        case "spec", "applied": self = .spec
         case "pki" where key != (try? layout.trust()): self = .certificates
         case "status": self = .report(machine: key.parts[2])
         case "private" where key == (try? layout.addresses()): self = .addresses

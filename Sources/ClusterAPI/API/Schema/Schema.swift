@@ -7,9 +7,9 @@ import Core
 /// fields that are not supported.
 ///
 /// - Source: kops `pkg/apis/kops/v1alpha2`; `mirrors`, `sealed` and `encrypted` are additions of this project.
-struct Schema: Sendable {
+package struct Schema: Sendable {
     /// The type of a field; `list` and `object` refer to another type by name.
-    enum Kind: String {
+    package enum Kind: String {
         case bool, int, text, textOrInt, duration, quantity
         /// A list of texts, a map of texts, and a map of lists of texts.
         case texts, map, lists
@@ -18,19 +18,19 @@ struct Schema: Sendable {
         case list, object
     }
 
-    struct Field: Equatable {
-        var kind: Kind
+    package struct Field: Equatable {
+        package var kind: Kind
         /// The type of the object, or of the list's elements.
-        var type = ""
+        package var type = ""
     }
 
     /// The fields by name, by type.
-    let types: [String: [String: Field]]
+    package let types: [String: [String: Field]]
 
     /// The names of all fields of all types.
     let names: Set<String>
 
-    static let kops = Schema(parsing: [clusterTypes, componentTypes, networkingTypes, cloudTypes, groupTypes])
+    package static let kops = Schema(parsing: [clusterTypes, componentTypes, networkingTypes, cloudTypes, groupTypes])
 
     /// Parses type definitions.
     ///
@@ -67,7 +67,7 @@ struct Schema: Sendable {
     }
 
     /// The problem of an unknown field, with the closest known name as the remedy.
-    static func unknown(_ name: String, among known: [String], at path: SpecPath) -> SpecProblem {
+    package static func unknown(_ name: String, among known: [String], at path: SpecPath) -> SpecProblem {
         let near = Spelling.nearest(to: name, in: known)
         return SpecProblem(
             path,

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Core
+import Operations
+
+struct CreateInstanceGroupCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "instancegroup",
+        abstract: "Create an instance group's spec.",
+        aliases: ["ig", "instancegroups"]
+    )
+
+    @Argument(help: "The name of the instance group.")
+    var group: String
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Option(help: "Node or ControlPlane.")
+    var role = "Node"
+    @Option(help: "Subnets for the machines, comma-separated; defaults to all.")
+    var subnet: [String] = []
+    @OptionGroup var fields: FieldOptions
+    @Flag(inversion: .prefixedNo, help: "Open the spec in $EDITOR first; the default on a terminal.")
+    var edit: Bool?
+    @Flag(help: "Print the spec without writing anything.")
+    var dryRun = false
+    @Option(name: [.short, .long], help: "The format of --dry-run: yaml or json.")
+    var output: OutputFormat?
+
+    func run(in context: CommandContext) async throws {
+        if output != nil, !dryRun { throw CommandFailure("-o is only valid with --dry-run", remedy: "add --dry-run") }
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(nil, in: context)
+        let object = try await proposal(for: name, in: repository)
+        if dryRun { return try ObjectPrinter(console: context.console).documents([object], format: output ?? .yaml) }
+        func create(_ object: APIObject, check: (Declaration) async throws -> Void) async throws {
+            let declaration = Declaration(clusterName: name, objects: [object])
+            try await check(declaration)
+            _ = try await declaration.create(in: repository.store, now: context.world.now)
+            context.console.line("Created \(object.reference)")
+            context.console.line()
+            context.console.line(await CreateCommand.next(after: declaration, in: repository))
+        }
+        guard edit ?? context.console.isTerminal else {
+            return try await create(object) { try await $0.check(in: repository) }
+        }
+        try await SpecEditor(context: context).edit(object) { edited, file in
+            try await create(edited) { try await file.check($0, in: repository) }
+        }
+    }
+
+    private func proposal(for name: String, in repository: ClusterRepository) async throws -> APIObject {
+        let roles: [String: InstanceRole] = [
+            "node": .node, "controlplane": .controlPlane, "control-plane": .controlPlane, "master": .controlPlane,
+        ]
+        guard let chosen = roles[role.lowercased()] else {
+            throw CommandFailure("--role: \"\(role)\" is not supported", remedy: "use Node or ControlPlane")
+        }
+        guard DNSName.isLabel(group) else {
+            throw CommandFailure("\"\(group)\" is not a valid instance group name", remedy: "use a-z, 0-9 and dashes")
+        }
+        let cluster = try await repository.existing(name)
+        guard try await !repository.groups(of: name).contains(where: { $0.metadata.name == group }) else {
+            throw CommandFailure(
+                "instancegroup/\(group) of \(name) already exists",
+                remedy: "change it with kopslite edit instancegroup \(group) --name \(name)"
+            )
+        }
+        let subnets = subnet.flatMap { $0.split(separator: ",").map(String.init) }
+        let template = ClusterTemplate.group(group, chosen, subnets: subnets.isEmpty ? nil : subnets, in: cluster)
+        return try FieldEdit.apply(fields.edits(), to: .instanceGroup(template))
+    }
+}

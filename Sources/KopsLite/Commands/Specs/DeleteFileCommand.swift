@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Operations
+
+/// `delete -f`; options of `delete` itself would be taken away from its other subcommands.
+struct DeleteFileCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "file",
+        abstract: "Delete the clusters and instance groups in files; without --yes, only show what would be deleted."
+    )
+
+    @OptionGroup var input: FilenameOption
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Flag(name: [.short, .long], help: "Delete them.")
+    var yes = false
+
+    func validate() throws {
+        guard !input.filenames.isEmpty else {
+            throw ValidationError("nothing to delete; name a command, or a file with -f FILE")
+        }
+    }
+
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let file = try DeclarationFile(input.filenames, read: context.readFile)
+        var commands: [any ContextCommand] = []
+        for declaration in try file.declarations(only: nameOption.name) {
+            commands.append(try await command(for: declaration, in: repository))
+        }
+        for command in commands { try await command.run(in: context) }
+    }
+
+    /// Refuses objects that do not exist, before any others are deleted.
+    private func command(
+        for declaration: Declaration,
+        in repository: ClusterRepository
+    ) async throws
+        -> any ContextCommand
+    {
+        let name = declaration.clusterName
+        let options: [String?] = [
+            "--name=\(name)", state.state.map { "--state=\($0)" }, state.keyring.map { "--keyring=\($0)" },
+            yes ? "--yes" : nil,
+        ]
+        _ = try await repository.existing(name)
+        if declaration.cluster != nil { return try DeleteClusterCommand.parse(options.compactMap(\.self)) }
+        guard declaration.groups.count == declaration.others.count else {
+            throw CommandFailure("only clusters and instance groups can be deleted", remedy: "remove the SSHCredential")
+        }
+        let existing = try await repository.groups(of: name)
+        let groups = try declaration.groups.map { try existing.named($0.metadata.name, in: name).metadata.name }
+        return try DeleteInstanceGroupCommand.parse(groups + options.compactMap(\.self))
+    }
+}

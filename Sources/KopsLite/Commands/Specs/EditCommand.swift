@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import Operations
+
+struct EditCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "edit",
+        abstract: "Edit the spec of a cluster or an instance group in $EDITOR.",
+        subcommands: [EditClusterCommand.self, EditInstanceGroupCommand.self]
+    )
+}
+
+struct FieldOptions: ParsableArguments {
+    @Option(name: .customLong("set"), help: ArgumentHelp("Set a field; may be repeated.", valueName: "path=value"))
+    var assignments: [String] = []
+    @Option(name: .customLong("unset"), help: ArgumentHelp("Remove a field; may be repeated.", valueName: "path"))
+    var removals: [String] = []
+
+    /// Removals come first, so that both together replace a list.
+    func edits() throws -> [FieldEdit] {
+        try removals.map(FieldEdit.init(unsetting:)) + assignments.map(FieldEdit.init(setting:))
+    }
+}
+
+struct EditClusterCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cluster",
+        abstract: "Edit a cluster's spec; with --set or --unset, without an editor."
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @OptionGroup var fields: FieldOptions
+
+    func run(in context: CommandContext) async throws {
+        try await SpecChange(in: nameOption.resolve(clusterName, in: context), state, context).run(fields.edits())
+    }
+}
+
+struct EditInstanceGroupCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "instancegroup",
+        abstract: "Edit an instance group's spec; with --set or --unset, without an editor.",
+        aliases: ["ig", "instancegroups"]
+    )
+
+    @Argument(help: "The name of the instance group.")
+    var group: String
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @OptionGroup var fields: FieldOptions
+
+    func run(in context: CommandContext) async throws {
+        try await SpecChange(of: group, in: nameOption.resolve(nil, in: context), state, context).run(fields.edits())
+    }
+}

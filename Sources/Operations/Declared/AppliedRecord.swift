@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Foundation
+import StateStore
+
+/// How one object looked in the file that each author last applied; see <doc:0001-three-way-merge>.
+struct AppliedRecord {
+    private struct Entry: Codable {
+        let author: String
+        let document: JSONValue
+    }
+
+    /// A store authenticates only JSON objects.
+    private struct Content: Codable {
+        /// Newest first.
+        var files: [Entry] = []
+    }
+
+    let key: StoreKey
+    private let stored: StoredObject?
+    /// `nil` if the object is damaged or forged.
+    private let content: Content?
+
+    /// CI jobs tend to have a new host name each time.
+    private static let authorLimit = 16
+
+    init(of spec: StoreKey, in store: any StateStore) async throws {
+        let key = try ClusterLayout(clusterName: spec.parts[0]).applied(to: spec)
+        let stored = try await store.read(key)
+        self.key = key
+        self.stored = stored
+        content = if let stored { try? JSONDecoder().decode(Content.self, from: Data(stored.bytes)) } else { Content() }
+    }
+
+    var isDamaged: Bool { content == nil }
+    private var files: [Entry] { content?.files ?? [] }
+
+    func hasFile(by author: String) -> Bool { files.contains { $0.author == author } }
+
+    /// What the author last applied, or else what anybody did.
+    func base(for author: String) -> JSONValue? { (files.first { $0.author == author } ?? files.first)?.document }
+
+    /// Notes what an author applies; `nil` forgets the author.
+    func change(to document: JSONValue?, by author: String) throws -> ObjectChanges.Change {
+        let own = document.map { [Entry(author: author, document: $0)] } ?? []
+        var next = Content(files: Array((own + files.filter { $0.author != author }).prefix(Self.authorLimit)))
+        while next.files.count > 1, try encodeForStore(next).count > StoredObject.sizeLimit / 2 {
+            next.files.removeLast()
+        }
+        return ObjectChanges.Change(
+            key: key,
+            before: stored,
+            after: next.files.isEmpty ? nil : try encodeForStore(next)
+        )
+    }
+}
+
+extension ClusterRepository {
+    /// Lets whoever has deleted instance groups declare them again; the files of other authors are refused.
+    package func forgetApplied(groups: [String], of cluster: String, by author: String) async throws {
+        for group in groups {
+            let record = try await AppliedRecord(
+                of: ClusterLayout(clusterName: cluster).instanceGroup(group),
+                in: store
+            )
+            try await ObjectChanges([record.change(to: nil, by: author)]).apply(in: store)
+        }
+    }
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+import Core
+import StateStore
+
+/// New specs, merged with what others have changed in the meantime; see <doc:0001-three-way-merge>.
+package struct Replacement {
+    /// Which changes of others a file overwrites.
+    package enum Force {
+        case nothing
+        /// Those in fields that the file changes too.
+        case conflicts
+        /// All of them; the cluster need not exist.
+        case everything
+    }
+
+    /// What happens to one object.
+    package struct Outcome {
+        package enum Action {
+            case create
+            case replace
+            case nothing
+        }
+
+        package let reference: String
+        package let action: Action
+        /// The difference between the current spec and the new one.
+        package let difference: [String]
+        /// The fields in which the new spec differs from the author's version, one line each.
+        package let kept: [String]
+    }
+
+    private let clusterName: String
+    private let repository: ClusterRepository
+    private var objects: [APIObject] = []
+    private var specs: [ObjectChanges.Change] = []
+    private var records: [ObjectChanges.Change] = []
+    package private(set) var outcomes: [Outcome] = []
+
+    /// The specs after the merge, which the caller has to check.
+    package var merged: Declaration { Declaration(clusterName: clusterName, objects: objects) }
+
+    /// Plans to apply files, which create missing groups and credentials.
+    ///
+    /// - Throws: ``CommandFailure`` with every conflict.
+    package init(
+        applying files: Declaration,
+        by author: String,
+        force: Force,
+        in repository: ClusterRepository
+    ) async throws {
+        clusterName = files.clusterName
+        self.repository = repository
+        let source = files.source ?? "FILE"
+        var conflicts: [String] = []
+        for object in files.all {
+            let key = try files.key(of: object)
+            let found = try await repository.store.read(key)
+            let record = try await AppliedRecord(of: key, in: repository.store)
+            if force != .everything {
+                if found == nil, case .cluster = object { throw files.missingCluster(in: repository.store) }
+                if record.isDamaged { throw unusable(record, remedy: "kopslite replace --force -f \(source)") }
+            }
+            if found == nil, record.hasFile(by: author) { conflicts.append("\(object.reference): they deleted it") }
+            let base = force == .everything ? nil : record.base(for: author)
+            conflicts += try add(object, from: base, over: found, at: key)
+            records.append(try record.change(to: object.document, by: author))
+        }
+        guard conflicts.isEmpty || force != .nothing else {
+            throw refusal(
+                of: conflicts,
+                since: "the file was last applied",
+                remedy: "to keep theirs, change the file; to overwrite only these: kopslite replace --force-conflicts"
+                    + " -f \(source)"
+            )
+        }
+        if outcomes.contains(where: { !$0.kept.isEmpty }) { try await refuseOldCopies() }
+    }
+
+    /// Plans to write an object that was read from the store and changed.
+    ///
+    /// - Throws: ``CommandFailure`` with every conflict.
+    package init(changing original: APIObject, to changed: APIObject, in repository: ClusterRepository) async throws {
+        clusterName = original.clusterName ?? ""
+        self.repository = repository
+        try changed.refuse(unlessNamedLike: original)
+        let declaration = Declaration(clusterName: clusterName, objects: [changed])
+        let key = try declaration.key(of: changed)
+        guard let found = try await repository.store.read(key) else {
+            throw CommandFailure("somebody else has deleted \(original.reference); nothing was written")
+        }
+        let conflicts = try add(declaration.all[0], from: original.document, over: found, at: key)
+        guard conflicts.isEmpty else {
+            throw refusal(of: conflicts, since: "it was read", remedy: "use their values, or start again")
+        }
+        try await refuseOldCopies()
+    }
+
+    /// Writes all objects or none, and only over the versions that were merged.
+    ///
+    /// Records come last: one that is behind causes a conflict at worst, but one that is ahead would drop the change.
+    package func apply() async throws { try await ObjectChanges(specs + records).apply(in: repository.store) }
+
+    /// Adds an object, and returns its conflicts; without a base, or over a damaged spec, it is taken as it is.
+    private mutating func add(
+        _ object: APIObject,
+        from base: JSONValue?,
+        over found: StoredObject?,
+        at key: StoreKey
+    ) throws -> [String] {
+        let ours = object.document
+        let theirs = found.flatMap { try? APIObject(document: JSONValue(parsing: $0.bytes)).document }
+        let merge = ThreeWayMerge(base: base ?? theirs ?? ours, ours: ours, theirs: theirs ?? ours)
+        let result = try APIObject(document: merge.merged)
+        let bytes = try result.document.encoded()
+        objects.append(result)
+        specs.append(ObjectChanges.Change(key: key, before: found, after: bytes))
+        outcomes.append(
+            Outcome(
+                reference: object.reference,
+                action: found == nil ? .create : found?.bytes == bytes ? .nothing : .replace,
+                difference: FieldChange.between(theirs ?? result.document, and: result.document).flatMap(\.lines),
+                kept: FieldChange.between(ours, and: result.document).map {
+                    "\($0.path): theirs is \(FieldChange.text($0.new)), yours is \(FieldChange.text($0.old))"
+                }
+            )
+        )
+        return merge.conflicts.map { "\(object.reference): \($0.line)" }
+    }
+
+    /// Writing what was taken from an old copy of a spec would make it pass for new.
+    private func refuseOldCopies() async throws {
+        var read: [String: StoredObject] = [:]
+        for spec in specs { read[spec.key.parts.dropFirst().joined(separator: "/")] = spec.before }
+        let check = ReplayCheck(UpdateCommands(clusterName: clusterName), specs: read, in: repository)
+        if let failure = try await check.failure() { throw failure }
+    }
+
+    private func refusal(of conflicts: [String], since: String, remedy: String) -> CommandFailure {
+        CommandFailure(
+            reasons: ["your changes conflict with others that were made since \(since); nothing was written"],
+            details: conflicts.map { "  \($0)" } + [remedy]
+        )
+    }
+
+    private func unusable(_ record: AppliedRecord, remedy: String) -> CommandFailure {
+        CommandFailure(
+            "\(repository.store.url)/\(record.key) is damaged or forged, so others' changes cannot be told from yours",
+            remedy: "check who can write to the store; to overwrite the specs with the file: \(remedy)"
+        )
+    }
+}
+
+extension APIObject {
+    /// Throws if a change has made this another object.
+    package func refuse(unlessNamedLike original: APIObject) throws {
+        guard reference != original.reference || clusterName != original.clusterName else { return }
+        throw CommandFailure(
+            "the kind, name and cluster of \(original.reference) cannot be changed",
+            remedy: "leave them as they were"
+        )
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+
+/// Combines two versions of a document that were made from the same base.
+///
+/// Maps and lists of named maps are merged part by part; any other list is one value.
+struct ThreeWayMerge {
+    /// A field that both sides have changed, in different ways.
+    struct Conflict: Equatable {
+        let path: SpecPath
+        let base: JSONValue?
+        let ours: JSONValue?
+        let theirs: JSONValue?
+
+        var line: String {
+            "\(path): was \(FieldChange.text(base)), theirs is \(FieldChange.text(theirs)), yours is"
+                + " \(FieldChange.text(ours))"
+        }
+    }
+
+    /// The changes of both sides; ours where they conflict.
+    private(set) var merged = JSONValue.null
+    private(set) var conflicts: [Conflict] = []
+
+    init(base: JSONValue, ours: JSONValue, theirs: JSONValue) {
+        merged = merge(base, ours, theirs, at: SpecPath()) ?? ours
+    }
+
+    private mutating func merge(
+        _ base: JSONValue?,
+        _ ours: JSONValue?,
+        _ theirs: JSONValue?,
+        at path: SpecPath
+    ) -> JSONValue? {
+        if ours == theirs || theirs == base { return ours }
+        if ours == base { return theirs }
+        let original = NamedParts(base)
+        guard let mine = NamedParts(ours), let other = NamedParts(theirs), mine.isList == other.isList,
+            base == nil || original?.isList == mine.isList
+        else {
+            conflicts.append(Conflict(path: path, base: base, ours: ours, theirs: theirs))
+            return ours
+        }
+        var parts: [(String, JSONValue)] = []
+        for name in mine.names(with: other) {
+            let place = mine.path(of: name, below: path) ?? other.path(of: name, below: path) ?? path
+            if let part = merge(original?[name], mine[name], other[name], at: place) { parts.append((name, part)) }
+        }
+        return mine.joining(parts)
+    }
+}
