@@ -8,11 +8,11 @@ import StateStore
 struct ToolboxCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "toolbox",
-        abstract: "Work with single machines and their access to the state store.",
+        abstract: "Work with single machines and their access to the state store, or dump a cluster.",
         subcommands: [
             ToolboxStop.self, ToolboxStart.self, ToolboxExec.self, ToolboxConsole.self, ToolboxPolicy.self,
             ToolboxReaderKey.self, ToolboxMachineKey.self, ToolboxBootConfig.self, ToolboxMoveKeyring.self,
-            ToolboxEnroll.self,
+            ToolboxEnroll.self, ToolboxDump.self,
         ]
     )
 }

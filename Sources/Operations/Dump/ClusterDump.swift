@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import Foundation
+import StateStore
+
+/// Everything that helps to find out what is wrong with a cluster, without its secrets.
+package struct ClusterDump {
+    private let name: String
+    private let repository: ClusterRepository
+    private let world: any World
+    private var layout: ClusterLayout { ClusterLayout(clusterName: name) }
+
+    package init(of name: String, in repository: ClusterRepository, world: any World) {
+        self.name = name
+        self.repository = repository
+        self.world = world
+    }
+
+    /// The name of the archive's directory, such as `demo.example.com-20231114T221320Z`.
+    package var title: String { "\(name)-\(world.now.formatted(.iso8601).filter { !"-:".contains($0) })" }
+
+    /// Gathers a tar archive, changing nothing; `skipsMachines` leaves out consoles, logs and the machines' own plans.
+    ///
+    /// - Returns: The archive, and what is missing from it.
+    package func take(skipsMachines: Bool) async throws -> (archive: [UInt8], omissions: [String]) {
+        let keys = try await repository.store.list(layout.root())
+        if keys.isEmpty { _ = try await repository.existing(name) }
+        var redactor = try Redactor()
+        var files = DumpFiles()
+        await files.gather("the secrets to look for, so that logs are redacted by patterns alone") { _ in
+            try await teach(&redactor)
+        }
+        files.add(lines: keys.map(\.description), as: "store.txt")
+        await files.gather("specs and reports") { try await addObjects(among: keys, to: &$0) }
+        await files.gather("the current generation") { try await addGeneration(to: &$0) }
+        await files.gather("the plan") { try await addPlan(to: &$0) }
+        await files.gather("the validation") { try await addValidation(to: &$0) }
+        await files.gather("the nodes") { files in
+            let api = try await world.kubeAPI(of: repository.resolved(name), in: repository)
+            files.contents["nodes.json"] = try await api.get("/api/v1/nodes").encoded()
+        }
+        await files.gather("the cloud") { try await addCloud(to: &$0, skipsMachines: skipsMachines) }
+        let missing = files.omissions.map { "missing: \($0)" }
+        files.add(lines: ["release: \(Release.version)", "store: \(repository.store.url)"] + missing, as: "dump.txt")
+        let archive = try files.archive(named: title, modified: world.now, redactor)
+        return (archive, files.omissions.map { redactor.redacted(text: $0) })
+    }
+
+    /// Opens what it can, and throws the last failure.
+    private func teach(_ redactor: inout Redactor) async throws {
+        for (variable, value) in world.environment where variable.contains(/SECRET|TOKEN|PASSWORD/) {
+            redactor.learn(Array(value.utf8))
+        }
+        let key = try await repository.keyringPlace(of: name).existing().key(of: .admin)
+        let secrets = SecretStore(store: repository.store, layout: layout)
+        var failure: (any Error)?
+        for reader in [SecretReader.controlPlane, .node] {
+            for secret in try await secrets.names(for: reader) {
+                do {
+                    let bytes = try await secrets.read(secret, of: reader, with: key)?.bytes ?? []
+                    // The names and certificates in a keyset are not secret.
+                    let isKeyset = !secret.hasPrefix(SecretStore.fileName(""))
+                    if isKeyset {
+                        redactor.learn(fieldsOf: try JSONValue(parsing: bytes))
+                    } else {
+                        redactor.learn(bytes)
+                    }
+                } catch {
+                    failure = error
+                }
+            }
+        }
+        if let failure { throw failure }
+    }
+
+    /// Where an object of the store goes; `nil` for keys, join tickets, backups and whatever else is not listed.
+    private func path(of key: StoreKey) -> String? {
+        let parts = key.parts.dropFirst()
+        switch parts.first {
+        case "status": return (["machines"] + parts.dropFirst()).joined(separator: "/")
+        case "spec", "discovery": return parts.joined(separator: "/")
+        case "etcd" where !parts.contains("backups"): return parts.joined(separator: "/")
+        default: return nil
+        }
+    }
+
+    private func addObjects(among keys: [StoreKey], to files: inout DumpFiles) async throws {
+        for (key, object) in try await repository.store.read(keys.filter { path(of: $0) != nil }) {
+            guard let path = path(of: key) else { continue }
+            if object.isRejected {
+                // It may be the only word from a machine that was given the wrong key.
+                files.contents["unverified/\(path)"] = try await repository.authenticated.base.read(key)?.bytes
+            } else {
+                files.contents[path] = object.bytes
+            }
+        }
+    }
+
+    private func addGeneration(to files: inout DumpFiles) async throws {
+        let generation = try await repository.generations(of: name).current()
+        files.contents["generation/manifest.json"] = try encodeForStore(generation.manifest)
+        for (path, bytes) in try await generation.objects() { files.contents["generation/\(path)"] = bytes }
+    }
+
+    private func addPlan(to files: inout DumpFiles) async throws {
+        let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        files.add(lines: [try await ClusterUpdate(request, in: world).plan().text], as: "plan.txt")
+    }
+
+    private func addValidation(to files: inout DumpFiles) async throws {
+        let report = try await ValidationReport.validating(repository.resolved(name), in: repository, world: world)
+        let parts = [("problem", report.problems), ("warning", report.warnings), ("leftover", report.leftovers)]
+        let lines = parts.flatMap { title, problems in problems.map { "\(title): \($0.kind) \($0.name): \($0.message)" }
+        }
+        files.add(lines: [report.isValid ? "ready" : "not ready"] + lines, as: "validation.txt")
+    }
+
+    private func addCloud(to files: inout DumpFiles, skipsMachines: Bool) async throws {
+        let cloud = try await world.cloud(named: repository.cloudName(of: name), for: repository)
+        let inventory = try await cloud.inventory(of: name)
+        let machines = inventory.machines.map { machine -> JSONValue in
+            [
+                "name": .string(machine.name), "instanceGroup": .string(machine.instanceGroup),
+                "role": .string(machine.role.rawValue), "zone": .string(machine.zone),
+                "address": .string(machine.address), "state": .string(machine.state),
+                "launched": machine.launched.map { .string($0.formatted(.iso8601)) } ?? .null,
+            ]
+        }
+        let document: JSONValue = [
+            "cloud": .string(cloud.name), "machines": .array(machines),
+            "volumes": .array(inventory.volumes.map(JSONValue.string)),
+            "networks": .array(inventory.networks.map(JSONValue.string)),
+        ]
+        files.contents["cloud.json"] = try document.encoded()
+        guard !skipsMachines, let control = cloud as? any MachineControl else { return }
+        files.add(await MachineLogs(cloud: control, cluster: name).files(of: inventory.machines.map(\.name)))
+    }
+}
