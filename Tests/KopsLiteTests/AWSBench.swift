@@ -148,7 +148,7 @@ struct AWSBench: World {
     func edit(_ what: String, _ old: String, _ new: String) async throws -> Bench.Result {
         let shown = try await succeed("get \(what) -o yaml")
         try #require(shown.contains(old), "\(shown)")
-        return await run("replace -f edited.yaml", input: shown.replacing(old, with: new))
+        return await run("replace --force -f edited.yaml", input: shown.replacing(old, with: new))
     }
 
     /// What moto has, by its own account.

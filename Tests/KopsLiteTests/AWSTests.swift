@@ -30,6 +30,7 @@ struct AWSTests {
                 return output
             }
             try await bench.succeed(Self.create)
+            try await bench.succeed("set cluster spec.cloudLabels.team=a")
             try await refusals(bench)
             try await templates(bench)
             var plans = try await bench.succeed("update cluster")
@@ -45,6 +46,12 @@ struct AWSTests {
             let stable = plans.replacing(/\d+ bytes, SHA-256 \w+/, with: "…").replacing(/key \w{16}/, with: "key …")
             try expectGolden(stable, "aws-plans.txt")
 
+            try await bench.succeed("create keypair node-reader --force")
+            try await bench.succeed("create ig more --edit=false")
+            #expect(try await bench.succeed("update cluster --yes").contains("modify secret keys.demo.example.com"))
+            #expect(try await bench.succeed("get instances").matches(of: /running/).count == 5)
+            try await bench.succeed("delete instancegroup more --yes")
+            #expect(try await bench.left().count == Self.resourceCount)
             #expect(await bench.run("update cluster --target terraform").notes.contains("managed by the target direct"))
             try #require(await bench.edit("cluster", "172.20.0.0/16", "172.20.0.0/17").code == 0)
             #expect(await bench.run("update cluster --yes").notes.contains("spec.networkCIDR"))
@@ -54,12 +61,11 @@ struct AWSTests {
     }
 
     private static let changes = [
-        ("ig nodes", "maxSize: 2", "maxSize: 5"),
         (
             "ig nodes", "role: Node",
-            "role: Node\n  machineType: m5.large\n  rootVolumeSize: 50\n  cloudLabels: {team: a}"
+            "role: Node\n  machineType: m5.large\n  rootVolumeSize: 50"
         ),
-        ("ig nodes", "team: a", "owner: b"),
+        ("ig nodes", "maxSize: 2", "maxSize: 5"), ("cluster", "team: a", "owner: b"),
         ("cluster", "- 0.0.0.0/0", "- 192.0.2.0/24\n  sshAccess: [192.0.2.7/32]"),
         ("cluster", "      name: c\n", "      name: c\n      volumeSize: 30\n"),
     ]

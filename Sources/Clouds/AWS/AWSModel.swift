@@ -103,7 +103,14 @@ struct AWSModel {
                 "Resource": ["arn:aws:secretsmanager:\(region):*:secret:\(names.keys)-??????"],
             ],
         ]
-        policy["Statement"] = .array((policy["Statement"]?.array ?? []) + statements)
+        // S3 admits that an object is missing only to those who may list, and a read has no prefix to check.
+        let store = (policy["Statement"]?.array ?? []).map { statement -> JSONValue in
+            guard let prefixes = statement["Condition"]?["StringLike"] else { return statement }
+            var statement = statement
+            statement["Condition"] = ["StringLikeIfExists": prefixes]
+            return statement
+        }
+        policy["Statement"] = .array(store + statements)
         return policy
     }
 

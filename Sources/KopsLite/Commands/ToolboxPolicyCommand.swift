@@ -40,13 +40,16 @@ struct ToolboxPolicy: ContextCommand {
         guard machine == nil || known?.role == role || isNewHost else {
             throw CommandFailure("there is no machine \(machine ?? "") with role \(role.rawValue) in \(cluster.name)")
         }
-        let access = StoreAccess(
+        var access = StoreAccess(
             of: role,
             in: ClusterLayout(clusterName: cluster.name),
             group: known?.group,
             instance: machine,
             isMetal: cluster.isMetal
         )
+        if cluster.cluster.isAWS {
+            access = StoreAccess(ofAutoscaled: role, in: ClusterLayout(clusterName: cluster.name))
+        }
         guard format != .table else {
             let rows = access.rules.map { rule in
                 [

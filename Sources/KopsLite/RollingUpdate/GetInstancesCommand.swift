@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import CloudObjects
+import Clouds
 import ClusterAPI
 import Operations
 
@@ -26,8 +27,24 @@ struct GetInstances: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let name = try nameOption.resolve(clusterName, in: context)
-        let plan = try await RollingUpdate(of: name, in: state.repository(in: context), context.world).plan()
-        let rows = plan.groups.flatMap(\.machines).sorted { $0.name < $1.name }.map { machine in
+        let repository = try state.repository(in: context)
+        let isAWS = try await repository.existing(name).isAWS
+        let rows =
+            try await isAWS ? launched(name, repository, context.world) : planned(name, repository, context.world)
+        guard output == .table else { return try ObjectPrinter(console: context.console).value(rows, format: output) }
+        let columns = ["ID", "STATUS", "ROLES", "STATE", "INTERNAL-IP", "INSTANCE-GROUP", "GENERATION", "COST"]
+        let cells = rows.map {
+            [
+                $0.id, $0.status, $0.roles, $0.state, $0.internalIP, $0.instanceGroup,
+                $0.generation.map(String.init) ?? "-", $0.cost,
+            ]
+        }
+        context.console.output(Table(columns, rows: cells).text)
+    }
+
+    private func planned(_ name: String, _ repository: ClusterRepository, _ world: any World) async throws -> [Row] {
+        let plan = try await RollingUpdate(of: name, in: repository, world).plan()
+        return plan.groups.flatMap(\.machines).sorted { $0.name < $1.name }.map { machine in
             Row(
                 id: machine.name,
                 status: machine.needsUpdate ? "NeedsUpdate" : "UpToDate",
@@ -39,14 +56,22 @@ struct GetInstances: ContextCommand {
                 cost: "\(machine.cost)"
             )
         }
-        guard output == .table else { return try ObjectPrinter(console: context.console).value(rows, format: output) }
-        let columns = ["ID", "STATUS", "ROLES", "STATE", "INTERNAL-IP", "INSTANCE-GROUP", "GENERATION", "COST"]
-        let cells = rows.map {
-            [
-                $0.id, $0.status, $0.roles, $0.state, $0.internalIP, $0.instanceGroup,
-                $0.generation.map(String.init) ?? "-", $0.cost,
-            ]
+    }
+
+    /// AWS has no rolling updates, whose plan tells what is up to date.
+    private func launched(_ name: String, _ repository: ClusterRepository, _ world: any World) async throws -> [Row] {
+        let board = try await StatusBoard.read(of: name, in: repository.store)
+        return try await world.aws(for: repository).machines(of: name).map { machine in
+            Row(
+                id: machine.name,
+                status: "Unknown",
+                roles: machine.role.rawValue,
+                state: machine.state,
+                internalIP: machine.address,
+                instanceGroup: machine.instanceGroup,
+                generation: board.report(of: "nodeup", on: machine.name)?.generation,
+                cost: "-"
+            )
         }
-        context.console.output(Table(columns, rows: cells).text)
     }
 }
