@@ -15,4 +15,6 @@ package enum CanaryAnnotation {
     package static let name = "kopslite.io/kubelet-settings"
     /// The failure code of a machine that waits for such a node.
     package static let code = "waits-for-canary"
+    /// The failure code of a machine whose kubelet does not work with them.
+    package static let failureCode = "kubelet-unhealthy"
 }

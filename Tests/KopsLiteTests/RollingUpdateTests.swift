@@ -192,6 +192,37 @@ import Testing
         try await world.expectTidy(workers: 4)
     }
 
+    @Test("a group that shrinks does not use its old machines as extra ones")
+    func shrinkingWithSurge() async throws {
+        var world = try await FleetWorld(workers: 3, rollingUpdate: "maxSurge: 1")
+        try await world.bench.edit("ig nodes", "Size: 3", "Size: 2")
+        try await world.declare("containerRuntime: containerd")
+        _ = await world.run("\(Self.reconcile) --yes --validation-timeout 20s")
+        #expect(await world.fleet.machines.values.allSatisfy { $0.config?.containerRuntime == .containerd })
+        try await world.expectTidy(workers: 2)
+    }
+
+    @Test("an old record does not get a running machine deleted, and an abort does not rely on a dead holder")
+    func oldRecord() async throws {
+        let world = try await FleetWorld(workers: 2)
+        let dead = try await RolloutLease(of: Fleet.cluster, in: world.bench.repository, world) { _ in }
+        try await dead.change { $0.turns["nodes-1"] = .init(step: .deleting) }
+        #expect(try await world.succeed("\(Self.roll) --abort --yes").hasSuffix("Rolling update aborted.\n"))
+        #expect(await world.fleet.log.isEmpty)
+        try await world.expectTidy(workers: 2)
+    }
+
+    @Test("a control plane that is down is replaced first, and a forgotten cordon is lifted")
+    func brokenFirst() async throws {
+        let world = try await FleetWorld(workers: 2)
+        await world.fleet.stop(machine: Self.controlPlanes[2], of: Fleet.cluster)
+        try await world.succeed("\(Self.roll) --yes --force --instance-group-roles master")
+        #expect(await world.fleet.log.first == "delete \(Self.controlPlanes[2])")
+        try await NodeDrain(api: world.fleet).cordon("nodes-2")
+        try await world.succeed("\(Self.roll) --yes")
+        try await world.expectTidy(workers: 2)
+    }
+
     @Test("bad input is refused by name")
     func badInput() async throws {
         var world = try await FleetWorld(workers: 2)

@@ -1,17 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-import Foundation
+import Operations
+import Subprocess
+import SystemPackage
 
 /// The operator's own programs, which share the terminal with this one.
 enum Program {
-    /// Runs a program from the `PATH` without a shell, and returns its exit status.
+    /// Runs a program without a shell, and returns its exit status; 128 plus the signal's number if one has ended it.
     static func run(_ arguments: [String], _ variables: [String: String]) async throws -> Int32 {
-        let process = Process()
-        process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-        process.arguments = ["--"] + arguments
-        process.environment = ProcessInfo.processInfo.environment.merging(variables) { $1 }
-        return try await withCheckedThrowingContinuation { continuation in
-            process.terminationHandler = { continuation.resume(returning: $0.terminationStatus) }
-            do { try process.run() } catch { continuation.resume(throwing: error) }
+        let additions = variables.reduce(into: [Environment.Key: String?]()) {
+            $0[Environment.Key(stringLiteral: $1.key)] = $1.value
+        }
+        let status: TerminationStatus
+        do {
+            status = try await Subprocess.run(
+                arguments[0].contains("/") ? .path(.init(arguments[0])) : .name(arguments[0]),
+                arguments: Arguments(Array(arguments.dropFirst())),
+                environment: .inherit.updating(additions),
+                input: .currentStandardInput,
+                output: .currentStandardOutput,
+                error: .currentStandardError
+            ).terminationStatus
+        } catch {
+            throw CommandFailure("cannot run \(arguments[0]): \(error)")
+        }
+        switch status {
+        case .exited(let code): return code
+        case .signaled(let signal): return 128 + signal
         }
     }
 }

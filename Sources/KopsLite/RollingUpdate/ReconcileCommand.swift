@@ -46,6 +46,10 @@ struct ReconcileClusterCommand: ContextCommand {
         let outcome = try await reconciliation.apply(observer: rollout.observer(of: name, in: context)) {
             console.line($0)
         }
-        console.line(outcome == .completed ? "Your cluster \(name) is up to date and ready" : outcome.text(for: name))
+        console.line(
+            outcome == .completed
+                ? "Your cluster \(name) is up to date and ready"
+                : outcome.text(for: name, options: reconciliation.options)
+        )
     }
 }

@@ -25,10 +25,10 @@ extension RolloutPlan {
 }
 
 extension RollingUpdate.Outcome {
-    func text(for cluster: String) -> String {
+    func text(for cluster: String, options: RolloutOptions) -> String {
         switch self {
         case .completed: "Rolling update completed for cluster \"\(cluster)\"!"
-        case .paused: "Rolling update paused; to resume: kopslite rolling-update cluster \(cluster) --yes"
+        case .paused: "Rolling update paused; to resume: \(options.command(for: cluster))"
         case .aborted: "Rolling update aborted."
         }
     }

@@ -93,7 +93,8 @@ struct KubeletCanary: Sendable {
             .waiting,
             code: CanaryAnnotation.code,
             message,
-            hint: "it looks again every minute; see kopslite validate cluster \(boot.clusterName)"
+            hint: "it looks again every minute; to go ahead regardless: kopslite toolbox exec \(boot.instance) --name"
+                + " \(boot.clusterName) -- nodeup apply"
         )
     }
 }

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import HTTP
+import NodeBuilders
 import NodeOS
 
 /// Waits until kubelet works, which systemd cannot tell: it starts one that exits at once again and again.
@@ -32,7 +33,7 @@ struct KubeletHealth: Sendable {
         }
         throw Failure(
             .transient,
-            code: "kubelet-unhealthy",
+            code: CanaryAnnotation.failureCode,
             "kubelet on \(boot.instance) "
                 + (starts.count < Self.starts ? "does not pass its health check" : "exits as soon as it starts"),
             hint: "see why: kopslite toolbox exec \(boot.instance) --name \(boot.clusterName) -- journalctl -u kubelet;"

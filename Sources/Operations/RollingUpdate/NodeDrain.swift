@@ -10,6 +10,10 @@ struct NodeDrain {
 
     let api: any KubeReading
 
+    static func isCordonedForUpdate(_ node: JSONValue) -> Bool {
+        node["metadata"]?["annotations"]?.object?.keys.contains(annotation) == true
+    }
+
     /// A Node; `nil` if there is none.
     func node(_ name: String) async throws -> JSONValue? {
         let node = try await api.get(Self.path(name))

@@ -8,7 +8,7 @@ public struct Reconciliation {
     /// What they cost the machines.
     public let rollout: RolloutPlan
     private let update: ClusterUpdate
-    private var options: RolloutOptions
+    package private(set) var options: RolloutOptions
 
     /// Plans, without changing anything.
     public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws

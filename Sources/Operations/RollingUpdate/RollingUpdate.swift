@@ -7,7 +7,7 @@ import StateStore
 
 /// Brings a cluster's machines to its published generation: control planes first and one at a time, then the workers.
 ///
-/// See <doc:0001-rolling-updates>.
+/// See <doc:0003-rolling-updates>.
 public struct RollingUpdate: Sendable {
     /// How a run has ended without an error.
     public enum Outcome: Sendable {
@@ -72,7 +72,15 @@ public struct RollingUpdate: Sendable {
     ///
     /// - Returns: Who has been asked to do that; `nil` if nobody was running the update, and it has been done.
     public func abort(observer: any RolloutObserver) async throws -> String? {
-        if let holder = try await repository.request(.abort, of: cluster.name, now: world.now) { return holder }
+        if let holder = try await repository.request(.abort, of: cluster.name, now: world.now) {
+            do {
+                // The holder may have just died.
+                let left = try await RolloutLease.vacant(cluster.name, in: repository, world, note: observer.progress)
+                if left == nil { return nil }
+            } catch is CommandFailure {
+                return holder
+            }
+        }
         _ = try await run(.abort, observer)
         return nil
     }
@@ -102,13 +110,15 @@ public struct RollingUpdate: Sendable {
         } catch {
             let lines = CommandFailure.lines(of: error)
             try? await lease.release(because: "it stopped: \(lines.first ?? "")")
-            throw CommandFailure(
-                reasons: Array(lines.prefix(1)),
-                details: lines.dropFirst() + [
-                    "to resume: kopslite rolling-update cluster \(cluster.name) --yes",
-                    "to give up: kopslite rolling-update cluster \(cluster.name) --abort --yes",
+            let command = "kopslite rolling-update cluster \(cluster.name)"
+            var advice = ["to resume: \(options.command(for: cluster.name))", "to give up: \(command) --abort --yes"]
+            if (error as? RolloutWatch.Timeout)?.isUnanswered == true {
+                advice = [
+                    advice[0],
+                    "to repair the control plane without draining: \(command) --cloudonly --instance-group-roles control-plane --yes",
                 ]
-            )
+            }
+            throw CommandFailure(reasons: Array(lines.prefix(1)), details: lines.dropFirst() + advice)
         }
     }
 

@@ -19,6 +19,8 @@ extension Rollout {
             }
         }
         for machine in batch where machine.cost >= .restart { try await observer.willUpdate(machine) }
+        // A hook may have outlasted the lease.
+        try await lease.change { _ in }
         try await drain(batch.filter { $0.cost >= .drain }.map(\.name))
         try await replace(batch.filter { $0.cost == .replace }.map(\.name))
         let kept = batch.filter { $0.cost < .replace }
@@ -46,8 +48,7 @@ extension Rollout {
                 for machine in machines { reasons.append(try await drain.evict(from: machine)) }
                 return reasons.compactMap(\.self).first
             }
-        } catch let timeout as RolloutWatch.Timeout {
-            // A drain that fails because Kubernetes is down would fail here again.
+        } catch let timeout as RolloutWatch.Timeout where !timeout.isUnanswered {
             for machine in machines { try? await watch.drain().uncordon(machine) }
             throw CommandFailure(
                 "\(timeout)",

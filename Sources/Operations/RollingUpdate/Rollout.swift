@@ -23,11 +23,13 @@ final class Rollout {
     }
 
     func run() async throws -> RollingUpdate.Outcome {
+        try await reconsiderDeletions()
         try await finishReplacing()
         if lease.record.request == nil {
             let plan = try await update.plan()
             let machines = plan.groups.flatMap(\.machines)
             watch.doomed = Set(machines.filter { $0.cost == .replace }.map(\.name))
+                .union(plan.groups.flatMap { $0.surplus + $0.outdatedExtras })
             try await lease.change { record in
                 record.isForced = record.isForced || update.options.isForced
                 record.forced = Set(record.forced + machines.filter(\.isForced).map(\.name)).sorted()
@@ -42,9 +44,27 @@ final class Rollout {
         return isAborted ? .aborted : .completed
     }
 
+    /// A machine that an earlier run was about to delete may have gone back into service since, so it starts over.
+    private func reconsiderDeletions() async throws {
+        let running = try await launcher.machines().filter { $0.state == "running" }.map(\.name)
+        let spared = lease.record.machines(at: .deleting).filter(running.contains)
+        guard !spared.isEmpty else { return }
+        try await lease.change { record in
+            record.forced = Set(record.forced + spared).sorted()
+            for machine in spared {
+                record.turns[machine]?.step = .started
+                record.turns[machine]?.formerBoot = nil
+            }
+        }
+    }
+
     private func roll(_ group: RolloutPlan.Group) async throws {
         // Until one machine has shown that the generation works, only one at a time is exposed to it.
-        var isProven = group.machines.contains { $0.isHealthy && ($0.isForced || $0.cost == .nothing) }
+        var isProven = group.machines.contains {
+            $0.isHealthy && ($0.generation == watch.generation && $0.isForced || $0.cost == .nothing)
+        }
+        try await retire(group.outdatedExtras)
+        watch.doomed.subtract(group.outdatedExtras)
         let added = try await group.missing + grow(group)
         for batch in added.batches(of: added.count, startingWithOne: !isProven) {
             try await launch(batch)

@@ -21,6 +21,15 @@ public struct RolloutOptions: Sendable {
     /// Creates the options for updating whatever needs it.
     public init() {}
 
+    /// The command that updates the same machines in the same way.
+    package func command(for cluster: String) -> String {
+        if resizes { return "kopslite reconcile cluster \(cluster) --yes" }
+        let filters = ["--instance-group": groups, "--instance-group-roles": roles.map(\.rawValue)]
+            .filter { !$1.isEmpty }.map { "\($0) \($1.joined(separator: ","))" }.sorted()
+        return (["kopslite rolling-update cluster \(cluster) --yes"] + filters + (isCloudOnly ? ["--cloudonly"] : []))
+            .joined(separator: " ")
+    }
+
     /// The groups to update, control planes first.
     ///
     /// - Throws: ``CommandFailure`` if a named group does not exist.

@@ -41,6 +41,8 @@ public struct RolloutPlan: Sendable {
         public internal(set) var missing: [String] = []
         /// The workers to drain and delete.
         public internal(set) var surplus: [String] = []
+        /// Machines that have the name of an extra machine, but are too old to serve as one.
+        var outdatedExtras: [String] = []
         /// How many of the machines have a Node; `nil` if Kubernetes was not asked.
         public internal(set) var nodes: Int?
         /// How many extra machines run while others are drained.

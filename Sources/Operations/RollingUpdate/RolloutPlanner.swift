@@ -46,18 +46,26 @@ struct RolloutPlanner {
     }
 
     func plan() throws -> RolloutPlan {
-        RolloutPlan(
-            groups: try options.select(from: target.cluster).map(plan),
+        let groups = try options.select(from: target.cluster).map(plan)
+        // Each control plane is a group, and the others cannot be spared while one is out of service.
+        let isFirst = { (group: RolloutPlan.Group) in
+            group.spec.spec.role.role == .controlPlane && group.outdated.contains(where: isUrgent)
+        }
+        return RolloutPlan(
+            groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state
         )
+    }
+
+    /// What is out of service anyway comes first.
+    private func isUrgent(_ machine: RolloutPlan.Machine) -> Bool {
+        !machine.isHealthy || record?.turns[machine.name] != nil
     }
 
     private func plan(_ spec: InstanceGroup) -> RolloutPlan.Group {
         let declared = target.cluster.machines(of: spec).map(\.name)
         let existing = launched.filter { $0.instanceGroup == spec.metadata.name }
         let machines = declared.compactMap { name in existing.first { $0.name == name } }.map(plan)
-        // What is out of service anyway comes first.
-        let isUrgent = { (machine: RolloutPlan.Machine) in !machine.isHealthy || record?.turns[machine.name] != nil }
         var group = RolloutPlan.Group(
             spec: spec,
             machines: machines.filter(isUrgent) + machines.filter { !isUrgent($0) }
@@ -73,6 +81,12 @@ struct RolloutPlanner {
         let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(declared.count, roundingUp: false) ?? 0
         let canSurge = !target.cluster.isMetal && !options.isCloudOnly
         group.surge = canSurge ? min(surge, group.outdated.count { $0.cost >= .drain }) : 0
+        var grown = target.cluster
+        grown.surge[spec.metadata.name] = max(group.surge, record?.surge[spec.metadata.name] ?? 0)
+        let extras = grown.machines(of: spec).map(\.name).dropFirst(declared.count)
+        group.outdatedExtras = existing.filter {
+            extras.contains($0.name) && change(of: $0, board.report(of: "nodeup", on: $0.name)).cost >= .drain
+        }.map(\.name).sorted()
         group.width = max(1, group.surge + unavailable)
         return group
     }
@@ -98,12 +112,12 @@ struct RolloutPlanner {
         machine.isHealthy = found.state == "running" && report?.phase == .converged && isReady
         machine.needsUpdate =
             change.cost > .nothing || record?.turns[name] != nil || report?.phase != .converged
-            || report?.generation != target.generation
+            || report?.generation != target.generation || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
         return machine
     }
 
     private func change(of machine: CloudInventory.Machine, _ report: AgentStatus?) -> MachineChange {
-        if let change = MachineChange(launchedFrom: machine.template, instead: target.templates[machine.name] ?? [:]) {
+        if let change = MachineChange(launchedFrom: machine.template, instead: target.template(of: machine)) {
             return change
         }
         var change = MachineChange()

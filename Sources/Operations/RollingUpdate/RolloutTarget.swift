@@ -12,8 +12,7 @@ struct RolloutTarget: Sendable {
     let generation: Int
     /// By instance group.
     let configs: [String: NodeConfig]
-    /// What machines are launched from, by machine.
-    let templates: [String: [String: String]]
+    private let machines: [DesiredMachine]
 
     init(cluster: ResolvedCluster, generation: Int, objects: [String: [UInt8]], machines: [DesiredMachine]) throws {
         var cluster = cluster
@@ -25,6 +24,12 @@ struct RolloutTarget: Sendable {
                 try JSONDecoder().decode(NodeConfig.self, from: Data($0))
             }
         }
-        templates = machines.reduce(into: [:]) { $0[$1.name] = $1.template }
+        self.machines = machines
+    }
+
+    /// What a machine would be launched from now; for one that is not declared, what its group's have in common.
+    func template(of machine: CloudInventory.Machine) -> [String: String] {
+        if let declared = machines.first(where: { $0.name == machine.name }) { return declared.template }
+        return machines.first { $0.instanceGroup == machine.instanceGroup }?.template.filter { $0.key != "zone" } ?? [:]
     }
 }

@@ -24,9 +24,8 @@ extension RolloutWatch {
             )
         }
         try await refuseFailures()
-        // Nothing more is lost with machines that are out of service, and updating them may be the cure.
-        let serving = batch.filter { $0.cost >= .drain && $0.isHealthy && lease.record.turns[$0.name] == nil }
-        guard let first = serving.first else { return }
+        let drained = batch.filter { $0.cost >= .drain }
+        guard let first = drained.first else { return }
         try await untilQuorum(without: first.name)
         let others = cluster.machines.filter { machine in
             (machine.group == first.group || machine.role == .controlPlane)
@@ -34,6 +33,12 @@ extension RolloutWatch {
         }.map(\.name)
         try await until("the cluster did not become healthy enough to drain \(first.name)", within: limit) { drain in
             let nodes = try await drain.api.get("/api/v1/nodes")["items"]?.array ?? []
+            // Nothing more is lost with machines that are out of service, and updating them may be the cure.
+            let serving = nodes.filter {
+                $0.readyCondition?["status"]?.string == "True" && !NodeDrain.isCordonedForUpdate($0)
+            }
+            .compactMap { $0["metadata"]?["name"]?.string }
+            guard drained.contains(where: { serving.contains($0.name) }) else { return nil }
             let ready = nodes.filter { $0.readyCondition?["status"]?.string == "True" }
                 .compactMap { $0["metadata"]?["name"]?.string }
             if let name = others.first(where: { !ready.contains($0) }) { return "node \(name) is not ready" }

@@ -4,6 +4,7 @@ import ClusterAPI
 import Core
 import HTTP
 import KubeAPI
+import NodeBuilders
 import StateStore
 
 /// Waits on behalf of a rolling update, while it keeps the lease and looks out for reasons to stop.
@@ -11,12 +12,16 @@ final class RolloutWatch {
     /// What did not happen in time, and why.
     struct Timeout: Error, CustomStringConvertible {
         let description: String
+        /// Whether Kubernetes could not be asked.
+        let isUnanswered: Bool
     }
 
     /// How soon an event is noticed.
     private static let interval = Duration.milliseconds(500)
     /// How often the lease is renewed and the whole cluster is looked at.
     static let round = Duration.seconds(5)
+
+    private static let unanswered = "Kubernetes does not answer"
 
     let update: RollingUpdate
     let lease: RolloutLease
@@ -44,7 +49,10 @@ final class RolloutWatch {
         while let reason = try await check() {
             let now = elapsed()
             guard now - start < limit else {
-                throw Timeout(description: "\(failure) within \(limit.components.seconds) s: \(reason)")
+                throw Timeout(
+                    description: "\(failure) within \(limit.components.seconds) s: \(reason)",
+                    isUnanswered: reason.hasPrefix(Self.unanswered)
+                )
             }
             if now - lastRound >= Self.round {
                 lastRound = now
@@ -77,7 +85,7 @@ final class RolloutWatch {
             return try await check(drain())
         } catch let error where error is FetchError || error is KubeError || (error as? Failure)?.kind == .waiting {
             client = nil
-            return "Kubernetes does not answer (\(CommandFailure.lines(of: error).joined(separator: "; ")))"
+            return "\(Self.unanswered) (\(CommandFailure.lines(of: error).joined(separator: "; ")))"
         }
     }
 
@@ -106,13 +114,20 @@ final class RolloutWatch {
     }
 
     func refuseFailure(in report: AgentStatus) throws {
-        guard report.agent == "nodeup", report.phase == .failed, report.generation ?? generation == generation,
-            !doomed.contains(report.instance)
-        else { return }
+        guard report.agent == "nodeup", report.phase == .failed, report.generation ?? generation == generation else {
+            return
+        }
+        // A new machine would get the same kubelet settings.
+        guard !doomed.contains(report.instance) || report.failure?.code == CanaryAnnotation.failureCode else { return }
         let failure = report.failure ?? AgentFailure(code: "unknown", message: "it gave no reason")
         throw CommandFailure(
-            "\(report.instance) has failed to apply generation \(generation): [\(failure.code)] \(failure.message)",
-            remedy: failure.hint.isEmpty ? nil : failure.hint
+            reasons: [
+                "\(report.instance) has failed to apply generation \(generation): [\(failure.code)] \(failure.message)"
+                    + (failure.hint.isEmpty ? "" : "; \(failure.hint)")
+            ],
+            details: [
+                "if only that machine is at fault: kopslite delete instance \(report.instance) --name \(cluster.name) --yes"
+            ]
         )
     }
 }

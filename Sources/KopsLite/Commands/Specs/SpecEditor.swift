@@ -2,7 +2,6 @@
 import ClusterAPI
 import Foundation
 import Operations
-import Subprocess
 
 /// Lets a person change an object in their editor.
 struct SpecEditor {
@@ -80,14 +79,7 @@ struct SpecEditor {
         let editor =
             [environment["KOPS_EDITOR"], environment["EDITOR"]].compactMap(\.self).first { !$0.isEmpty } ?? "vi"
         // By convention the variable holds a shell command, such as `code --wait`.
-        let result = try await Subprocess.run(
-            .name("sh"),
-            arguments: ["-c", editor + #" "$1""#, "sh", path],
-            input: .currentStandardInput,
-            output: .currentStandardOutput,
-            error: .currentStandardError
-        )
-        guard result.terminationStatus.isSuccess else {
+        guard try await Program.run(["sh", "-c", editor + #" "$1""#, "sh", path], [:]) == 0 else {
             throw CommandFailure("the editor \"\(editor)\" failed, so nothing was changed", remedy: "check $EDITOR")
         }
         guard let text = String(validating: try PrivateFile(path).read() ?? [], as: UTF8.self) else {
