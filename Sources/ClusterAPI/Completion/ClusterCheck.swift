@@ -47,7 +47,7 @@ public struct ClusterCheck: Sendable {
         let problems =
             unsupported.isEmpty
             ? identityProblems() + storeProblems() + networkProblems() + subnetProblems() + settingProblems()
-                + accessProblems() + fileProblems() + etcdProblems() + metalProblems()
+                + accessProblems() + fileProblems() + etcdProblems() + metalProblems() + emulationProblems()
             : unsupported
         if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
         for group in groups {

@@ -73,6 +73,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public var name: String { cluster.metadata.name }
     /// The Kubernetes release.
     public var kubernetesVersion: KubernetesVersion { cluster.spec.kubernetesVersion }
+    /// The release whose API is served, and that nodes run; the previous one until an upgrade is finished.
+    public var servedVersion: KubernetesVersion { cluster.emulatedVersion ?? kubernetesVersion }
     /// The container runtime.
     public var containerRuntime: ContainerRuntime {
         cluster.spec.containerRuntime?.runtime ?? kubernetesVersion.standardRuntime
@@ -117,7 +119,10 @@ public struct ResolvedCluster: Sendable, Equatable {
             fields[.scheduler] = spec.kubeScheduler
         }
         return fields.reduce(into: [:]) { all, part in
-            let arguments = FlagTable.of(part.key).arguments(part.value)
+            var arguments = FlagTable.of(part.key).arguments(part.value)
+            if let emulated = cluster.emulatedVersion, part.key != .kubelet, part.key != .proxy {
+                arguments["emulated-version"] = "\(emulated.major).\(emulated.minor)"
+            }
             if !arguments.isEmpty { all[part.key.rawValue] = arguments }
         }
     }

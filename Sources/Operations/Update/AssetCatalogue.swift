@@ -6,6 +6,8 @@ import NodeBuilders
 /// The files that each role downloads for a Kubernetes release.
 struct AssetCatalogue {
     let release: KubernetesRelease
+    /// The release of the control plane's images, which is newer while it emulates the other.
+    let controlPlane: KubernetesRelease
     let etcdVersion: String
 
     /// The etcd release to use if the spec names none.
@@ -21,10 +23,10 @@ struct AssetCatalogue {
 
     /// The files that machines of a role require.
     func requests(for role: InstanceRole) -> [AssetResolver.Request] {
-        var requests = [binary("kubelet"), image("kube-proxy"), cni]
+        var requests = [binary("kubelet"), image("kube-proxy", of: release), cni]
         guard role == .controlPlane else { return requests }
         requests += [binary("kubectl"), etcd, agent("protokube")]
-        requests += ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map(image)
+        requests += ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map { image($0, of: controlPlane) }
         return requests
     }
 
@@ -32,14 +34,18 @@ struct AssetCatalogue {
         AssetResolver.Request(name: name, path: "\(Self.agents)/\(name)", origin: .installation)
     }
 
-    private var folder: String { "v\(release.version)/bin/linux/amd64" }
+    private func folder(of release: KubernetesRelease) -> String { "v\(release.version)/bin/linux/amd64" }
 
     private func binary(_ name: String) -> AssetResolver.Request {
-        AssetResolver.Request(name: name, path: "\(folder)/\(name)")
+        AssetResolver.Request(name: name, path: "\(folder(of: release))/\(name)")
     }
 
-    private func image(_ name: String) -> AssetResolver.Request {
-        AssetResolver.Request(name: name, path: "\(folder)/\(name).tar", image: release.archiveImage(of: name))
+    private func image(_ name: String, of release: KubernetesRelease) -> AssetResolver.Request {
+        AssetResolver.Request(
+            name: name,
+            path: "\(folder(of: release))/\(name).tar",
+            image: release.archiveImage(of: name)
+        )
     }
 
     private var cni: AssetResolver.Request {

@@ -22,7 +22,8 @@ struct AssetInventory {
     func lock() async throws -> AssetLock {
         let source = try repository()
         let catalogue = AssetCatalogue(
-            release: try KubernetesRelease(cluster.kubernetesVersion.description),
+            release: try KubernetesRelease(cluster.servedVersion.description),
+            controlPlane: try KubernetesRelease(cluster.kubernetesVersion.description),
             etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
         )
         let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)

@@ -38,7 +38,7 @@ struct GenerationRenderer {
             instanceGroup: group.metadata.name,
             role: role,
             cloud: spec.cloudProvider,
-            kubernetesVersion: cluster.kubernetesVersion.description,
+            kubernetesVersion: cluster.servedVersion.description,
             containerRuntime: cluster.containerRuntime,
             network: cluster.network,
             certificateAuthorities: keys.authorities,
@@ -89,7 +89,7 @@ struct GenerationRenderer {
     /// The labels and taints of registered nodes, by group, because kubelets set some of them only once and others
     /// never.
     private func nodeMarks() throws -> [String: NodeAttributes] {
-        let release = try KubernetesRelease(cluster.kubernetesVersion.description)
+        let release = try KubernetesRelease(cluster.servedVersion.description)
         return try cluster.groups.reduce(into: [:]) { marks, group in
             marks[group.metadata.name] = release.marks(
                 of: group.spec.role.role,
@@ -111,7 +111,7 @@ struct GenerationRenderer {
     /// As in kops, control-plane machines do not run users' workloads.
     private func taints(of group: InstanceGroup) throws -> [String] {
         guard group.spec.role.role == .controlPlane else { return group.spec.taints }
-        let release = try KubernetesRelease(cluster.kubernetesVersion.description)
+        let release = try KubernetesRelease(cluster.servedVersion.description)
         return group.spec.taints + release.controlPlaneTaints.map { "\($0)=:NoSchedule" }
     }
 

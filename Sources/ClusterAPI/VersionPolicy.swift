@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// What a minor release of Kubernetes works with, and how a cluster may get from one to the next.
+///
+/// Docker ends with `KubernetesVersion.firstMinorWithoutDocker`, and `EtcdVersion` has etcd's own rules for upgrades.
+///
+/// - Source: the [version skew policy](https://kubernetes.io/releases/version-skew-policy/); kubeadm's
+///   `MinExternalEtcdVersion` from 1.31 on, and before that the etcd release that kubeadm 1.20 installs; KEP-4330 and
+///   the help of `--emulated-version`, which 1.31 has, but only to emulate itself.
+public struct VersionPolicy: Sendable {
+    /// The first minor release to which a row of the table applies.
+    private let since: Int
+    /// By how many minor releases a kubelet or kube-proxy of this release may be older than the API server.
+    private let nodeLag: Int
+    /// The oldest etcd release for the API server.
+    public let oldestEtcd: String
+    /// Whether the control plane can emulate the minor release before it.
+    public let canEmulate: Bool
+
+    private static let table = [
+        Self(since: 20, nodeLag: 2, oldestEtcd: "3.4.13", canEmulate: false),
+        Self(since: 25, nodeLag: 3, oldestEtcd: "3.4.13", canEmulate: false),
+        Self(since: 31, nodeLag: 3, oldestEtcd: "3.5.11", canEmulate: false),
+        Self(since: 32, nodeLag: 3, oldestEtcd: "3.5.11", canEmulate: true),
+        Self(since: 34, nodeLag: 3, oldestEtcd: "3.5.24", canEmulate: true),
+    ]
+
+    /// The etcd release that replaces one that is too old: 3.4 can be upgraded to it, and it can be upgraded to 3.6.
+    public static let recommendedEtcd = "3.5.26"
+
+    /// The rules for a minor release, such as 20.
+    public static func of(minor: Int) -> Self { table.last { $0.since <= minor } ?? table[0] }
+
+    /// The minor releases of the API servers that a component works with; an emulated release counts as the real one.
+    ///
+    /// API servers may differ by one, which is also why the control plane cannot skip a minor release.
+    public static func apiServers(for component: Component, minor: Int) -> ClosedRange<Int> {
+        switch component {
+        case .apiServer: (minor - 1)...(minor + 1)
+        case .controllerManager, .scheduler: minor...(minor + 1)
+        case .kubelet, .proxy: minor...(minor + of(minor: minor).nodeLag)
+        }
+    }
+
+    /// Whether an etcd release, such as `3.4.23`, is new enough.
+    public func accepts(etcd: String) -> Bool {
+        guard let version = EtcdVersion(etcd), let oldest = EtcdVersion(oldestEtcd) else { return false }
+        return version >= oldest
+    }
+}
