@@ -12,7 +12,7 @@ import Testing
         var bench = Bench()
         bench.cloud = TestCloud(isReal: true)
         for line in [
-            "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.20.2 --file-repository"
+            "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.23.17 --file-repository"
                 + " \(RepositoryHTTP.url)", "update cluster demo.example.com --yes",
         ] {
             let result = await bench.run(line)
@@ -24,12 +24,12 @@ import Testing
     /// Changes from docker to a release without it, by running the printed commands.
     @Test func aRuntimeIsChangedByReplacingMachines() async throws {
         var bench = try await bench()
-        try await bench.edit("all", "kubernetesVersion: 1.20.2", "kubernetesVersion: 1.24.0")
+        try await bench.edit("all", "kubernetesVersion: 1.23.17", "kubernetesVersion: 1.24.0")
         let writes = await bench.store.count
         for option in ["", "--yes", "--yes --by-replacement"] {
             let refused = await bench.run("update cluster demo.example.com", option)
             #expect(refused.code == 1 && refused.notes.contains("each would run every workload twice"))
-            #expect(refused.notes.contains("set kubernetesVersion 1.20.2 and containerRuntime containerd"))
+            #expect(refused.notes.contains("set kubernetesVersion 1.23.17 and containerRuntime containerd"))
             #expect(Remedy.commands(in: refused.notes) == ["revert 1 --name demo.example.com --yes"])
         }
         #expect(await bench.store.count == writes)
@@ -39,7 +39,7 @@ import Testing
             "  cloudProvider: local\n",
             "  cloudProvider: local\n  containerRuntime: containerd\n"
         )
-        try await bench.edit("all", "kubernetesVersion: 1.24.0", "kubernetesVersion: 1.20.2")
+        try await bench.edit("all", "kubernetesVersion: 1.24.0", "kubernetesVersion: 1.23.17")
         let refused = await bench.run("update cluster demo.example.com --yes")
         try expectGolden(refused.text, "runtime-refused.txt")
         for line in Remedy.commands(in: refused.notes) where !line.hasPrefix("validate") {
@@ -55,7 +55,7 @@ import Testing
                 "delete machine nodes-1", "create machine nodes-1",
             ]
         )
-        try await bench.edit("all", "kubernetesVersion: 1.20.2", "kubernetesVersion: 1.24.0")
+        try await bench.edit("all", "kubernetesVersion: 1.23.17", "kubernetesVersion: 1.24.0")
         #expect(await bench.run("update cluster demo.example.com --yes").code == 0)
     }
 

@@ -35,6 +35,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
             request.acceptsRollback = rollback.acceptRollback
+            request.allowsDowngrade = rollback.allowDowngrade
             request.acceptsNewDigests = digests.acceptNewDigests
             try await context.update(request, isConfirmed: yes)
         }

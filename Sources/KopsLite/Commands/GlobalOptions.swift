@@ -104,6 +104,8 @@ struct DigestOption: ParsableArguments {
 struct RollbackOption: ParsableArguments {
     @Flag(help: "Publish specs, secrets and keys even if they come from an older copy of the state store.")
     var acceptRollback = false
+    @Flag(help: "Publish an older minor release of Kubernetes than the control plane has run.")
+    var allowDowngrade = false
 }
 
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {

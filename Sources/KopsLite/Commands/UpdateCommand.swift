@@ -39,6 +39,7 @@ struct UpdateClusterCommand: ContextCommand {
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.acceptsRollback = rollback.acceptRollback
+        request.allowsDowngrade = rollback.allowDowngrade
         request.isByReplacement = replacement.byReplacement
         request.acceptsNewDigests = digests.acceptNewDigests
         try await context.update(request, isConfirmed: yes)

@@ -35,7 +35,7 @@ package struct ClusterTemplate {
         guard cloud != .local else { return }
         fileRepository = mirror ?? "https://dl.k8s.io/release"
         kubernetesVersion = KubernetesVersion(major: 1, minor: 34, patch: 3)
-        etcdVersion = "3.5.26"
+        etcdVersion = VersionPolicy.recommendedEtcd
     }
 
     package var cluster: Cluster {
@@ -87,9 +87,12 @@ package struct ClusterTemplate {
     private var etcdClusters: [EtcdClusterSpec] {
         let names = controlPlanes.map(\.name)
         let members = zip(ClusterSpec.memberNames(of: names), names).map { EtcdMemberSpec(name: $0, instanceGroup: $1) }
+        let isStandardEnough = VersionPolicy.of(minor: kubernetesVersion.minor).accepts(
+            etcd: Cluster.standardEtcdVersion
+        )
         return EtcdClusterConfig.names.map { name in
             var etcd = EtcdClusterSpec(name: name, members: members)
-            etcd.version = etcdVersion
+            etcd.version = etcdVersion ?? (isStandardEnough ? nil : VersionPolicy.recommendedEtcd)
             return etcd
         }
     }

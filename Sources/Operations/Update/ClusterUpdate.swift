@@ -36,6 +36,7 @@ public struct ClusterUpdate: Sendable {
         if let current = standing.generation {
             try await EtcdVersionCheck(cluster: cluster, store: store).run(against: current)
         }
+        let versions = try await versionCheck.run()
         let lock = if let past = request.past { past.lock } else { try await assets.lock() }
         if request.past == nil, !request.acceptsNewDigests {
             try await DigestCheck(lock: lock, commands: commands).run(in: repository)
@@ -43,7 +44,7 @@ public struct ClusterUpdate: Sendable {
         let specs = try await validatedSpecs()
         let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]
         let desired = try await desired(declared, lock, keyring)
-        var changes = missing.map { ResourceChange(.create, $0) }
+        var changes = missing.map { ResourceChange(.create, $0) } + versions
         if let change = try await generationChange(desired.objects, standing, keyring) {
             changes.append(change)
         } else if try await changesDeclaration() {

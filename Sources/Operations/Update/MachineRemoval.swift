@@ -94,7 +94,7 @@ extension ClusterUpdate {
             deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
             overrides: [
                 "--by-replacement": request.isByReplacement, "--accept-new-digests": request.acceptsNewDigests,
-                "--accept-rollback": request.acceptsRollback,
+                "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
             ].filter(\.value).keys.sorted()
         )
     }

@@ -20,6 +20,8 @@ public struct UpdateRequest: Sendable {
     public var acceptsNewDigests = false
     /// Whether to publish specs, secrets and keys that come from an older copy of the store.
     public var acceptsRollback = false
+    /// Whether to publish an older minor release of Kubernetes than the control plane has run.
+    public var allowsDowngrade = false
 
     /// Requests that a cluster match the specs that ``ClusterRepository/resolved(_:)`` has returned.
     public init(repository: ClusterRepository, cluster: ResolvedCluster) {

@@ -27,14 +27,15 @@ struct ClusterValidation {
         let lost = observation.storeFaults.map { reason in
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
         }
-        let problems: [ValidationReport.Problem] =
+        var problems: [ValidationReport.Problem] =
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
+        problems += versionProblems()
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
         return ValidationReport(
             problems: problems + (isAwaited ? unfinished : []),
-            warnings: agentWarnings() + generationWarnings() + (isAwaited ? [] : unfinished),
+            warnings: agentWarnings() + generationWarnings() + versionWarnings() + (isAwaited ? [] : unfinished),
             nodes: nodes.map(\.row).sorted { $0.name < $1.name },
             backups: observation.backups.map { .init(etcdCluster: $0.etcdCluster, text: $0.text) },
             leftovers: leftovers()

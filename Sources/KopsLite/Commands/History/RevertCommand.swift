@@ -30,6 +30,7 @@ struct RevertCommand: ContextCommand {
         var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
         request.leavesMachines = scope.leavesMachines
         request.acceptsRollback = rollback.acceptRollback
+        request.allowsDowngrade = rollback.allowDowngrade
         request.isByReplacement = replacement.byReplacement
         try await context.update(request, isConfirmed: yes)
     }

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+
+/// Everything that an upgrade changes.
+struct ClusterVersions: Sendable, Equatable {
+    /// The release of the API server, the controller manager and the scheduler.
+    var kubernetes: KubernetesVersion
+    /// The release that they emulate; `nil` unless an upgrade is unfinished.
+    var emulated: KubernetesVersion?
+    var etcd: String
+    var runtime: ContainerRuntime
+
+    /// The release whose API is served and whose formats are stored, and that of kubelet and kube-proxy.
+    var served: KubernetesVersion { emulated ?? kubernetes }
+    var policy: VersionPolicy { .of(minor: kubernetes.minor) }
+}
+
+extension ClusterVersions {
+    /// The declared versions.
+    init(_ cluster: ResolvedCluster) {
+        self.init(
+            kubernetes: cluster.kubernetesVersion,
+            emulated: cluster.cluster.emulatedVersion,
+            etcd: cluster.etcd.version ?? Cluster.standardEtcdVersion,
+            runtime: cluster.containerRuntime
+        )
+    }
+
+    /// The published versions; `nil` if no configuration of the control plane is left.
+    init?(_ published: CurrentConfiguration) {
+        let configs = published.nodes.sorted { $0.key < $1.key }.map(\.value)
+        guard let config = configs.first(where: { $0.role == .controlPlane }),
+            let served = KubernetesVersion(config.kubernetesVersion),
+            let etcd = config.controlPlane?.etcdClusters.first
+        else { return nil }
+        let image = config.assets[Component.apiServer.rawValue]?.image
+        let kubernetes = image.flatMap { KubernetesVersion(image: $0) } ?? served
+        self.init(
+            kubernetes: kubernetes,
+            emulated: kubernetes == served ? nil : served,
+            etcd: etcd.version,
+            runtime: config.containerRuntime
+        )
+    }
+}
+
+extension KubernetesVersion {
+    /// Such as `1.20`.
+    var minorText: String { "\(major).\(minor)" }
+
+    /// Parses what a component reports, which may have a suffix, as in `v1.20.2+dirty`; `nil` unless it is plausible.
+    init?(reported text: String) {
+        guard let version = KubernetesVersion(String(text.prefix { $0 != "-" && $0 != "+" })), version.minor < 1000
+        else { return nil }
+        self = version
+    }
+
+    /// Parses the tag of an image, such as `k8s.gcr.io/kube-proxy:v1.20.2`.
+    init?(image: String) {
+        self.init(reported: String(image.prefix { $0 != "@" }.split(separator: ":").last ?? ""))
+    }
+
+    /// The release of a Node's kubelet.
+    init?(ofKubelet node: JSONValue) {
+        self.init(reported: node["status"]?["nodeInfo"]?["kubeletVersion"]?.string ?? "")
+    }
+}
