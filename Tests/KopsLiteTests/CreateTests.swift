@@ -77,7 +77,7 @@ struct CreateTests {
     }
 
     static let badLines = [
-        "--frobnicate", "frobnicate", "upgrade cluster demo.example.com", "get xyz", "toolbox xyz", "toolbox strat web",
+        "--frobnicate", "frobnicate", "updat cluster demo.example.com", "get xyz", "toolbox xyz", "toolbox strat web",
         "create clutser demo.example.com", "create", "create cluster", "create cluster demo",
         "create cluster Demo.example.com",
         "create cluster a.b c.d", "create cluster demo.example.com --zones local-a,local-q",

@@ -84,7 +84,7 @@ struct SurfaceTests {
         }
     }
 
-    /// Everything that machines, the cloud and downloads depend on.
+    /// Everything that machines, the cloud, downloads and upgrades depend on.
     private func rendered(_ cluster: JSONValue, _ groups: [JSONValue]) throws -> [String] {
         let resolved = try ResolvedCluster(
             Cluster(document: cluster),
@@ -104,6 +104,7 @@ struct SurfaceTests {
         lines += resolved.groups.map { UserData.combining("", with: $0.spec.additionalUserData) }
         for volume in DesiredVolumes(cluster: resolved).all { lines.append("\(volume.name) \(volume.size)") }
         lines.append("\(resolved.networkCIDR) \(String(describing: resolved.cluster.spec.assets))")
+        lines.append(resolved.cluster.spec.channel)
         return lines
     }
 

@@ -13,6 +13,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var assets: AssetSource?
     /// How requests to the API are authorized.
     public var authorization: Authorization?
+    /// What recommends releases to an upgrade: `stable`, `none`, or the name, URL or path of a channel file.
+    public var channel = "stable"
     /// Labels for all of the cluster's cloud resources.
     public var cloudLabels: [String: String] = [:]
     /// The cloud's name, such as `local`.
@@ -86,8 +88,9 @@ extension ClusterSpec: SpecObject {
         fields.field("api", &api)
         fields.field("assets", &assets)
         fields.field("authorization", &authorization)
-        // Releases are built into this program, so kops' channel has no effect.
-        fields.fixed("channel", "stable", written: true)
+        var named: String? = channel
+        fields.field("channel", &named)
+        channel = named ?? channel
         fields.field("cloudLabels", &cloudLabels)
         fields.required("cloudProvider", &cloudProvider, remedy: "use local")
         fields.field("clusterDNSDomain", &clusterDNSDomain)

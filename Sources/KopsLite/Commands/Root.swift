@@ -10,7 +10,7 @@ struct Root: ParsableCommand {
         version: Release.version,
         subcommands: [
             CreateCommand.self, ReplaceCommand.self, GetCommand.self, UpdateCommand.self, PreflightCommand.self,
-            BundleCommand.self,
+            BundleCommand.self, UpgradeCommand.self,
             LogCommand.self,
             DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,
             ImportCommand.self,

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Core
+import Operations
+
+struct UpgradeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "upgrade",
+        abstract: "Upgrade a cluster.",
+        subcommands: [UpgradeClusterCommand.self]
+    )
+}
+
+struct UpgradeClusterCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cluster",
+        abstract: "Upgrade Kubernetes; without --yes, only show what would change.",
+        discussion: """
+            Without --to, only the spec changes: to the channel's next release, with the etcd release and the \
+            container runtime that it needs. From 1.32 on, the control plane first emulates the previous minor \
+            release, and the upgrade can be taken back until --finish.
+            """
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Option(help: "The channel that recommends releases: stable, none, a URL or a file; it replaces spec.channel.")
+    var channel: String?
+    @Option(help: "The release to declare instead of the channel's, such as 1.34.3.")
+    var kubernetesVersion: String?
+    @Option(help: "Take every step to a release such as 1.36 or 1.36.5, and bring each one to the machines.")
+    var to: String?
+    @Flag(help: "Stop emulating the previous minor release, which ends the way back to it.")
+    var finish = false
+    @Flag(name: [.short, .long], help: "Apply the changes.")
+    var yes = false
+
+    func validate() throws {
+        if to != nil, kubernetesVersion != nil { throw ValidationError("use either --to or --kubernetes-version") }
+    }
+
+    func run(in context: CommandContext) async throws {
+        let destination = try to.map { try UpgradeTarget($0, of: "--to") }
+        let release = try kubernetesVersion.map { try UpgradeTarget($0, of: "--kubernetes-version") }
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
+        let channels = ChannelReader(in: context.world, readFile: context.readFile) { text, file in
+            try Channel(YamlDocument.all(in: text, file: file).first?.value ?? .null, name: file)
+        }
+        let upgrade = try await ClusterUpgrade(
+            of: name,
+            in: repository,
+            channel: channel,
+            channels: channels,
+            world: context.world
+        )
+        guard let destination else { return try await declare(release, of: name, with: upgrade, context.console) }
+        let walk = try await upgrade.walk(to: destination, finishing: finish)
+        try await take(walk, context.console) { try await reconcile($0, in: repository, context) }
+    }
+
+    /// Publishes the specs, and returns when every machine runs them.
+    private func reconcile(
+        _ cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws {
+        let console = context.console
+        let update = try ClusterUpdate(UpdateRequest(repository: repository, cluster: cluster), in: context.world)
+        let plan = try await update.plan()
+        if !plan.isEmpty { try await update.apply(plan) { console.line($0) } }
+        _ = try await FollowProgress.wait(for: cluster, in: repository, within: .seconds(900), context.world) {
+            console.note($0)
+        }
+    }
+
+    private func declare(
+        _ release: UpgradeTarget?,
+        of name: String,
+        with upgrade: ClusterUpgrade,
+        _ console: Console
+    ) async throws {
+        let proposal = try await upgrade.proposal(for: release, finishing: finish)
+        for line in proposal.notes + (proposal.changes.isEmpty ? proposal.advice : []) { console.note(line) }
+        guard !proposal.changes.isEmpty else { return console.note("\nNo upgrade required") }
+        let rows = proposal.changes.map { ["Cluster", $0.property, $0.old, $0.new] }
+        console.output(Table(["ITEM", "PROPERTY", "OLD", "NEW"], rows: rows).text)
+        paragraph(proposal.advice, console)
+        guard yes else { return paragraph([Self.unconfirmed], console) }
+        try await upgrade.declare(proposal)
+        console.line("\nUpdates applied to configuration.")
+        console.line("You can now apply these changes, using `kopslite update cluster \(name)`")
+    }
+
+    private func take(
+        _ walk: UpgradeWalk,
+        _ console: Console,
+        reconcile: (ResolvedCluster) async throws -> Void
+    ) async throws {
+        if walk.steps.isEmpty {
+            console.note("No upgrade required")
+        } else {
+            let rows = walk.steps.enumerated().map { ["\($0 + 1)", $1.summary, $1.cost, $1.wayBack] }
+            console.output(Table(["STEP", "CHANGE", "MACHINES", "WAY BACK"], rows: rows, isSorted: false).text)
+        }
+        if yes {
+            try await walk.run(progress: { console.line("\n\($0)") }, reconcile: reconcile)
+            console.line("\nEvery machine has taken every step.")
+        }
+        paragraph(walk.advice, console)
+        if !yes, !walk.steps.isEmpty { paragraph([Self.unconfirmed], console) }
+    }
+
+    private static let unconfirmed = "Must specify --yes to perform upgrade"
+
+    private func paragraph(_ lines: [String], _ console: Console) {
+        if !lines.isEmpty { for line in [""] + lines { console.line(line) } }
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+import Core
+import EtcdManager
+
+/// An upgrade over any number of minor releases, in which every machine takes each step before the next is declared.
+///
+/// It keeps no record of its own: the current generation says which steps are left.
+package struct UpgradeWalk {
+    package let steps: [UpgradeStep]
+    /// How to leave the state in which the walk ends, if the upgrade is then unfinished.
+    package let advice: [String]
+    fileprivate let upgrade: ClusterUpgrade
+
+    /// Takes the steps; if it fails, planning and running it again goes on from there.
+    ///
+    /// - Parameters:
+    ///   - progress: Is told of each step before it is taken.
+    ///   - reconcile: Publishes the specs, and returns when every machine runs them.
+    /// - Throws: What `reconcile` throws; ``CommandFailure`` if somebody else changes the versions, or etcd lags.
+    package func run(
+        progress: (String) -> Void,
+        reconcile: (ResolvedCluster) async throws -> Void
+    ) async throws {
+        var expected = upgrade.declaration.versions
+        func take(_ versions: ClusterVersions) async throws {
+            let declaration = try await VersionDeclaration(of: upgrade.name, in: upgrade.repository)
+            guard declaration.versions == expected else {
+                throw CommandFailure(
+                    "somebody else has changed the versions of \(upgrade.name) during the upgrade",
+                    remedy: "see the change with kopslite log \(upgrade.name); to go on, run the same command again"
+                )
+            }
+            try await declaration.declare(versions, channel: upgrade.location)
+            expected = versions
+            try await reconcile(declaration.cluster(with: versions, channel: upgrade.location))
+        }
+        // The last published step may not have reached every machine; but whoever goes back has given up on that.
+        let isWayBack = steps.contains { $0.new.kubernetes < $0.old.kubernetes }
+        if steps.isEmpty || (expected == upgrade.start && !isWayBack) { try await take(upgrade.start) }
+        for (number, step) in steps.enumerated() {
+            progress("Step \(number + 1) of \(steps.count): \(step.summary)")
+            if step.new.kubernetes.minor > step.old.kubernetes.minor { try await waitForEtcd(of: step.new) }
+            try await take(step.new)
+        }
+    }
+
+    /// Members restart one at a time after their machines have applied a generation, so they may not be done yet.
+    private func waitForEtcd(of versions: ClusterVersions) async throws {
+        let elapsed = upgrade.world.stopwatch()
+        for etcd in upgrade.declaration.cluster.etcdClusters {
+            let place = EtcdPlace(upgrade.name, etcd.name, in: upgrade.repository.store)
+            while let release = try await place.registers.read(.record)?.value.release,
+                let running = EtcdVersion(reported: release), !versions.policy.accepts(etcd: running.description)
+            {
+                guard elapsed() < .seconds(900) else {
+                    throw CommandFailure(
+                        "a member of etcd \(etcd.name) still runs \(release) after 15 minutes, which is too old for"
+                            + " Kubernetes \(versions.kubernetes)",
+                        remedy: "see why with \(place.commands.status); then run the same command again"
+                    )
+                }
+                try await upgrade.world.clock.sleep(for: .seconds(2))
+            }
+        }
+    }
+}
+
+extension ClusterUpgrade {
+    /// Plans every step to a release, and makes sure that the files of all of them exist.
+    package func walk(to target: UpgradeTarget, finishing: Bool) async throws -> UpgradeWalk {
+        let release = try await release(for: target)
+        guard published != nil else {
+            throw CommandFailure(
+                "\(name) has no current generation to upgrade from",
+                remedy:
+                    "declare the release with kopslite upgrade cluster \(name) --kubernetes-version \(release) --yes"
+            )
+        }
+        let path = try await path(to: release, finishing: finishing)
+        for step in path.steps { try await verified(step.new) }
+        return UpgradeWalk(steps: path.steps, advice: path.end.choices(for: name), upgrade: self)
+    }
+}

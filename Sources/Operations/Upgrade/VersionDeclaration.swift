@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import StateStore
+
+/// A cluster's specs as they were read, in which versions are changed and everything else stays as it was written.
+struct VersionDeclaration {
+    let cluster: ResolvedCluster
+    private let specs: [String: StoredObject]
+    private let repository: ClusterRepository
+    private static let clusterSpec = "spec/cluster.json"
+
+    var versions: ClusterVersions { ClusterVersions(cluster) }
+
+    init(of name: String, in repository: ClusterRepository) async throws {
+        _ = try await repository.existing(name)
+        let specs = try await repository.authenticSpecs(name)
+        // Writing an old copy again would make it pass for a new one.
+        let replay = ReplayCheck(UpdateCommands(clusterName: name), specs: specs, in: repository)
+        if let failure = try await replay.failure() { throw failure }
+        cluster = try await Self.resolved(specs.mapValues(\.bytes), name, in: repository)
+        self.specs = specs
+        self.repository = repository
+    }
+
+    /// The cluster as it would be with other versions and another channel.
+    func cluster(with versions: ClusterVersions, channel: String) async throws -> ResolvedCluster {
+        try await Self.resolved(edited(versions, channel), cluster.name, in: repository)
+    }
+
+    /// Writes versions and a channel, unless somebody has changed the spec since it was read.
+    func declare(_ versions: ClusterVersions, channel: String) async throws {
+        try await DeclarationEdit(of: cluster.name, from: specs, to: edited(versions, channel))
+            .changes.apply(in: repository.store)
+    }
+
+    private static func resolved(
+        _ specs: [String: [UInt8]],
+        _ name: String,
+        in repository: ClusterRepository
+    ) async throws -> ResolvedCluster {
+        try await repository.withHosts(PastGeneration.resolved(specs, name, store: repository.store.url))
+    }
+
+    private func edited(_ new: ClusterVersions, _ channel: String) throws -> [String: [UInt8]] {
+        var objects = specs.mapValues(\.bytes)
+        let old = versions
+        guard new != old || channel != cluster.cluster.spec.channel else { return objects }
+        var written = try Cluster(document: JSONValue(parsing: objects[Self.clusterSpec] ?? []))
+        written.metadata.annotations[Cluster.emulatedVersionAnnotation] = new.emulated?.description
+        var document = written.document
+        var spec = document["spec"] ?? [:]
+        if channel != written.spec.channel { spec["channel"] = .string(channel) }
+        if new.kubernetes != old.kubernetes { spec["kubernetesVersion"] = .string(new.kubernetes.description) }
+        if new.runtime != (written.spec.containerRuntime?.runtime ?? new.kubernetes.standardRuntime) {
+            spec["containerRuntime"] = .string(new.runtime.rawValue)
+        }
+        if new.etcd != old.etcd {
+            // A spec may leave out its etcd clusters altogether.
+            let source = written.spec.etcdClusters.isEmpty ? cluster.cluster.document : document
+            var etcdClusters = source["spec"]?["etcdClusters"]?.array ?? []
+            for index in etcdClusters.indices { etcdClusters[index]["version"] = .string(new.etcd) }
+            spec["etcdClusters"] = .array(etcdClusters)
+        }
+        document["spec"] = spec
+        objects[Self.clusterSpec] = try document.encoded()
+        return objects
+    }
+}
