@@ -27,14 +27,17 @@ import Testing
     }()
 
     /// The commands in the guides that are meant to be copied, unlike the synopses in others.
-    static let examples: [Hint] = ["README.md", "docs/bare-metal.md", "docs/git.md", "docs/rolling-updates.md", "docs/troubleshooting.md", "docs/upgrading.md"]
-        .flatMap { name in
-            let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../\(name)").standardized
-            return ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n")
-                .filter { $0.hasPrefix("kopslite ") }.map {
-                    Hint(file: name, line: String($0.dropFirst(9).prefix { $0 != ">" }))
-                }
-        }
+    static let examples: [Hint] = [
+        "README.md", "docs/bare-metal.md", "docs/git.md", "docs/rolling-updates.md", "docs/troubleshooting.md",
+        "docs/upgrading.md",
+    ]
+    .flatMap { name in
+        let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../\(name)").standardized
+        return ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n")
+            .filter { $0.hasPrefix("kopslite ") }.map {
+                Hint(file: name, line: String($0.dropFirst(9).prefix { $0 != ">" }))
+            }
+    }
 
     /// The commands in a source file's string literals.
     static func commands(in source: String) -> [String] {

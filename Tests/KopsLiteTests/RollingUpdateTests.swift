@@ -66,9 +66,7 @@ import Testing
             try await world.bench.edit("ig nodes", "Size: \(old)", "Size: \(new)")
             try await world.bench.edit("all", "kubernetesVersion: 1.20.\(old)", "kubernetesVersion: 1.20.\(old + 1)")
             await world.fleet.clearLog()
-            // The fleet has no backups, which is all that the final validation may find.
-            let result = await world.run("\(Self.reconcile) --yes --validation-timeout 10s")
-            #expect(result.code == 0 || result.notes.contains("are up to date"), "\(result.text)")
+            try await world.succeed("\(Self.reconcile) --yes")
             #expect(await Array(world.fleet.log.prefix(3)) == Self.controlPlanes.map { "apply \($0)" })
             #expect(await world.fleet.log.contains(log))
             try await world.expectTidy(workers: new)
@@ -197,7 +195,7 @@ import Testing
         var world = try await FleetWorld(workers: 3, rollingUpdate: "maxSurge: 1")
         try await world.bench.edit("ig nodes", "Size: 3", "Size: 2")
         try await world.declare("containerRuntime: containerd")
-        _ = await world.run("\(Self.reconcile) --yes --validation-timeout 20s")
+        try await world.succeed("\(Self.reconcile) --yes --validation-timeout 20s")
         #expect(await world.fleet.machines.values.allSatisfy { $0.config?.containerRuntime == .containerd })
         try await world.expectTidy(workers: 2)
     }

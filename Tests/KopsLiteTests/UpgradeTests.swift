@@ -99,12 +99,13 @@ private func silent(_: String) {}
         #expect(events.all == ["1.30.1", "1.30.1", "etcd is done", "1.31.14"])
     }
 
-    @Test("the command walks, and waits for the machines") func command() async throws {
-        var scene = try await UpgradeScene("1.31.2")
-        scene.bench.clock = TestClock { [scene] _ in try? await scene.follow() }
-        let text = await scene.transcript("\(upgrade) --to 1.32 --yes", "\(upgrade) --to 1.31.2 --yes")
-        try expectGolden(text, "upgrade-and-back.txt")
-        #expect(try await scene.published().number == 3)
+    @Test("the command rolls every step out before it takes the next") func command() async throws {
+        let world = try await FleetWorld(workers: 2)
+        try await world.succeed("\(upgrade) --to 1.24 --yes")
+        let worker = await world.fleet.log.filter { $0.hasSuffix("nodes-2") }.map { $0.prefix { $0 != " " } }
+        #expect(worker.count { $0 == "apply" } == 4 && worker.count { $0 == "launch" } == 1, "\(worker)")
+        #expect(await world.fleet.machines.values.allSatisfy { $0.config?.kubernetesVersion.hasPrefix("1.24") == true })
+        try await world.expectTidy(workers: 2)
     }
 
     @Test("only the control plane is new until the upgrade is finished, which ends the way back")

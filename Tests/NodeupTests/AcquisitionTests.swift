@@ -208,6 +208,19 @@ import Testing
         #expect((outcome.inputs == sealed) == !change.isFollowed)
     }
 
+    @Test func aMachineThatWaitsForItsDrainGetsTheNextKubeProxy() async throws {
+        let scene = try await Scene()
+        let sealed = try await scene.acquire().inputs
+        var config = scene.fixture.inputs.config
+        let image = Asset(sha256: String(repeating: "7", count: 64), sources: ["http://a/b.tar"], image: "proxy:next")
+        (config.kubernetesVersion, config.assets["kube-proxy"]) = ("1.31.0", image)
+        try await scene.publish(config)
+        let held = try await scene.acquire(sealed, standing: .serving).inputs
+        #expect(held.followed == sealed.followed && held.config.kubernetesVersion == sealed.config.kubernetesVersion)
+        #expect(held.config.assets["next-kube-proxy"] == image)
+        #expect(try await scene.acquire(held, standing: .serving).inputs == held)
+    }
+
     @Test func aMachineKnowsWhetherItsPodsRun() async throws {
         let node = FakeNode()
         await node.change { $0.putDirectory("/var/lib/kopslite") }

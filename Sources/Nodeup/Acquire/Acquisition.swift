@@ -45,7 +45,7 @@ struct Acquisition {
                 !standing.allows(change, isAttended: isAttended)
             else { return Outcome(inputs: fresh) }
             return Outcome(
-                inputs: sealed,
+                inputs: sealed.preloadingProxy(of: fresh),
                 obstacle: change.failure(
                     of: boot.instance,
                     in: boot.clusterName,
@@ -133,6 +133,21 @@ struct Acquisition {
             try await clock.sleep(until: clock.now.advanced(by: pause), tolerance: nil)
             pause = min(pause * 3 / 2, .seconds(2))
         }
+    }
+}
+
+extension NodeInputs {
+    /// The same inputs with a newer kube-proxy image, whose DaemonSet reaches a machine long before its turn does.
+    fileprivate func preloadingProxy(of fresh: NodeInputs) -> NodeInputs {
+        let (current, next) = ("kube-proxy", "next-kube-proxy")
+        guard let image = fresh.config.assets[current], image != config.assets[current] else { return self }
+        var inputs = self
+        inputs.config.assets[next] = image
+        inputs.lock?.assets.removeAll { $0.name == next }
+        inputs.lock?.assets.append(
+            .init(name: next, sha256: image.sha256, size: image.size, path: "", sources: image.sources, roles: [])
+        )
+        return inputs
     }
 }
 
