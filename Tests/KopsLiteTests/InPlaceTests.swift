@@ -12,7 +12,7 @@ import Testing
         var bench = Bench()
         bench.cloud = TestCloud(isReal: true)
         for line in [
-            "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.20.2 --file-repository"
+            "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.23.17 --file-repository"
                 + " \(RepositoryHTTP.url)", "update cluster demo.example.com --yes",
         ] {
             let result = await bench.run(line)

@@ -86,7 +86,7 @@ struct SurfaceTests {
         }
     }
 
-    /// Everything that machines, the cloud and downloads depend on.
+    /// Everything that machines, the cloud, downloads and upgrades depend on.
     private func rendered(_ cluster: JSONValue, _ groups: [JSONValue]) throws -> [String] {
         let resolved = try ResolvedCluster(
             Cluster(document: cluster),
@@ -107,6 +107,7 @@ struct SurfaceTests {
         lines += resolved.groups.map { "\($0.spec.rollingUpdate as Any) \(resolved.cluster.spec.rollingUpdate as Any)" }
         for volume in DesiredVolumes(cluster: resolved).all { lines.append("\(volume.name) \(volume.size)") }
         lines.append("\(resolved.networkCIDR) \(String(describing: resolved.cluster.spec.assets))")
+        lines.append(resolved.cluster.spec.channel)
         return lines
     }
 

@@ -11,7 +11,7 @@ struct Root: ParsableCommand {
         subcommands: [
             CreateCommand.self, EditCommand.self, SetCommand.self, UnsetCommand.self, ReplaceCommand.self,
             GetCommand.self, UpdateCommand.self, RollingUpdateCommand.self, ReconcileCommand.self,
-            PreflightCommand.self,
+            UpgradeCommand.self, PreflightCommand.self,
             BundleCommand.self,
             LogCommand.self,
             DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,

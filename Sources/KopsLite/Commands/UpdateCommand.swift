@@ -39,6 +39,7 @@ struct UpdateClusterCommand: ContextCommand {
         request.leavesMachines = scope.leavesMachines
         request.awsTarget = scope.awsTarget
         request.acceptsRollback = rollback.acceptRollback
+        request.allowsDowngrade = rollback.allowDowngrade
         request.acceptsNewDigests = digests.acceptNewDigests
         try await context.update(request, isConfirmed: yes)
         guard let wait else { return }

@@ -35,6 +35,7 @@ struct ReconcileClusterCommand: ContextCommand {
         let name = try nameOption.resolve(clusterName, in: context)
         var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
         request.acceptsRollback = rollback.acceptRollback
+        request.allowsDowngrade = rollback.allowDowngrade
         request.acceptsNewDigests = digests.acceptNewDigests
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let console = context.console

@@ -93,7 +93,7 @@ extension ClusterUpdate {
             deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
             overrides: [
                 "--accept-new-digests": request.acceptsNewDigests,
-                "--accept-rollback": request.acceptsRollback,
+                "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
             ].filter(\.value).keys.sorted()
         )
     }

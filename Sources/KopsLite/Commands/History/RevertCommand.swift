@@ -29,6 +29,7 @@ struct RevertCommand: ContextCommand {
         var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
         request.leavesMachines = scope.leavesMachines
         request.acceptsRollback = rollback.acceptRollback
+        request.allowsDowngrade = rollback.allowDowngrade
         try await context.update(request, isConfirmed: yes)
     }
 }
