@@ -18,6 +18,11 @@ struct ClusterValidation {
     private let roll: MachineRoster
 
     init(cluster: ResolvedCluster, observation: ClusterObservation, isAwaited: Bool = false) {
+        var cluster = cluster
+        // Autoscaling groups replace machines while somebody waits.
+        if cluster.cluster.isAWS, observation.cloudFailure == nil {
+            cluster.instances = observation.machines.reduce(into: [:]) { $0[$1.name] = $1.instanceGroup }
+        }
         self.cluster = cluster
         self.isAwaited = isAwaited
         roll = MachineRoster(cluster: cluster, observation: observation)
