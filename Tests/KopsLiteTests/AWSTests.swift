@@ -16,8 +16,8 @@ struct AWSTests {
     private static let create = "create cluster --zones us-east-1c"
     private static let unchanged = "No changes need to be applied\n"
     /// A network, its gateway, two volumes, templates, groups, roles and profiles, the secret, three machines and
-    /// their disks.
-    private static let resourceCount = 19
+    /// the two disks that moto gives each.
+    private static let resourceCount = 22
 
     @Test("a cluster is created, changed and deleted with exact plans and few calls") func life() async throws {
         try await AWSBench.run { bench in

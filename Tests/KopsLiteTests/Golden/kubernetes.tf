@@ -53,6 +53,12 @@ resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-
     propagate_at_launch = true
     value               = "owned"
   }
+
+  tag {
+    key                 = "team"
+    propagate_at_launch = true
+    value               = "a"
+  }
 }
 
 resource "aws_autoscaling_group" "nodes-demo-example-com" {
@@ -95,6 +101,12 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
     propagate_at_launch = true
     value               = "owned"
   }
+
+  tag {
+    key                 = "team"
+    propagate_at_launch = true
+    value               = "a"
+  }
 }
 
 resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
@@ -110,6 +122,7 @@ resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
     "k8s.io/role/master"                     = "1"
     "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -126,6 +139,7 @@ resource "aws_ebs_volume" "c-etcd-main-demo-example-com" {
     "k8s.io/role/master"                     = "1"
     "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -150,6 +164,7 @@ resource "aws_iam_role" "masters-demo-example-com" {
     "Name"                                   = "masters.demo.example.com"
     "kopslite.io/region"                     = "us-east-1"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -162,6 +177,7 @@ resource "aws_iam_role" "nodes-demo-example-com" {
     "Name"                                   = "nodes.demo.example.com"
     "kopslite.io/region"                     = "us-east-1"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -184,6 +200,7 @@ resource "aws_internet_gateway" "demo-example-com" {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -230,6 +247,7 @@ resource "aws_launch_template" "control-plane-us-east-1c-masters-demo-example-co
       "k8s.io/role/master"                     = "1"
       "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
       "kubernetes.io/cluster/demo.example.com" = "owned"
+      "team"                                   = "a"
     }
   }
 
@@ -239,6 +257,7 @@ resource "aws_launch_template" "control-plane-us-east-1c-masters-demo-example-co
     "k8s.io/role/master"                     = "1"
     "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -285,6 +304,7 @@ resource "aws_launch_template" "nodes-demo-example-com" {
       "k8s.io/role/node"                       = "1"
       "kops.k8s.io/instancegroup"              = "nodes"
       "kubernetes.io/cluster/demo.example.com" = "owned"
+      "team"                                   = "a"
     }
   }
 
@@ -294,6 +314,7 @@ resource "aws_launch_template" "nodes-demo-example-com" {
     "k8s.io/role/node"                       = "1"
     "kops.k8s.io/instancegroup"              = "nodes"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -311,6 +332,7 @@ resource "aws_route_table" "demo-example-com" {
     "Name"                                   = "demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "kubernetes.io/kops/role"                = "public"
+    "team"                                   = "a"
   }
 }
 
@@ -328,6 +350,7 @@ resource "aws_security_group" "masters-demo-example-com" {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "masters.demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -340,6 +363,7 @@ resource "aws_security_group" "nodes-demo-example-com" {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "nodes.demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -470,6 +494,7 @@ resource "aws_subnet" "us-east-1c-demo-example-com" {
     "Name"                                   = "us-east-1c.demo.example.com"
     "SubnetType"                             = "Public"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
 
@@ -481,5 +506,6 @@ resource "aws_vpc" "demo-example-com" {
     "Name"                                   = "demo.example.com"
     "kopslite.io/target"                     = "terraform"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
   }
 }
