@@ -43,7 +43,8 @@ struct AWSError: Error {
 
     /// Auto Scaling has no code for this.
     var isAbsence: Bool {
-        code.contains("NotFound") || code == "NoSuchEntity" || message.hasPrefix("AutoScalingGroup name not found")
+        code.contains("NotFound") || ["NoSuchEntity", "Gateway.NotAttached"].contains(code)
+            || message.hasPrefix("AutoScalingGroup name not found")
     }
 
     var failure: Failure {

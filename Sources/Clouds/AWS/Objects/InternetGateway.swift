@@ -46,7 +46,7 @@ struct InternetGateway: AWSObject {
 
     func remove(in account: AWSAccount) async throws {
         // An earlier attempt may have detached it.
-        try await current(in: account)?.call("DetachInternetGateway", id, account)
+        try await account.client.unlessAbsent { _ in try await call("DetachInternetGateway", id, account) }
         try await account.ec2("DeleteInternetGateway", ["InternetGatewayId": .string(id)])
     }
 
