@@ -45,13 +45,14 @@ extension FakeMachine {
 
     /// The path of a unit's file, or of the link in its place; `nil` if only a package provides it.
     func unitFile(_ name: String) -> FilePath? {
-        Self.unitDirectories.map { $0.appending(name) }.first { files[$0] != nil }
+        // Unit names have no slash, and parsing a path is much faster than appending to one in unoptimized builds.
+        Self.unitDirectories.lazy.map { FilePath("\($0.string)/\(name)") }.first { files[$0] != nil }
     }
 
     /// Resolves an alias, which is a link to another unit file in the same directory.
     func unit(behind name: String) -> String {
         guard let file = unitFile(name), let target = files[file]?.target, target != "/dev/null",
-            Self.unitDirectories.contains(resolved(file).removingLastComponent())
+            Self.unitDirectories.contains(resolved(file).parent)
         else { return name }
         return resolved(file).lastComponent?.string ?? name
     }
@@ -64,7 +65,7 @@ extension FakeMachine {
         let (own, vendors) = (unitFile(name).flatMap { text(at: resolved($0)) }, units[name]?.vendorDefinition)
         // The file of a transient unit has precedence over all others.
         guard let file = units[name]?.origin == "transient" ? vendors ?? own : own ?? vendors else { return nil }
-        let dropIns = Self.unitDirectories[0].appending("\(name).d")
+        let dropIns = FilePath("\(Self.unitDirectories[0].string)/\(name).d")
         let parts = names(in: dropIns).filter { $0.hasSuffix(".conf") }
         return file + parts.compactMap { text(at: resolved(dropIns.appending($0))) }.joined()
     }
@@ -72,7 +73,7 @@ extension FakeMachine {
     /// What `systemctl is-enabled` prints.
     func fileState(of name: String) -> String {
         let file = unitFile(name)
-        let suffix = file?.starts(with: "/run") == true ? "-runtime" : ""
+        let suffix = file?.isWithin("/run") == true ? "-runtime" : ""
         if isMasked(name) { return "masked\(suffix)" }
         guard let definition = definition(of: name) else { return "" }
         if units[name]?.isEnabled == true { return "enabled" }
@@ -93,7 +94,7 @@ extension FakeMachine {
     private func hasOtherName(_ file: FilePath) -> Bool {
         let links = files.filter { $0.value.target != nil && $0.key != file }.keys
         return links.contains { link in
-            Self.unitDirectories.contains(link.removingLastComponent()) && resolved(link) == file
+            Self.unitDirectories.contains(link.parent) && resolved(link) == file
         }
     }
 
@@ -138,7 +139,7 @@ extension FakeMachine {
 
     /// Disables a unit once the last link to it is gone, whoever removed it.
     mutating func noteRemoval(of link: FilePath) {
-        let folder = ByteString(link.removingLastComponent())
+        let folder = ByteString(link.parent)
         guard folder.hasSuffix(".wants") || folder.hasSuffix(".requires"), let name = link.lastComponent?.string,
             links(to: name).isEmpty
         else { return }
@@ -186,7 +187,7 @@ extension FakeMachine {
     /// See ``FakeNode/reboot()``.
     mutating func reboot() {
         boot += 1
-        files = files.filter { !$0.key.starts(with: "/run") }
+        files = files.filter { !$0.key.isWithin("/run") }
         mounts.removeLast(mounts.count - 1)
         generateUnits()
         for name in units.keys.sorted() {

@@ -90,10 +90,10 @@ public struct FakeMachine: Sendable, Equatable {
     }
 
     mutating func makeParents(of path: FilePath) {
-        var parent = path
-        while parent.removeLastComponent() {
-            if files[parent] == nil { files[parent] = Entry(.directory, mode: 0o755) }
-        }
+        let parent = path.parent
+        guard parent != path, files[parent] == nil else { return }
+        files[parent] = Entry(.directory, mode: 0o755)
+        makeParents(of: parent)
     }
 
     /// The names in a directory, sorted.
@@ -119,8 +119,14 @@ public struct FakeMachine: Sendable, Equatable {
 
     /// Whether a symbolic link may be part of a path.
     func hasLink(towards path: FilePath) -> Bool {
-        let text = path.string
-        return files.contains { $0.value.target != nil && text.hasPrefix($0.key.string) }
+        files.contains { $0.value.target != nil && path.isWithin($0.key) }
+    }
+
+    /// Resolves the symbolic links in a path, except for the last component.
+    func resolvedAbove(_ path: FilePath) -> FilePath {
+        let isDirect = !files.contains { $0.value.target != nil && path.isWithin($0.key) && $0.key != path }
+        guard !isDirect, let name = path.lastComponent else { return path }
+        return resolved(path.parent).appending(name)
     }
 
     /// Resolves the symbolic links in a path, including the last component.

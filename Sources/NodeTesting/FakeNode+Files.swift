@@ -51,11 +51,11 @@ extension FakeNode {
 
     /// Resolves the links above a path; its directory must exist.
     private func writable(_ path: FilePath) throws -> FilePath {
-        let parent = machine.resolved(path.removingLastComponent())
-        guard machine.files[parent]?.kind == .directory, let name = path.lastComponent else {
+        let parent = machine.resolved(path.parent)
+        guard machine.files[parent]?.kind == .directory, path != "/" else {
             throw Failure(.permanent, code: "no-directory", "cannot write \(path): its directory does not exist")
         }
-        return parent.appending(name)
+        return machine.resolvedAbove(path)
     }
 
     /// See ``NodeWriter/makeDirectory(_:attributes:)``.
@@ -95,12 +95,12 @@ extension FakeNode {
     /// See ``NodeWriter/remove(_:)``.
     public func remove(_ path: FilePath) throws {
         try write("remove", path.string) {
-            guard let name = path.lastComponent else { return }
-            let real = machine.resolved(path.removingLastComponent()).appending(name)
-            if let mount = machine.mounts.first(where: { $0.path.starts(with: real) }) {
+            guard !path.isEmpty, path != "/" else { return }
+            let real = machine.resolvedAbove(path)
+            if let mount = machine.mounts.first(where: { $0.path.isWithin(real) }) {
                 throw Failure(.permanent, code: "is-mounted", "cannot remove \(path): \(mount.path) is mounted")
             }
-            machine.files = machine.files.filter { !$0.key.starts(with: real) }
+            machine.files = machine.files.filter { !$0.key.isWithin(real) }
             machine.noteRemoval(of: real)
         }
     }
@@ -111,8 +111,8 @@ extension FakeNode {
             let from = machine.resolved(path)
             let to = try writable(target)
             guard machine.files[from] != nil else { throw Self.missing(path) }
-            let moved = machine.files.filter { $0.key.starts(with: from) }
-            machine.files = machine.files.filter { !$0.key.starts(with: from) && !$0.key.starts(with: to) }
+            let moved = machine.files.filter { $0.key.isWithin(from) }
+            machine.files = machine.files.filter { !$0.key.isWithin(from) && !$0.key.isWithin(to) }
             for (old, entry) in moved {
                 var rest = old
                 _ = rest.removePrefix(from)

@@ -92,7 +92,7 @@ extension FakeMachine {
 
     /// The mount that contains a path, with the path's place in its file system as root.
     fileprivate func origin(of path: FilePath) -> MountEntry? {
-        guard var entry = numberedMounts.last(where: { path.starts(with: $0.path) }) else { return nil }
+        guard var entry = numberedMounts.last(where: { path.isWithin($0.path) }) else { return nil }
         var below = path
         _ = below.removePrefix(entry.path)
         entry.root = entry.root.pushing(below)

@@ -6,12 +6,7 @@ public import SystemPackage
 
 extension FakeNode {
     /// The entry at a path, with the links above it resolved.
-    private func entry(_ path: FilePath) -> FakeMachine.Entry? {
-        guard machine.hasLink(towards: path) else { return machine.files[path] }
-        let parent = machine.resolved(path.removingLastComponent())
-        guard let name = path.lastComponent else { return machine.files["/"] }
-        return machine.files[parent.appending(name)]
-    }
+    private func entry(_ path: FilePath) -> FakeMachine.Entry? { machine.files[machine.resolvedAbove(path)] }
 
     /// See ``NodeReader/status(of:)``.
     public func status(of path: FilePath) throws -> FileStatus? {

@@ -47,9 +47,9 @@ actor VolumeMachine: NodeWriter {
 
     /// Reboots: nothing is mounted, `/run` is empty, and no unit is running.
     func reboot() {
-        for mount in mounted { volumes["\(mount.source)"] = files.filter { $0.key.starts(with: mount.path) } }
-        for mount in mounted { files = files.filter { !$0.key.starts(with: mount.path) } }
-        files = files.filter { !$0.key.starts(with: "/run") }
+        for mount in mounted { volumes["\(mount.source)"] = files.filter { $0.key.isWithin(mount.path) } }
+        for mount in mounted { files = files.filter { !$0.key.isWithin(mount.path) } }
+        files = files.filter { !$0.key.isWithin("/run") }
         mounted = []
         for name in units.keys { units[name]?.active = "inactive" }
     }
@@ -88,7 +88,7 @@ actor VolumeMachine: NodeWriter {
     func sourceSHA256(of path: FilePath) throws -> String? { files[path] == nil ? nil : try sha256(of: path) }
     func sha256(of path: FilePath) throws -> String { try read(path).sha256 }
     func list(_ path: FilePath) -> [ByteString] {
-        let names = files.keys.filter { $0.starts(with: path) && $0 != path }.compactMap { file -> String? in
+        let names = files.keys.filter { $0.isWithin(path) && $0 != path }.compactMap { file -> String? in
             var rest = file
             _ = rest.removePrefix(path)
             return rest.components.first?.string

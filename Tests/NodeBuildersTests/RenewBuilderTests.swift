@@ -3,6 +3,7 @@ import ClusterAPI
 import Convergence
 import Core
 import NodeBuilders
+import NodeOS
 import NodeTasks
 import SystemPackage
 import Testing
@@ -26,7 +27,7 @@ import Testing
         let tasks = try NodeGraph.certificates(for: Samples.inputs("1.\(minor).0", .controlPlane))
         #expect(try NodeTaskGraph(tasks).count == tasks.count)
         for case let task as CertificateTask in tasks {
-            #expect(task.certificate.starts(with: NodePaths.pki) && task.key.starts(with: NodePaths.pki))
+            #expect(task.certificate.isWithin(NodePaths.pki) && task.key.isWithin(NodePaths.pki))
         }
     }
 }

@@ -12,7 +12,7 @@ func withTemporaryDirectory(_ body: (FilePath) async throws -> Void) async throw
     guard mkdtemp(&template) != nil else { throw Failure.system(errno, "cannot create", "a temporary directory") }
     let path = FilePath(String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self))
     defer {
-        let below = (try? MountTable.live().entries.filter { $0.path.starts(with: path) }) ?? []
+        let below = (try? MountTable.live().entries.filter { $0.path.isWithin(path) }) ?? []
         for mount in below.reversed() { umount2(mount.path.string, Int32(MNT_DETACH)) }
         try? FileTree(root: "/").remove(path)
     }

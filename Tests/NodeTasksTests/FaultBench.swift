@@ -28,7 +28,7 @@ struct FaultBench: Sendable {
         mkdir(bench.root.string, 0o755)
         let outcome: Result<Void, any Error>
         do { outcome = .success(try await body(bench)) } catch { outcome = .failure(error) }
-        for mount in try await LiveNode().mounts().reversed() where mount.path.starts(with: path) {
+        for mount in try await LiveNode().mounts().reversed() where mount.path.isWithin(path) {
             umount2(mount.path.string, Int32(MNT_DETACH))
         }
         _ = try? await SubprocessRunner().run(Command("chattr", ["-R", "-i", path.string]))

@@ -189,7 +189,7 @@ import Testing
         let foreign = (0..<6).map { _ in path(using: &random) }
         for path in foreign {
             let isTaken = machine.files.contains { known, entry in
-                known.starts(with: path) || path.starts(with: known) && entry.kind == .regular
+                known.isWithin(path) || path.isWithin(known) && entry.kind == .regular
             }
             if !isTaken { machine.put("foreign", at: path) }
         }
@@ -207,7 +207,7 @@ import Testing
         for (path, entry) in before where entry.kind == .regular {
             #expect(after[path] != nil, "\(random): \(path) was not ours")
         }
-        for path in after.keys where after[path]?.kind == .regular && !path.starts(with: "/var/lib/kopslite") {
+        for path in after.keys where after[path]?.kind == .regular && !path.isWithin("/var/lib/kopslite") {
             #expect(before[path] != nil, "\(random): \(path) was left")
         }
     }
@@ -222,7 +222,7 @@ import Testing
         var paths: Set<FilePath> = []
         for _ in 0..<Int.random(in: 0...5, using: &random) { paths.insert(path(using: &random)) }
         return paths.sorted { $0.string < $1.string }.map { path in
-            let isAbove = paths.contains { $0 != path && $0.starts(with: path) }
+            let isAbove = paths.contains { $0 != path && $0.isWithin(path) }
             return isAbove ? DirectoryTask(path) : FileTask(path, contents: "ours") as any NodeTask
         }
     }

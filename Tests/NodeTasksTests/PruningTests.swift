@@ -161,7 +161,7 @@ struct PruningTests {
     /// The machine without this program's own files.
     private func owned(by node: FakeNode) async -> FakeMachine {
         var machine = await node.machine
-        machine.files = machine.files.filter { !$0.key.starts(with: "/var/lib/kopslite") }
+        machine.files = machine.files.filter { !$0.key.isWithin("/var/lib/kopslite") }
         return machine
     }
 

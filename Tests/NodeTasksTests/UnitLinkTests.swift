@@ -14,7 +14,7 @@ struct UnitLinkTests {
 
     private func links(on node: FakeNode) async -> [String] {
         let files = await node.machine.files
-        return files.filter { $0.key.starts(with: Self.units) && $0.value.target != nil }.keys.map(\.string).sorted()
+        return files.filter { $0.key.isWithin(Self.units) && $0.value.target != nil }.keys.map(\.string).sorted()
             .map { String($0.dropFirst(Self.units.string.count + 1)) }
     }
 

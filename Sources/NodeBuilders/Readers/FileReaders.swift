@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import NodeOS
 import SystemPackage
 
 /// The programs that read a node's files, and whether they notice changes.
@@ -100,7 +101,7 @@ struct FileReaders: Sendable, Equatable {
     /// The readers of a file; `nil` if the table lacks it.
     static func of(_ path: FilePath) -> FileReaders? {
         if let readers = table[path] { return readers }
-        if let (_, readers) = directories.first(where: { path.starts(with: $0.0) }) { return readers }
+        if let (_, readers) = directories.first(where: { path.isWithin($0.0) }) { return readers }
         let directory = path.removingLastComponent()
         guard directory.removingLastComponent() == NodePaths.pki,
             directory.lastComponent?.string.hasPrefix("etcd-") == true

@@ -37,7 +37,7 @@ extension FileTree {
     private func refuseMounts(below path: FilePath) throws(Failure) {
         let directory = try canonicalPath(of: path)
         let table = try MountTable.live()
-        for mount in table.entries where mount.path.starts(with: directory) {
+        for mount in table.entries where mount.path.isWithin(directory) {
             throw Failure(
                 .permanent,
                 code: "is-mounted",

@@ -47,11 +47,13 @@ struct MountTable: Sendable, Equatable {
 
     /// The mounts directly on one mount, last first, without those hidden by another.
     private static func visible(_ siblings: [Line]) -> [Line] {
-        let paths = Set(siblings.map(\.entry.path))
+        let paths = Set(siblings.map { ByteString($0.entry.path) })
         return siblings.reversed().filter { line in
-            var above = line.entry.path
-            while above.removeLastComponent() { if paths.contains(above) { return false } }
-            return true
+            let path = ByteString(line.entry.path).bytes
+            // Every slash ends a directory above the path; the first one is the root itself.
+            return !path.indices.dropLast().contains {
+                path[$0] == UInt8(ascii: "/") && paths.contains(ByteString(bytes: path[..<max($0, 1)]))
+            }
         }
     }
 

@@ -55,6 +55,6 @@ extension NodeReader {
     /// The mount that contains a path.
     public func mount(around path: FilePath) async throws -> MountEntry? {
         let path = try await resolve(path)
-        return try await mounts().last { path.starts(with: $0.path) }
+        return try await mounts().last { path.isWithin($0.path) }
     }
 }

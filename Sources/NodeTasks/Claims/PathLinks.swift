@@ -16,7 +16,7 @@ struct PathLinks: Sendable {
     init(in claims: [Claims], on node: any NodeReader) async throws {
         var seen: Set<ByteString> = []
         for path in claims.lazy.flatMap(\.allPaths) {
-            let directory = path.removingLastComponent()
+            let directory = path.parent
             let name = ByteString(directory)
             guard seen.insert(name).inserted else { continue }
             try Task.checkCancellation()
@@ -29,7 +29,7 @@ struct PathLinks: Sendable {
 
     /// The path without links in its directory; `nil` if there are none.
     func real(_ path: FilePath) -> FilePath? {
-        guard let directory = directories[ByteString(path.removingLastComponent())], let name = path.lastComponent
+        guard let directory = directories[ByteString(path.parent)], let name = path.lastComponent
         else {
             return nil
         }

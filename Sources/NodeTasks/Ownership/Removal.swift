@@ -109,7 +109,7 @@ private struct Needs {
     func conflict(with removal: any NodeTask, _ claims: Claims) -> Bool {
         if (claims.owns + claims.aliases).contains(where: isNeeded) { return true }
         return (claims.clears + claims.vacates).contains { path in
-            paths.contains { removal is DirectoryTask ? $0 == path : $0.starts(with: path) }
+            paths.contains { removal is DirectoryTask ? $0 == path : $0.isWithin(path) }
         }
     }
 

@@ -145,7 +145,7 @@ extension UInt16 {
 extension NodeWriter {
     /// Creates the parent directory if it does not exist.
     func makeParent(of path: FilePath) async throws {
-        let parent = path.removingLastComponent()
+        let parent = path.parent
         if try await status(of: parent) == nil { try await makeDirectory(parent, attributes: FileAttributes()) }
     }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
+import NodeOS
 import SystemPackage
 
 /// The services of a list, for which it matters what else the list declares: their unit files, and units that start
@@ -30,9 +31,9 @@ struct ServiceList {
         var files: [FilePath: FileTask] = [:]
         var links: Set<FilePath> = []
         for task in tasks {
-            if let file = task as? FileTask, file.ensure == .present, file.path.starts(with: ServiceTask.units) {
+            if let file = task as? FileTask, file.ensure == .present, file.path.isWithin(ServiceTask.units) {
                 files[file.path] = file
-            } else if let link = task as? SymlinkTask, link.path.starts(with: ServiceTask.units) {
+            } else if let link = task as? SymlinkTask, link.path.isWithin(ServiceTask.units) {
                 links.insert(link.path)
             }
         }

@@ -124,7 +124,7 @@ struct ResetRun {
     /// The deepest paths come first, and none that goes with its directory.
     private var files: [Step] {
         let exclusive = exclusive
-        let outermost = paths.filter { path, _ in !exclusive.contains { $0 != path && path.starts(with: $0) } }
+        let outermost = paths.filter { path, _ in !exclusive.contains { $0 != path && path.isWithin($0) } }
         return outermost.map { path, original in
             Step(text: original.verb.map { "\($0) \(path)" }) { try await original.restore(path, on: node) }
         }
@@ -164,7 +164,7 @@ struct ResetRun {
     /// Mounts can hide others, so the table is read again after each.
     private func unmount(below directories: [FilePath]) async throws {
         func isOwn(_ path: FilePath) -> Bool {
-            path.string.hasPrefix("/run/netns/cni-") || directories.contains { path != $0 && path.starts(with: $0) }
+            path.string.hasPrefix("/run/netns/cni-") || directories.contains { path != $0 && path.isWithin($0) }
         }
         while let path = try await node.mounts().map(\.path).last(where: isOwn) {
             let before = try await node.mounts().count { $0.path == path }
@@ -172,7 +172,7 @@ struct ResetRun {
             guard try await node.mounts().count(where: { $0.path == path }) < before else {
                 throw Failure(.permanent, code: "is-mounted", "cannot unmount \(path)", hint: "reboot, and reset again")
             }
-            if path.starts(with: "/run/netns") { try await node.remove(path) }
+            if path.isWithin("/run/netns") { try await node.remove(path) }
         }
     }
 
