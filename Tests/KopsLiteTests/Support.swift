@@ -248,7 +248,7 @@ struct Bench: World {
             return Array(text.utf8)
         }
         let arguments = line.flatMap { $0.split(separator: " ").map(String.init) }
-        let code = await Runner(context: context).run(arguments)
+        let code = await Runner(context: context, parse: ParsedCommands.parse).run(arguments)
         return Result(code: code, output: transcript.output, notes: transcript.notes)
     }
 

@@ -21,7 +21,7 @@ struct Root: ParsableCommand {
 }
 
 /// A command that needs access to the outside world.
-protocol ContextCommand: ParsableCommand {
+protocol ContextCommand: ParsableCommand, Sendable {
     func run(in context: CommandContext) async throws
 }
 
@@ -29,6 +29,7 @@ protocol ContextCommand: ParsableCommand {
 /// `validate`.
 struct Runner: Sendable {
     var context: CommandContext
+    var parse: @Sendable ([String]) throws -> any ParsableCommand = { try Root.parseAsRoot($0) }
 
     func run(_ arguments: [String]) async -> Int32 {
         do {
@@ -36,7 +37,7 @@ struct Runner: Sendable {
                 ([$0._commandName] + $0.configuration.aliases, $0.configuration.subcommands)
             }
             if let unknown { throw CommandFailure(unknown.message, remedy: unknown.remedy) }
-            var command = try Root.parseAsRoot(arguments)
+            var command = try parse(arguments)
             if let command = command as? any ContextCommand {
                 try await command.run(in: context)
             } else {
