@@ -28,7 +28,9 @@ public struct StoreKey: Hashable, Comparable, Sendable, CustomStringConvertible 
     /// - Throws: ``StoreError/badKey(_:)`` when a part is empty, `.`, `..`, or contains NUL or a slash.
     public init(parts: [String]) throws(StoreError) {
         for part in parts
-        where part.isEmpty || part == "." || part == ".." || part.contains(where: { "/\0".contains($0) }) {
+        where part.isEmpty || part == "." || part == ".."
+            || part.utf8.contains(where: { $0 == 0 || $0 == UInt8(ascii: "/") })
+        {
             throw .badKey(parts.joined(separator: "/"))
         }
         self.parts = parts
