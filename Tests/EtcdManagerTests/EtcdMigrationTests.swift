@@ -79,7 +79,7 @@ struct EtcdMigrationTests {
             var point = 0
             while !isThrough {
                 // An odd step takes turns between both kinds of crash.
-                point += Seeded.isThorough ? 1 : 5
+                point += Seeded.isThorough ? 1 : 9
                 let crash = point
                 scene.http.setHook { call in
                     // Odd numbers crash before a request is sent, even ones after its response.

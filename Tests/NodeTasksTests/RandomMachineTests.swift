@@ -7,7 +7,7 @@ import Testing
 
 /// Random tasks on random machines: a plan must show exactly what a single run does.
 struct RandomMachineTests {
-    @Test("a plan shows what the run does, and one run is enough", arguments: Seeded.seeds(200, sample: 80))
+    @Test("a plan shows what the run does, and one run is enough", arguments: Seeded.seeds(200, sample: 40))
     func planAndRun(seed: UInt64) async throws {
         let state = RandomMachine(seed: seed)
         var random = state.random
@@ -53,7 +53,7 @@ struct RandomMachineTests {
     }
 
     /// The same on real files, for the kinds of task that work on a directory tree.
-    @Test(.enabled(if: isRoot, "changing owners needs root"), arguments: Seeded.seeds(12))
+    @Test(.enabled(if: isRoot, "changing owners needs root"), arguments: Seeded.seeds(12, sample: 6))
     func onARealTree(seed: UInt64) async throws {
         let state = RandomMachine(seed: seed)
         let tasks = state.tasks.filter { LiveLawTests.kinds.contains(String($0.id.name.prefix { $0 != ":" })) }

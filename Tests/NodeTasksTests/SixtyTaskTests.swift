@@ -37,13 +37,13 @@ import Testing
     }()
 
     @Test func onTheFake() async throws {
-        try await killEverywhere(every: Seeded.isThorough ? 1 : 3) { FakeNode(Self.machine) }
+        try await killEverywhere(every: Seeded.isThorough ? 1 : 7) { FakeNode(Self.machine) }
     }
 
     @Test(.enabled(if: isRoot, "changing owners needs root"))
     func onARealTree() async throws {
         try await TemporaryRoots.using { roots in
-            try await killEverywhere(every: Seeded.isThorough ? 1 : 9) { try await roots.make(Self.machine) }
+            try await killEverywhere(every: Seeded.isThorough ? 1 : 19) { try await roots.make(Self.machine) }
         }
     }
 

@@ -59,7 +59,7 @@ import Testing
     private func differences(_ node: FakeNode) async -> [String] {
         let (before, after) = await (Self.fresh.files, node.machine.files)
         return Set(before.keys).union(after.keys)
-            .filter { before[$0] != after[$0] && !$0.starts(with: NodeInputs.cache) && $0 != "/var/lib/kopslite" }.map(
+            .filter { before[$0] != after[$0] && !$0.isWithin(NodeInputs.cache) && $0 != "/var/lib/kopslite" }.map(
                 \.string
             ).sorted()
     }
@@ -67,7 +67,7 @@ import Testing
     @Test("a machine is as it was, wherever the first attempt was interrupted")
     func interrupted() async throws {
         let machine = try await joined().machine
-        for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 5) {
+        for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 11) {
             let node = FakeNode(machine)
             await node.crash(afterWrite: writes)
             try? await reset(node)

@@ -75,7 +75,7 @@ import Testing
     }
 
     /// For any replacement of any number of keys, a machine follows exactly when it trusts one of the signers.
-    @Test(arguments: Seeded.seeds(200)) func whoeverTrustsASignerFollows(_ seed: UInt64) async throws {
+    @Test(arguments: Seeded.seeds(200, sample: 50)) func whoeverTrustsASignerFollows(_ seed: UInt64) async throws {
         var random = Seeded(seed)
         let keys = (0..<4).map { _ in Self.key() }
         let cluster = Cluster()

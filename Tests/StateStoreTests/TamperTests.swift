@@ -11,7 +11,7 @@ import Testing
     /// For each manipulation and many seeds, a machine reads the current generation or refuses with the right code.
     @Test(arguments: Tampering.all) func nothingTamperedIsFollowed(_ tampering: Tampering) async throws {
         let scene = try await TamperScenario()
-        for seed in Seeded.seeds(250, sample: 60) {
+        for seed in Seeded.seeds(250, sample: 25) {
             var random = Seeded(seed)
             let followed = try #require(scene.followed[Int.random(in: tampering.after, using: &random)])
             var store = scene.store

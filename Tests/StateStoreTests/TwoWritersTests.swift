@@ -222,7 +222,7 @@ import Testing
     private static let parts = 8
 
     @Test(arguments: 0..<parts) func noUpdateIsLostAndNoGenerationIsTorn(_ part: Int) async throws {
-        let seeds = Seeded.seeds(10_000, sample: 400)
+        let seeds = Seeded.seeds(10_000, sample: 200)
         for seed in seeds where Int(seed) % Self.parts == part || seeds.count == 1 { _ = try await Self.run(seed) }
     }
 

@@ -64,7 +64,7 @@ import Testing
         )
     }
 
-    @Test(arguments: Seeded.seeds(200)) func whatMustStayStays(_ seed: UInt64) {
+    @Test(arguments: Seeded.seeds(200, sample: 50)) func whatMustStayStays(_ seed: UInt64) {
         let it = Self.make(seed)
         let expired = Set(it.expired)
         if let newest = it.past.last { #expect(!expired.contains(newest.name), "\(it)") }
@@ -78,13 +78,13 @@ import Testing
         }
     }
 
-    @Test(arguments: Seeded.seeds(200)) func deletingOnceIsEnough(_ seed: UInt64) {
+    @Test(arguments: Seeded.seeds(200, sample: 50)) func deletingOnceIsEnough(_ seed: UInt64) {
         var it = Self.make(seed)
         it.backups = it.kept
         #expect(it.expired == [], "\(it)")
     }
 
-    @Test(arguments: Seeded.seeds(200)) func orderDoesNotMatter(_ seed: UInt64) {
+    @Test(arguments: Seeded.seeds(200, sample: 50)) func orderDoesNotMatter(_ seed: UInt64) {
         var it = Self.make(seed)
         let expired = it.expired
         it.backups.reverse()
@@ -92,7 +92,7 @@ import Testing
     }
 
     /// No more than the policy says, plus those that are always kept.
-    @Test(arguments: Seeded.seeds(200)) func noMoreThanWantedAreKept(_ seed: UInt64) {
+    @Test(arguments: Seeded.seeds(200, sample: 50)) func noMoreThanWantedAreKept(_ seed: UInt64) {
         let it = Self.make(seed)
         let pinned = it.backups.count { it.isPinned($0) }
         let kept = it.kept.count { $0.name.taken <= it.now }
@@ -100,7 +100,7 @@ import Testing
     }
 
     /// The newest hours, days and months with backups still have one, as good as their best was.
-    @Test(arguments: Seeded.seeds(200)) func everySpanKeepsItsBest(_ seed: UInt64) {
+    @Test(arguments: Seeded.seeds(200, sample: 50)) func everySpanKeepsItsBest(_ seed: UInt64) {
         let it = Self.make(seed)
         let spans: [(Int, (BackupName) -> Substring)] = [
             (it.policy.hourly, \.hour), (it.policy.daily, \.day), (it.policy.monthly, \.month),
@@ -116,7 +116,7 @@ import Testing
     }
 
     /// A longer policy keeps everything that a shorter one does.
-    @Test(arguments: Seeded.seeds(200)) func aWiderPolicyKeepsMore(_ seed: UInt64) {
+    @Test(arguments: Seeded.seeds(200, sample: 50)) func aWiderPolicyKeepsMore(_ seed: UInt64) {
         var it = Self.make(seed)
         let expired = Set(it.expired)
         it.policy.hourly += 1

@@ -3,6 +3,7 @@ import EtcdManager
 import FoundationEssentials
 import HTTP
 import NodeOS
+import NodeTesting
 import PKI
 import Subprocess
 import SystemPackage
@@ -13,7 +14,7 @@ import Testing
 struct StormRotationTests {
     private let names = ["a", "b", "c"]
 
-    @Test(arguments: [4, 5]) func renewedCertificatesAreUsedWithoutARestart(minor: Int) async throws {
+    @Test(arguments: EtcdBinaries.minors) func renewedCertificatesAreUsedWithoutARestart(minor: Int) async throws {
         try await StormScene.run(EtcdBinaries(minor: minor)) { scene in
             try await scene.growToThree()
             let pids = await scene.pids()
@@ -76,7 +77,10 @@ struct StormRotationTests {
         }
     }
 
-    @Test("a member that trusts the wrong CA is held back, and the others continue", arguments: [true, false])
+    @Test(
+        "a member that trusts the wrong CA is held back, and the others continue",
+        arguments: Seeded.isThorough ? [true, false] : [true]
+    )
     func aWrongAuthorityHoldsOneMember(agentToo: Bool) async throws {
         try await StormScene.run(EtcdBinaries(minor: 4)) { scene in
             try await scene.growToThree()

@@ -27,7 +27,8 @@ struct StormTests {
         }
     }
 
-    @Test func itBecomesFiveAndThreeAgain() async throws {
+    @Test(.enabled(if: Seeded.isThorough, "MachineClusterTests grows to five members too"))
+    func itBecomesFiveAndThreeAgain() async throws {
         try await StormScene.run(EtcdBinaries(minor: 5), machines: 5) { scene in
             for count in [3, 5, 3] {
                 scene.declared.members = RealEtcdCluster.names(count)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
 import HTTP
+import NodeTesting
 import Synchronization
 
 /// A client that writes one key after another, and remembers which writes were acknowledged.
@@ -25,6 +26,8 @@ final class StormWriter: Sendable {
             do {
                 try await gateway.put(bytes, bytes, at: cluster.endpoint(names[member]))
                 note(number)
+                // At full speed, the writes take all the processor time that other tests would have.
+                if !Seeded.isThorough { try await ContinuousClock().sleep(for: .milliseconds(20)) }
             } catch {
                 member = (member + 1) % names.count
                 try? await ContinuousClock().sleep(for: .milliseconds(20))

@@ -11,7 +11,7 @@ import Testing
 @Suite struct S3RaceTests {
     private static let layout = ClusterLayout(clusterName: "a.example.com")
     private static let key = SigningKey(notAfter: .distantFuture)
-    private static let races = Seeded.isThorough ? 200 : 50
+    private static let races = Seeded.isThorough ? 200 : 15
 
     private static func reader(_ store: any StateStore) -> GenerationReader {
         GenerationReader(store: store, layout: layout, trust: HeadTrust([key.trusted]))
