@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import EtcdManager
 import NodeTesting
 import Testing
 
+@testable import EtcdManager
 @testable import EtcdSimulation
 
 /// Whatever happens to any one object below `etcd/` while agents run, etcd keeps serving every acknowledged write.
@@ -38,6 +38,34 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, 3], [false, true])
+    func anAbandonedRestoreIsNotRevived(members: Int, hasBegun: Bool) async throws {
+        var (world, history) = try await restoredCluster(of: members)
+        world.backUp(0)
+        let earlier = try #require(world.record)
+        var (restore, abandon) = (
+            OperatorCommand(id: "3", restore: world.backups.last?.name), OperatorCommand(id: "4", restore: nil)
+        )
+        (restore.number, restore.epoch, abandon.number) = (3, earlier.epoch, 4)
+        let begun = try #require(LeaderStep.beginRestore(restore).record(after: earlier, token: earlier.fence))
+        world.commands.formUnion([restore.id, abandon.id])
+        world.put(begun, at: Slot.record.path)
+        world.put(abandon, at: Slot.command.path)
+        try await settle(&world, after: abandon.id, &history)
+        for _ in 0..<10 { world.write(at: 0) }
+        world = await expectNoLoss(in: world, "the record and the command are put back") {
+            $0.put(hasBegun ? begun : earlier, at: Slot.record.path)
+            $0.put(restore, at: Slot.command.path)
+        }
+        #expect(world.record?.epoch == earlier.epoch && world.record?.operation == nil)
+
+        (restore.id, restore.number) = ("5", 5)
+        world.commands.insert(restore.id)
+        world.put(restore, at: Slot.command.path)
+        try await settle(&world, after: restore.id, &history)
+        #expect(world.record?.epoch == earlier.epoch + 1, "a new command is still carried out")
+    }
+
     /// A cluster with a restore behind it, so that the older copies include those that once discarded data.
     private func restoredCluster(of members: Int) async throws -> (World, History) {
         var world = World(seed: schedule.seed, traced: false)
@@ -67,7 +95,8 @@ import Testing
         try #require(world.turn < limit)
     }
 
-    private func expectNoLoss(in before: World, _ what: Comment, _ mutate: (inout World) -> Void) async {
+    @discardableResult
+    private func expectNoLoss(in before: World, _ what: Comment, _ mutate: (inout World) -> Void) async -> World {
         var (world, isMutated) = (before, false)
         await schedule.run(&world) { world in
             // By then every agent has made a pass; afterwards there is time for another one to take the lease.
@@ -85,6 +114,7 @@ import Testing
         let (violations, serves) = (world.violations, world.isAvailable)
         #expect(violations == [] && serves, what)
         #expect(!promised.isEmpty && holders > before.spec.members.count / 2, what)
+        return world
     }
 }
 

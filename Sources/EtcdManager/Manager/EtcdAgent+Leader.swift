@@ -60,10 +60,7 @@ extension EtcdAgent {
     }
 
     /// Whether no answer is expected: there is no other machine, or no member is supposed to run.
-    private func needsNoAnswer(_ round: Round) -> Bool {
-        if case .restore? = round.record.operation { return true }
-        return round.spec.members.count < 2
-    }
+    private func needsNoAnswer(_ round: Round) -> Bool { round.record.isRestoring || round.spec.members.count < 2 }
 
     /// Combines what the store says with what etcd says now.
     mutating func view(of round: Round) async -> MembershipView {

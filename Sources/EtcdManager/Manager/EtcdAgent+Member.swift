@@ -107,6 +107,9 @@ extension EtcdAgent {
         let status = sight.isRunning && sight.hasData ? try? await means.etcd.status(of: place.clientURL) : nil
         note.alone = record.members.count == 1
         note.witnesses = witnesses(round)
+        if !record.isRestoring, let number = record.commandNumber {
+            note.commandNumber = max(number, note.commandNumber ?? 0)
+        }
         let isOpen = !note.initialised || note.releases.map { $0.oldest != $0.newest } ?? true
         if isOpen, let status, isOwn(status, record) {
             note.initialised = true

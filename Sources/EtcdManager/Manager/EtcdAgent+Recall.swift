@@ -55,7 +55,9 @@ extension EtcdAgent {
         draft.epoch = note.epoch
         draft.fence = token
         // Commands given before the record was lost must not be carried out again.
-        draft.lastCommand = try await means.registers.readReplaceable(.command).value?.id
+        let command = try await means.registers.readReplaceable(.command).value
+        draft.lastCommand = command?.id
+        draft.commandNumber = [command?.number, note.commandNumber].compactMap(\.self).max()
         let voters = try await means.etcd.members(at: place.clientURL).members.filter { !$0.isLearner }
         draft.members = Dictionary(
             voters.map { ($0.name, MemberRecord(incarnation: 0, state: .voter, etcdID: $0.id)) },

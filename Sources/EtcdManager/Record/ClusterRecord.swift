@@ -54,6 +54,8 @@ public struct ClusterRecord: Codable, Sendable, Equatable {
     /// The names of the voters.
     public var voters: [String] { members.filter { $0.value.state == .voter }.keys.sorted() }
 
+    var isRestoring: Bool { if case .restore? = operation { true } else { false } }
+
     mutating func nextIncarnation() -> Int {
         incarnations += 1
         return incarnations

@@ -18,7 +18,7 @@ public struct OperatorCommand: Codable, Sendable, Equatable {
     public var isNewest: Bool?
     /// The epoch of the data that the operator meant to replace, so that the command cannot be replayed later.
     public var epoch: Int?
-    /// Counts commands, so that one that was abandoned or replaced cannot be replayed either.
+    /// Grows with each command, so that one that was abandoned or replaced cannot be replayed either.
     public var number: Int?
 
     /// Creates a command.

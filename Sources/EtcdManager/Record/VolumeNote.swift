@@ -27,6 +27,8 @@ public struct VolumeNote: Codable, Sendable, Equatable {
 
     /// Whom to ask whether this is still a member if the store cannot be read; `nil` if only the store can tell.
     public var witnesses: Witnesses?
+    /// The number of the last operator command that this data has outlived; `nil` if there was none.
+    public var commandNumber: Int?
 
     /// The other voters when the record was last read.
     public struct Witnesses: Codable, Sendable, Equatable {
@@ -84,7 +86,15 @@ public struct VolumeNote: Codable, Sendable, Equatable {
 
     /// Whether the data is newer than a record, which then comes from an old copy of the store.
     func isNewer(than record: ClusterRecord) -> Bool {
-        isOf(record) && (epoch, incarnation) > (record.epoch, record.incarnations)
+        isOf(record) && ((epoch, incarnation) > (record.epoch, record.incarnations) || hasOutlivedRestore(in: record))
+    }
+
+    /// Whether the record is about to stop the members for a restore that was abandoned or refused.
+    private func hasOutlivedRestore(in record: ClusterRecord) -> Bool {
+        guard case .restore(let restore)? = record.operation, restore.founder == nil, epoch == record.epoch,
+            let commandNumber
+        else { return false }
+        return record.commandNumber ?? 0 <= commandNumber
     }
 
     /// Encodes the note as JSON with sorted keys.

@@ -124,7 +124,8 @@ package struct EtcdRestore {
         let held = try await place.registers.readReplaceable(.command)
         let last = try await place.registers.readReplaceable(.record).value?.commandNumber
         var command = command
-        command.number = max(last ?? 0, held.value?.number ?? 0) + 1
+        // Volumes remember numbers that an old copy of the store does not have, but none from the future.
+        command.number = max(last ?? 0, held.value?.number ?? 0, Int(world.now.timeIntervalSince1970)) + 1
         try await place.registers.write(command, to: .command, replacing: held.version)
     }
 
