@@ -33,6 +33,40 @@ import Testing
         }
     }
 
+    @Test("without it, a cluster is deleted only on request")
+    func deletionWithoutKeyring() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let (delete, before) = ("delete cluster \(name) --yes", await bench.store.objects)
+            bench.keyringDirectory? += "/another"
+            #expect(await bench.run(delete).notes.contains("is not deleted: the keyring"))
+            #expect(await bench.store.objects == before)
+            #expect(await bench.cloud.deleted == [])
+            try await bench.succeed(PrintedHint.command("delete cluster", in: bench.run(delete).notes))
+            #expect(await bench.store.keys == [])
+        }
+    }
+
+    @Test("that of another cluster with the same name is called wrong, and changes nothing")
+    func wrongKeyring() async throws {
+        try await Bench.withOwnKeyring { other in
+            try await Bench.withOwnKeyring { bench throws in
+                bench.files["spec.yaml"] = try await bench.succeed("get cluster \(name) -o yaml")
+                let before = await bench.store.objects
+                for line in [
+                    "get cluster \(name)", "validate cluster \(name)", update, "replace --force -f spec.yaml",
+                    "delete cluster \(name) --yes",
+                ] {
+                    let notes = try await bench.run("\(line) --keyring \(path(other))").notes
+                    #expect(
+                        notes.contains("is not the keyring that") && !notes.contains("--force"),
+                        "\(line): \(notes)"
+                    )
+                }
+                #expect(await bench.store.objects == before)
+            }
+        }
+    }
+
     @Test("it outlives a deleted cluster, for backups of the store")
     func deletedCluster() async throws {
         try await Bench.withOwnKeyring { bench in

@@ -29,6 +29,8 @@ struct DeleteClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(help: "Delete the cloud resources of a cluster that is not in the state store.")
     var external = false
+    @Flag(help: "Delete a cluster whose keyring is lost; implied by --external.")
+    var withoutKeyring = false
     @Flag(name: [.short, .long], help: "Delete the cluster.")
     var yes = false
 
@@ -37,6 +39,7 @@ struct DeleteClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
         if keys.isEmpty, !external { _ = try await repository.existing(name) }
+        if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
         let clouds = try await clouds(of: name, in: repository, context)
         guard yes else { return try await preview(name, clouds, objects: keys.count, context) }
         for cloud in clouds {

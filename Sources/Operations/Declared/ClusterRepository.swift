@@ -100,16 +100,17 @@ public struct ClusterRepository: Sendable {
         throw Failure(rejecting: try StoreKey("\(name)/\(forged)"), in: store)
     }
 
-    /// Removes every object, the cluster's own last, so that an interrupted deletion can be repeated.
+    /// Removes every object, the keyring and the cluster's own last, so that an interrupted deletion can be repeated.
     package func forget(_ name: String) async throws {
         let layout = ClusterLayout(clusterName: name)
-        let last = try layout.cluster()
+        let last = try [layout.keyring(), layout.cluster()]
         try await remember(of: name) { $0 = .init() }
         // Without a head, running machines find nothing to follow instead of an incomplete generation.
         let first = try layout.head()
         try await store.remove(first, when: .always)
-        for key in try await store.list(layout.root()) where key != last { try await store.remove(key, when: .always) }
-        try await store.remove(last, when: .always)
+        for key in try await store.list(layout.root()).filter({ !last.contains($0) }) + last {
+            try await store.remove(key, when: .always)
+        }
         try keyringPlace(of: name).own?.retire()
     }
 
@@ -154,6 +155,7 @@ public struct ClusterRepository: Sendable {
     private func document(in object: StoredObject, at key: StoreKey) async throws -> JSONValue {
         if let document = try? JSONValue(parsing: object.bytes) { return document }
         let name = key.parts[0]
+        if object.isRejected { try await refuseForeignKeyring(of: name) }
         guard let number = try? await generations(of: name).head()?.head.generation else {
             if object.isRejected { throw Failure(rejecting: key, in: store) }
             throw StoreError.corrupt(key: key.description, reason: "it is not JSON")

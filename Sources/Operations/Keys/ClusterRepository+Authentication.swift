@@ -52,6 +52,28 @@ extension ClusterRepository {
         return advice
     }
 
+    func refuseForeignKeyring(of cluster: String) async throws {
+        let location = keyringPlace(of: cluster)
+        if let keyring = try await location.available() { try await location.refuseForeign(keyring) }
+    }
+
+    /// Throws unless the cluster's keyring is at hand, or there is nothing but specs to delete.
+    ///
+    /// This guards against the wrong store or name: whoever may delete objects needs no kopslite for it.
+    package func requireKeyringToDelete(_ cluster: String) async throws {
+        guard try await !keyringPlace(of: cluster).isBeforeFirstUpdate() else { return }
+        do {
+            _ = try await authenticated.keys.required(for: cluster)
+        } catch let error where error is KeyringError || (error as? Failure)?.code == "keyring-foreign" {
+            throw CommandFailure(
+                "\(cluster) is not deleted: \((error as? Failure)?.message ?? "\(error)")",
+                remedy:
+                    "check --state, and pass the keyring with --keyring FILE; if it is lost: kopslite delete cluster"
+                    + " \(cluster) --without-keyring --yes"
+            )
+        }
+    }
+
     func changeKeyring(of cluster: String, _ change: (inout Keyring) async throws -> Void) async throws {
         let location = keyringPlace(of: cluster)
         guard var found = try await location.load() else { throw KeyringError.unmade(cluster: cluster) }
@@ -73,9 +95,10 @@ extension ClusterRepository {
         }
     }
 
-    /// One failure for each object that was altered or forged, except for those of backups, which count as damaged.
+    /// One failure for each object that was altered or forged, except for backups and the marker, which are audited.
     func forgeries(of cluster: String) async throws -> [Failure] {
-        let etcd = try await store.list(ClusterLayout(clusterName: cluster).etcd())
+        let layout = ClusterLayout(clusterName: cluster)
+        let etcd = try await store.list(layout.etcd()).filter { try $0 != layout.changeMarker() }
         let keys = try await writtenByOperators(of: cluster) + etcd.filter { !$0.parts.contains("backups") }
         return try await store.read(keys).filter { $1.isRejected }.keys.sorted().map {
             Failure(rejecting: $0, in: store)

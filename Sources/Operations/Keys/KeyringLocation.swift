@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Core
 import Foundation
 package import StateStore
 
@@ -88,6 +89,29 @@ package struct KeyringLocation: Sendable {
     package func existing() async throws -> Keyring {
         guard let found = try await load() else { throw KeyringError.unmade(cluster: layout.clusterName) }
         return found.keyring
+    }
+
+    /// Throws if all specs and certificates were written with another keyring, so that they are not taken for forgeries.
+    func refuseForeign(_ keyring: Keyring) async throws {
+        guard keyring.requiresCodes == true else { return }
+        let authenticator = ObjectAuthenticator(try keyring.key(of: .admin))
+        var hasOtherCodes = false
+        for prefix in try [layout.declared(), layout.keysets()] {
+            for key in try await store.list(prefix) {
+                guard let bytes = try await store.read(key)?.bytes, ObjectAuthenticator.hasCode(bytes) else { continue }
+                if authenticator.accepts(bytes, at: key) { return }
+                hasOtherCodes = true
+            }
+        }
+        guard hasOtherCodes else { return }
+        throw Failure(
+            .permanent,
+            code: "keyring-foreign",
+            "\(try description) is not the keyring that \(store.url)/\(layout.clusterName) was written with",
+            hint:
+                "pass this cluster's keyring with --keyring FILE or KOPSLITE_KEYRING; if it is the right one, somebody"
+                + " has replaced the whole cluster in the store, so restore it from a backup"
+        )
     }
 
     /// Creates the keyring if there is none; if two operators do so at once, the first one's is used.

@@ -9,6 +9,8 @@ actor OperatorKeys: AuthenticationKeys {
     private let directory: String?
     /// By cluster.
     private var known: [String: Keyring] = [:]
+    /// The clusters whose objects were written with the keyring at hand.
+    private var fitting: Set<String> = []
     /// Whether the current generation says that machines have their own keys, by cluster.
     private var publishesMachineKeys: [String: Bool] = [:]
 
@@ -82,9 +84,13 @@ actor OperatorKeys: AuthenticationKeys {
     }
 
     /// The keyring; `nil` if it has not been created yet, and for etcd without Kubernetes, which never has one.
-    private func required(for cluster: String) async throws -> Keyring? {
-        if let keyring = try await keyring(of: cluster) { return keyring }
+    func required(for cluster: String) async throws -> Keyring? {
         let location = location(of: cluster)
+        if let keyring = try await keyring(of: cluster) {
+            if !fitting.contains(cluster) { try await location.refuseForeign(keyring) }
+            fitting.insert(cluster)
+            return keyring
+        }
         if try await store.list(location.layout.secrets(for: .controlPlane)).isEmpty,
             try await !location.hasAuthenticatedSpec()
         {
