@@ -37,14 +37,20 @@ struct Run: Sendable {
 
     private func begin(once: Bool) async throws -> Pipeline.Ending {
         let layout = ClusterLayout(clusterName: boot.clusterName)
-        let store = IdleStore(url: boot.store, layout: layout, now: Stopwatch(clock).elapsed) { try open(boot.store) }
+        let nodeState = NodeState(node: node)
+        let store = IdleStore(
+            url: boot.store,
+            layout: layout,
+            now: Stopwatch(clock).elapsed,
+            authenticated: { AuthenticatedStore($0, keys: nodeState) },
+            open: { try open(boot.store) }
+        )
         let clusterState = ClusterState(boot: boot, open: { store })
         let (keepers, found) = AsyncStream.makeStream(of: AddressKeeper.self)
         // Ends with this function and releases the address.
         async let _ = Self.keep(keepers)
         let reported = ReportedRun(node: node, clusterState: clusterState, clock: clock, log: log, devices: devices)
         return try await reported.run(once: once) { reporter in
-            let nodeState = NodeState(node: node)
             // If the inputs cannot be read, the first step reports why, and no other step can run.
             let blueprint = (try? await nodeState.inputs()).map { StepRequirements($0.config) }
             let inputs = InputsStep(nodeState: nodeState, blueprint: blueprint, log: log)

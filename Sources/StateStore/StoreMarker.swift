@@ -39,6 +39,16 @@ public struct StoreMarker: Codable, Sendable, Equatable {
         }
     }
 
+    /// Checks the marker of a store that has been used.
+    ///
+    /// - Throws: ``StoreError/corrupt(key:reason:)`` if it is missing or damaged; ``StoreError/refused(_:)`` `store-newer`.
+    public static func check(in store: any StateStore) async throws {
+        guard let object = try await store.read(StoreKey(name)) else {
+            throw StoreError.corrupt(key: name, reason: "it is missing")
+        }
+        try check(object, in: store)
+    }
+
     private static func check(_ object: StoredObject, in store: any StateStore) throws {
         struct Format: Decodable { let format: Int }
         guard let format = try? JSONDecoder().decode(Format.self, from: Data(object.bytes)).format else {

@@ -207,6 +207,20 @@ import Testing
         #expect(try await agents.read(protokube).count == 5 << 20)
     }
 
+    @Test("a deleted machine's name is not given away, and validate fails if its node comes back")
+    func deletedMachine() async throws {
+        var bench = try await Bench.withMetal()
+        try await bench.exportJoin()
+        bench.kube.nodes = [
+            ["metadata": ["name": "nodes-1"], "status": ["conditions": [["type": "Ready", "status": "True"]]]]
+        ]
+        let complaint = "node \"nodes-1\" is not an enrolled machine"
+        #expect(await !bench.run("validate cluster demo.example.com").text.contains(complaint))
+        try await bench.succeed("delete instance nodes-1 --name demo.example.com --yes")
+        #expect(try await bench.exportJoin("--instance-group nodes --host 10.0.0.8").boot.instance == "nodes-2")
+        #expect(await bench.run("validate cluster demo.example.com").text.contains(complaint))
+    }
+
     @Test("machines that the list has lost are named, and their names are not given away")
     func lostList() async throws {
         let bench = try await Bench.withMetal()

@@ -23,25 +23,36 @@ import Testing
         case older
         /// From another cluster of the same name.
         case swap
+
+        func applied(to object: StoredObject, older: StoredObject?, foreign: StoredObject?) -> [UInt8]? {
+            var flipped = object.bytes
+            flipped[flipped.count / 2] ^= 1
+            return switch self {
+            case .flip: flipped
+            case .delete: nil
+            case .older: (older ?? object).bytes
+            case .swap: (foreign ?? object).bytes
+            }
+        }
     }
 
     /// What cannot be told from a legitimate state, as the threat model says.
     private static let unnoticed: [String: [Mutation]] = [
         // The note of a secret's readers has no meaning once a generation has been published.
         "deleted-login.json": [.delete, .older],
-        // Nothing else records that these were written.
-        "claims.json": [.delete, .older], "backup-request.json": [.delete, .older],
-        "proof.json": [.delete, .older], "drift.json": [.delete, .older],
-        // One only wakes machines, and the other only saves testing the store again.
-        "changed": Mutation.allCases, "kopslite-store.json": Mutation.allCases,
+        // It says nothing but that it has changed.
+        "changed": [.older],
     ]
 
     /// Gives a cluster two versions of each kind of object, and returns the older ones.
     private func live(_ bench: inout Bench, address: String) async throws -> Objects {
         var older: Objects = [:]
         bench.cloud = TestCloud(isReal: true)
+        let record = try await backUp(Array(address.utf8), in: bench)
         for size in 1...2 {
             older = await bench.store.objects
+            bench.now += 3 * 3600
+            try await prove(record, in: bench)
             bench.files["secret"] = "\(size)"
             try await bench.edit("ig nodes", "maxSize: \(size)", "maxSize: \(size + 1)")
             for line in ["create secret login -f secret", "create keypair kubernetes-ca"] {
@@ -50,17 +61,21 @@ import Testing
             try await bench.succeed("update cluster \(name) --yes")
             try await report(generation: size + 1, address: "\(address)\(size)", in: bench)
         }
-        try await backUp(Array(address.utf8), in: bench)
         return older
     }
 
-    private func backUp(_ snapshot: [UInt8], in bench: Bench) async throws {
+    @discardableResult
+    private func backUp(
+        _ snapshot: [UInt8],
+        reason: BackupReason = .asked(3),
+        in bench: Bench
+    ) async throws -> BackupRecord {
         let record = BackupRecord(
             name: BackupName(taken: bench.now, revision: 1),
             source: BackupSource(clusterName: name, etcdCluster: "main", identity: "0123", epoch: 1),
             member: "a",
             etcdRelease: "3.4.23",
-            reason: .scheduled,
+            reason: reason,
             taken: bench.now.formatted(.iso8601),
             snapshot: SnapshotFacts(
                 size: Int64(snapshot.count),
@@ -74,6 +89,14 @@ import Testing
             chunks: [BackupChunk(name: "0", size: snapshot.count, sha256: snapshot.sha256)],
             encryption: nil
         )
+        for (object, bytes) in try ["0": snapshot, "meta.json": record.encoded()] {
+            let key = try ClusterLayout(clusterName: name).backup("\(record.name)", object, of: "main")
+            try await bench.authenticated.write(bytes, to: key, when: .absent)
+        }
+        return record
+    }
+
+    private func prove(_ record: BackupRecord, in bench: Bench) async throws {
         let proof = BackupProof(
             tried: bench.now,
             etcdRelease: "3.4.23",
@@ -81,10 +104,7 @@ import Testing
             comparedHash: true,
             damage: nil
         )
-        for (object, bytes) in try ["0": snapshot, "meta.json": record.encoded(), "proof.json": proof.encoded()] {
-            let key = try ClusterLayout(clusterName: name).backup("\(record.name)", object, of: "main")
-            try await bench.authenticated.write(bytes, to: key, when: .absent)
-        }
+        try await EtcdPlace(name, "main", in: bench.authenticated).backups.write(proof, of: record.name)
     }
 
     /// Writes what the machines would.
@@ -125,11 +145,14 @@ import Testing
         try await write(command, to: .command)
         try await write(LeaderLease(holder: "\(machine)-1", token: number, renewals: 0), to: .lease)
         try await write(
-            VolumeClaims(epoch: number, holders: ["a": .init(machine: machine, epoch: number)]),
+            VolumeClaims(
+                epoch: number,
+                holders: ["a": .init(machine: number == 3 ? machine : "former", epoch: number)]
+            ),
             to: .claims
         )
         try await write(BackupRequest(asked: number, answered: number), to: .backupRequest)
-        try await store.write(Array("\(number)".utf8), to: layout.changeMarker(), when: .always)
+        _ = try await ChangeMarker(store: store, layout: layout).version()
         let drift = DriftReport(
             instance: "nodes-1",
             instanceGroup: "nodes",
@@ -204,13 +227,7 @@ import Testing
             let published = try #require(await signable(by: bench))
             var kinds: Set<String> = []
             for (key, object) in whole.sorted(by: { $0.key < $1.key }) {
-                let bytes: [UInt8]? =
-                    switch mutation {
-                    case .flip: flipped(object.bytes)
-                    case .delete: nil
-                    case .older: (older[key] ?? object).bytes
-                    case .swap: (others[key] ?? object).bytes
-                    }
+                let bytes = mutation.applied(to: object, older: older[key], foreign: others[key])
                 guard bytes != object.bytes, kinds.insert(kind(of: key)).inserted || Seeded.isThorough else { continue }
                 var mutated = whole
                 mutated[key] = bytes.map { StoredObject(bytes: $0, version: ObjectVersion("mutated")) }
@@ -231,6 +248,76 @@ import Testing
             }
             #expect(kinds.count > 10)
         }
+    }
+
+    /// A bare-metal cluster with its agents in the store and a machine that has joined, and its objects from before that.
+    private func metal() async throws -> (bench: Bench, older: Objects) {
+        var bench = Bench(agents: ["nodeup": [1], "protokube": [2]])
+        bench.environment["KOPSLITE_RELEASES"] = RepositoryHTTP.url
+        bench.fileRepository.lacking = ["/kopslite/"]
+        try await bench.succeed("\(Bench.createMetal) --yes")
+        try await bench.exportJoin("--instance-group control-plane-a --host 10.0.0.2")
+        let ticket = try await JoinTicket(of: bench.exportJoin(), in: bench.store)
+        let older = await bench.store.objects
+        _ = try await ticket.redeem()
+        try await bench.report(.sample("nodes-1", .converged))
+        try await bench.exportJoin("--instance-group control-plane-a --host 10.0.0.2")
+        return (bench, older)
+    }
+
+    @Test func everyObjectOfBareMetal() async throws {
+        let ((bench, older), others) = try await (metal(), metal().bench.store.objects)
+        let (whole, before) = await (bench.store.objects, lines(of: bench))
+        let own = whole.filter { !Set($0.key.parts).isDisjoint(with: ["agents", "join", "machines"]) }
+        #expect(own.count == 5 && !before.contains { $0.contains("join/") })
+        for (key, object) in own {
+            for mutation in Mutation.allCases {
+                let bytes = mutation.applied(to: object, older: older[key], foreign: others[key])
+                guard bytes != object.bytes else { continue }
+                var mutated = whole
+                mutated[key] = bytes.map { StoredObject(bytes: $0, version: ObjectVersion("mutated")) }
+                await bench.store.restore(mutated)
+                let news = await lines(of: bench).subtracting(before).joined(separator: "\n")
+                #expect(words(for: key).contains { news.contains($0) }, "\(mutation) \(key): \(news)")
+            }
+        }
+    }
+
+    @Test func aDeletedBackupIsNamedForAWeekButAnExpiredOneIsNot() async throws {
+        try await Bench.withOwnKeyring { bench throws in
+            try await report(generation: 1, address: "10.64.0.11", in: bench)
+            let backups = EtcdPlace(name, "main", in: bench.authenticated).backups
+            var names: [BackupName] = []
+            for _ in 0..<6 {
+                names.append(try await backUp([1], reason: .scheduled, in: bench).name)
+                bench.now += 60
+            }
+            func missed(_ bench: Bench) async -> [BackupName] {
+                let text = await bench.run("validate cluster \(name)").text
+                return names.filter { text.contains("\($0)/meta.json") }
+            }
+            #expect(await missed(bench) == [])
+            for name in [names[0], names[5]] { try await backups.delete(name) }
+            for (days, expected) in [(0.0, [names[5]]), (6, [names[5]]), (2, [])] {
+                bench.now += days * 86400
+                #expect(await missed(bench) == expected)
+            }
+        }
+    }
+
+    @Test(arguments: [Mutation.delete, .older])
+    func theNoteOfADeletedSecretIsNamedWhileItMatters(_ mutation: Mutation) async throws {
+        var bench = try await Bench.withGeneration()
+        bench.files["secret"] = "text"
+        try await bench.succeed("create secret login -f secret --name \(name)", "update cluster \(name) --yes")
+        let key = try ClusterLayout(clusterName: name).secret("deleted-login", for: .admin)
+        let older = await bench.store.objects[key]
+        try await bench.succeed("delete secret login --name \(name) --yes")
+        #expect(await !lines(of: bench).contains { $0.contains("\(key)") })
+        var objects = await bench.store.objects
+        objects[key] = mutation == .older ? older : nil
+        await bench.store.restore(objects)
+        #expect(await lines(of: bench).contains { $0.contains("\(key)") })
     }
 
     /// nodeup on the machine that reads the most.
@@ -266,12 +353,6 @@ import Testing
         return Set(lines.map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") })
     }
 
-    private func flipped(_ bytes: [UInt8]) -> [UInt8] {
-        var bytes = bytes
-        bytes[bytes.count / 2] ^= 1
-        return bytes
-    }
-
     /// Objects that differ only in the name of a keyset or of a generation's file; `make soak` takes all of them.
     private func kind(of key: StoreKey) -> String {
         let isKeyset = KeysetName.controlPlane.contains { key.parts.last == "\($0).json" }
@@ -284,8 +365,10 @@ import Testing
     /// The ways in which a message may name an object.
     private func words(for key: StoreKey) -> [String] {
         let parts = Array(key.parts.dropFirst())
+        guard !parts.isEmpty else { return [key.description] }
         let file = parts[parts.count - 1].replacing(".json", with: "")
         return switch parts[0] {
+        case "agents": ["agents/\(parts[1])"]
         case "head": ["the head of", "no published generation", "older than generation 3"]
         case "generations" where file == "manifest": ["the manifest"]
         case "generations": ["\(parts[3...].joined(separator: "/")) of generation \(parts[1])"]

@@ -71,7 +71,9 @@ public struct MetalCloud: MachineControl {
             if change.kind == "machine" {
                 try await deleteMachine(change.name, of: cluster)
             } else {
-                try await store.remove(StoreKey(change.resource), when: .always)
+                let ticket = try StoreKey(change.resource)
+                try await list(of: cluster).record(nil, of: String((ticket.parts.last ?? "").dropLast(".json".count)))
+                try await store.remove(ticket, when: .always)
             }
             progress(change)
         }

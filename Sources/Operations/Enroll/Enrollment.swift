@@ -106,9 +106,8 @@ public struct Enrollment: Sendable {
             reader: keyring.key(of: SecretReader(host.role))
         )
         try await refuseRunningMember(besides: host)
-        try await MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
-            .changeHosts { $0 = try adding(host, to: $0) }
-        try await JoinTicket(of: document, in: repository.store).issue(keys)
+        try await list.changeHosts { $0 = try adding(host, to: $0) }
+        try await list.record(JoinTicket(of: document, in: repository.store).issue(keys), of: host.name)
         return (document, try document.signed(by: keyring.signing))
     }
 
@@ -127,12 +126,17 @@ public struct Enrollment: Sendable {
         return current
     }
 
+    private var list: MachineAddresses {
+        MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
+    }
+
     private var volumes: HostVolumes { HostVolumes(cluster: cluster, group: group, paths: etcdVolumes) }
 
     private func name() async throws -> String {
-        // A machine keeps its ticket even if the store loses the list.
+        // A machine keeps its ticket even if the store loses the list, and its certificate even if it is deleted.
         let tickets = try await repository.store.list(ClusterLayout(clusterName: cluster.name).joinTickets())
         let taken = Set(cluster.hosts.map(\.name) + tickets.compactMap { $0.parts.last?.replacing(".json", with: "") })
+            .union(try await list.deleted())
         let numbered = (1...).lazy.map { "\(group.metadata.name)-\($0)" }.first { !taken.contains($0) }
         let name = machine ?? known?.name ?? numbered ?? ""
         guard DNSName.isLabel(name), name != "localhost" else {

@@ -14,7 +14,7 @@ struct DeletedSecret {
         (self.secret, self.cluster, self.store) = (secret, cluster, store)
     }
 
-    private var key: StoreKey {
+    var key: StoreKey {
         get throws { try ClusterLayout(clusterName: cluster).secret("deleted-\(secret)", for: .admin) }
     }
 
@@ -24,7 +24,7 @@ struct DeletedSecret {
     }
 
     /// A note from before the current generation is about an earlier secret of that name.
-    private func concerns(_ reader: SecretReader, since generation: Int?) async throws -> Bool {
+    func concerns(_ reader: SecretReader, since generation: Int?) async throws -> Bool {
         let object = try await store.read(key)
         if let written = object?.writtenAfter, written < generation ?? 0 { return false }
         let note = object.flatMap {

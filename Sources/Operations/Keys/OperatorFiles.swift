@@ -39,6 +39,8 @@ struct OperatorFiles: Sendable {
         var newest: GenerationManifest?
         /// The digests of the sealed objects that were replaced or deleted from this machine.
         var superseded: Set<String> = []
+        /// The backups that were there, by etcd cluster.
+        var backups: [String: SeenBackups]?
     }
 
     func memory(for keyring: Keyring) throws -> Memory {

@@ -41,6 +41,7 @@ struct ClusterObservation: Sendable {
         var health: BackupHealth
         /// A summary in one line.
         var text: String
+        var all: [StoredBackup] = []
     }
 
     /// Asks the store, the cloud and the API server; failures become part of the observation.
@@ -117,7 +118,8 @@ extension ClusterObservation.Backups {
     init?(of place: EtcdPlace, now: Date) async throws {
         guard let record = try await place.registers.read(.record)?.value else { return nil }
         etcdCluster = place.etcdCluster
-        health = BackupHealth(of: try await place.backups.list(), begun: record.begun, now: now)
+        all = try await place.backups.list()
+        health = BackupHealth(of: all, begun: record.begun, now: now)
         text = health.summary.text(now: now)
     }
 }

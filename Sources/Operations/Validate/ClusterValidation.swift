@@ -28,7 +28,7 @@ struct ClusterValidation {
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
         }
         let problems: [ValidationReport.Problem] =
-            apiProblems() + groupProblems() + machineProblems() + nodeProblems() + agentProblems()
+            apiProblems() + groupProblems() + machineProblems() + nodeProblems() + unenrolledNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []

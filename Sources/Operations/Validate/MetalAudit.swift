@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import Core
 import StateStore
@@ -18,6 +19,29 @@ struct MetalAudit {
         }
     }
 
+    /// The tickets that are not as they were issued, or that would let somebody else become a machine that has joined.
+    func alteredTickets() async throws -> [String] {
+        let tickets = try await MachineAddresses(store: store, layout: layout).tickets()
+        var lines: [String] = []
+        for host in cluster.hosts {
+            guard let ticket = tickets[host.name] else { continue }
+            let key = try layout.joinTicket(of: host.name, as: host.role)
+            let digest = try await store.read(key)?.bytes.sha256
+            if digest != ticket.used, digest != ticket.unused {
+                lines.append(
+                    "\(key) is missing or altered, or \(try layout.addresses()) is an older copy; check who can write to"
+                        + " the store, and export the machine's join document again if it has not joined yet"
+                )
+            } else if digest == ticket.unused, try await !store.list(layout.statuses(on: host.name)).isEmpty {
+                lines.append(
+                    "\(key) lets whoever has its join document become \(host.name), which has joined already; unless you"
+                        + " have exported that document again, it is an older copy"
+                )
+            }
+        }
+        return lines
+    }
+
     /// The agents that are missing, and with `reads` also those that are altered.
     func damagedAgents(of generation: Generation, reads: Bool) async throws -> [String] {
         let agents = StoredAgents(store: store, layout: layout)
@@ -31,5 +55,20 @@ struct MetalAudit {
             }
         }
         return lines
+    }
+}
+
+extension ClusterValidation {
+    /// Kubernetes cannot revoke a certificate, so a deleted machine that still runs can register again.
+    func unenrolledNodes() -> [ValidationReport.Problem] {
+        guard cluster.isMetal, observation.cloudFailure == nil else { return [] }
+        return nodes.map(\.row.name).filter { name in !observation.machines.contains { $0.name == name } }.map { name in
+            .init(
+                kind: "Node",
+                name: name,
+                message: "node \"\(name)\" is not an enrolled machine; run nodeup reset on it, or if you cannot, rotate"
+                    + " kubernetes-ca and node-reader; then kopslite delete instance \(name) --name \(cluster.name) --yes"
+            )
+        }
     }
 }

@@ -46,7 +46,7 @@ package struct StoreAudit {
     /// All findings, one line each; none if there is no generation to compare with.
     ///
     /// Machines need neither history nor backups to run, so damage there is a problem only for a check of the whole store.
-    func findings() async throws -> (problems: [String], warnings: [String]) {
+    func findings(beside observation: ClusterObservation) async throws -> (problems: [String], warnings: [String]) {
         guard let history = try? await repository.generations(of: cluster.name).history(limit: depth),
             let current = history.first, current.manifest.objects[AssetLock.objectName] != nil
         else { return ([], []) }
@@ -54,42 +54,63 @@ package struct StoreAudit {
             return ([], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"])
         }
         var warnings = try await weaknesses() + missing() + certificates() + trust(current) + endpoints()
-        warnings += try await etcd() + drift()
+        warnings += try await etcd() + drift(observation) + lostBackups(observation)
         var damage = try await damage(in: history)
         if cluster.isMetal {
             let metal = MetalAudit(cluster: cluster, store: store)
-            warnings += try await metal.unlistedMachines()
+            warnings += try await metal.unlistedMachines() + metal.alteredTickets()
             damage += try await metal.damagedAgents(of: current, reads: isWhole)
         }
         guard isWhole else { return ([], warnings + damage) }
+        warnings += try await traces(observation)
         for etcd in cluster.etcdClusters {
-            let found = try await backups(of: EtcdPlace(cluster.name, etcd.name, in: store))
+            let found = try await audit(of: etcd.name).backups()
             damage += found.damaged
             warnings += found.unfinished
         }
         return (damage, warnings)
     }
 
-    private func drift() async throws -> [String] {
-        try await DriftBoard.read(of: cluster.name, in: store).damaged.sorted().map {
+    private func drift(_ observation: ClusterObservation) async throws -> [String] {
+        let board = try await DriftBoard.read(of: cluster.name, in: store)
+        let damaged = try board.damaged.sorted().map {
             "\(try layout.drift(on: $0)) cannot be read, or was not written with the machine's key"
         }
+        guard isWhole else { return damaged }
+        // Machines check twice an hour, but not while nodeup changes them.
+        let overdue = observation.taken - 2 * 3600
+        let silent = observation.board.reports.filter { report in
+            report.agent == "nodeup" && report.phase == .converged && !board.damaged.contains(report.instance)
+                && max(report.updated, board.reports[report.instance]?.checked ?? .distantPast) < overdue
+        }
+        return try damaged
+            + silent.map {
+                "\(try layout.drift(on: $0.instance)) is missing or an older copy, or the machine has stopped checking"
+            }
     }
 
     private func missing() async throws -> [String] {
         var expected = try Set(KeysetName.controlPlane.map { try layout.keyset($0) } + [layout.endpoints()])
-        for config in await CurrentConfiguration(of: cluster.name, in: repository)?.nodes.map(\.value) ?? [] {
-            expected.formUnion(
-                try config.secrets.map { try layout.secret(SecretStore.fileName($0), for: SecretReader(config.role)) }
-            )
+        var remedies: [StoreKey: String] = [:]
+        let current = await CurrentConfiguration(of: cluster.name, in: repository)
+        for config in current?.nodes.map(\.value) ?? [] {
+            for secret in config.secrets {
+                let (note, reader) = (DeletedSecret(secret, of: cluster.name, in: store), SecretReader(config.role))
+                let key = try layout.secret(SecretStore.fileName(secret), for: reader)
+                guard expected.insert(key).inserted, try await !note.concerns(reader, since: current?.number) else {
+                    continue
+                }
+                remedies[key] = "\(try note.key) does not say that it was deleted, so create it or delete it again"
+            }
         }
         if try await !store.list(layout.etcd()).isEmpty { expected.insert(try layout.addresses()) }
-        let hosts = cluster.isMetal ? try layout.addresses() : nil
-        let listAgain =
-            "restore it, or list each machine again with kopslite export join \(cluster.name) --instance-group GROUP"
-            + " --machine MACHINE --host ADDRESS"
+        if cluster.isMetal {
+            remedies[try layout.addresses()] =
+                "restore it, or list each machine again with kopslite export join \(cluster.name) --instance-group GROUP"
+                + " --machine MACHINE --host ADDRESS"
+        }
         return expected.subtracting(try await store.read(Array(expected)).keys).sorted().map {
-            "\($0) is missing; \($0 == hosts ? listAgain : "run \(update)")"
+            "\($0) is missing; \(remedies[$0] ?? "run \(update)")"
         }
     }
 
@@ -140,66 +161,49 @@ package struct StoreAudit {
         return lines
     }
 
+    private func audit(of etcdCluster: String) -> EtcdAudit {
+        EtcdAudit(place: EtcdPlace(cluster.name, etcdCluster, in: store), store: store)
+    }
+
     private func etcd() async throws -> [String] {
         let keys = Set(try await store.list(layout.etcd()))
         var lines: [String] = []
-        for name in cluster.etcdClusters.map(\.name) {
-            let place = EtcdPlace(cluster.name, name, in: store)
-            let record = try await place.registers.readReplaceable(.record).value
-            let members = record?.voters ?? []
-            for member in members where record?.operation == nil {
-                let slot = Slot.report(of: member)
-                guard let report = try await place.registers.readReplaceable(slot).value, report.data == .good,
-                    report.incarnation != record?.members[member]?.incarnation
-                else { continue }
-                lines.append(
-                    "\(try layout.etcdIdentity(name)) or \(try layout.etcdRegister(name, slot.path)) is an older copy;"
-                        + " running members write it again"
-                )
-            }
-            if let record { lines += try await registers(of: place, behind: record) }
-            var expected = try members.map { try layout.etcdRegister(name, Slot.report(of: $0).path) }
-            if try await !place.reporting().isEmpty { expected.append(try layout.etcdIdentity(name)) }
-            lines += expected.filter { !keys.contains($0) }.map { "\($0) is missing; running members write it again" }
-        }
+        for etcd in cluster.etcdClusters { lines += try await audit(of: etcd.name).members(among: keys) }
         return lines
     }
 
-    /// The record notes the last lease and the last command that were acted on.
-    private func registers(of place: EtcdPlace, behind record: ClusterRecord) async throws -> [String] {
-        var paths: [String] = []
-        if try await place.registers.readReplaceable(.lease).value?.token ?? 0 < record.fence {
-            paths.append(Slot.lease.path)
+    private func lostBackups(_ observation: ClusterObservation) async throws -> [String] {
+        var seen = try await repository.memory(of: cluster.name).backups ?? [:]
+        var lost: [StoreKey] = []
+        for backups in observation.backups {
+            lost += try seen[backups.etcdCluster, default: SeenBackups()].compare(
+                with: backups.all,
+                now: observation.taken
+            )
+            .map { try layout.backup("\($0.backup)", $0.object, of: backups.etcdCluster) }
         }
-        if let last = record.commandNumber,
-            try await place.registers.readReplaceable(.command).value?.number ?? 0 < last
-        {
-            paths.append(Slot.command.path)
-        }
-        return try paths.map {
-            "\(try layout.etcdRegister(place.etcdCluster, $0)) is missing or an older copy; check who can write to the store"
+        if !seen.isEmpty { try await repository.remember(of: cluster.name) { $0.backups = seen } }
+        return lost.map {
+            "\($0) was there at an earlier check, and is missing or an older copy; check who can write to the store"
         }
     }
 
-    private func backups(of place: EtcdPlace) async throws -> (damaged: [String], unfinished: [String]) {
-        var strays = Set(try await store.list(layout.backups(of: place.etcdCluster)).map { $0.parts[4] })
-        var damaged: [StoreKey] = []
-        for backup in try await place.backups.list() {
-            strays.remove("\(backup.name)")
-            func key(_ object: String) throws -> StoreKey {
-                try layout.backup("\(backup.name)", object, of: place.etcdCluster)
-            }
-            if backup.record == nil { damaged.append(try key("meta.json")) }
-            if try await store.read(key("proof.json"))?.isRejected == true { damaged.append(try key("proof.json")) }
-            for chunk in backup.record?.chunks ?? []
-            where try await store.read(key(chunk.name))?.bytes.sha256 != chunk.sha256 {
-                // A backup that is pruned meanwhile loses its record first.
-                if try await store.read(key("meta.json")) != nil { damaged.append(try key(chunk.name)) }
-            }
+    /// Objects that decide nothing, or that machines write again; damage to them only shows that somebody was there.
+    private func traces(_ observation: ClusterObservation) async throws -> [String] {
+        var lines: [String] = []
+        do { try await StoreMarker.check(in: store) } catch let error as StoreError {
+            lines.append("\(error); delete what is left of it, and run \(update)")
         }
-        let unfinished = try strays.sorted().map {
-            "\(try layout.backup($0, "meta.json", of: place.etcdCluster)) is missing, or not written yet"
+        let marker = try layout.changeMarker()
+        if !observation.backups.isEmpty, try await store.read(marker)?.isRejected != false {
+            lines.append("\(marker) is missing or altered, or an older release wrote it; control planes write it again")
         }
-        return (damaged.map { "\($0) is missing or altered" }, unfinished)
+        for backups in observation.backups {
+            let etcd = audit(of: backups.etcdCluster)
+            lines += try await etcd.request(answeredBy: backups.all)
+            // Members on bare metal may use directories, which are not claimed.
+            if !cluster.isMetal { lines += try await etcd.claims() }
+        }
+        return lines
     }
 }

@@ -67,7 +67,8 @@ extension ValidationReport {
             var report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
             let left = limit - elapsed()
             guard report.mayImprove, left > .zero else {
-                let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore).findings()
+                let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore)
+                    .findings(beside: observation)
                 report.problems += findings.problems.map {
                     Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
                 }

@@ -15,6 +15,8 @@ actor IdleStore: StateStore {
     nonisolated let url: String
     private let layout: ClusterLayout
     private let open: @Sendable () throws -> any StateStore
+    /// Adds a code to the marker if this machine is the one that creates it.
+    private let authenticated: @Sendable (any StateStore) -> any StateStore
     private let now: @Sendable () -> Duration
     private var objects: [StoreKey: (value: StoredObject?, read: Duration)] = [:]
     private var lists: [StoreKey: (value: [StoreKey], read: Duration)] = [:]
@@ -29,11 +31,13 @@ actor IdleStore: StateStore {
         url: String,
         layout: ClusterLayout,
         now: @escaping @Sendable () -> Duration,
+        authenticated: @escaping @Sendable (any StateStore) -> any StateStore = { $0 },
         open: @escaping @Sendable () throws -> any StateStore
     ) {
         self.url = url
         self.layout = layout
         self.now = now
+        self.authenticated = authenticated
         self.open = open
         changed = now()
     }
@@ -41,7 +45,7 @@ actor IdleStore: StateStore {
     /// Whether nothing has changed since well before a member's last pass; reads the marker if that is due.
     func isQuiet(since pass: Duration) async -> Bool {
         if marker.map({ now() - $0.read >= Self.pollInterval }) ?? true {
-            let version = try? await ChangeMarker(store: open(), layout: layout).version()
+            let version = try? await ChangeMarker(store: authenticated(open()), layout: layout).version()
             if version == nil || version != marker?.version { noteChange() }
             marker = (version, now())
         }

@@ -24,7 +24,7 @@ public enum ProtectedObject: Sendable, Equatable {
         case "status": self = .report(machine: key.parts[2])
         case "private" where key == (try? layout.addresses()): self = .addresses
         case "private" where key != (try? layout.keyring()): self = .secret
-        case "etcd" where key.description.hasSuffix(".json"): self = .etcdRecord
+        case "etcd" where key.description.hasSuffix(".json") || key == (try? layout.changeMarker()): self = .etcdRecord
         default: return nil
         }
     }

@@ -28,7 +28,7 @@ public struct ChangeMarker: Sendable {
 
     private func write() async throws -> ObjectVersion {
         try await store.write(
-            Array("\(UInt64.random(in: .min ... .max))\n".utf8),
+            encodeForStore(["change": UInt64.random(in: .min ... .max)]),
             to: layout.changeMarker(),
             when: .always
         )

@@ -5,12 +5,14 @@ import FoundationEssentials
 
 /// The address of each machine according to its cloud or an operator, against which its own claims are checked.
 ///
-/// - Shape: JSON, `{"addresses": {"nodes-1": "10.64.0.3"}}`, on bare metal also with `hosts`; use it through an
-///   ``AuthenticatedStore``.
+/// - Shape: JSON, `{"addresses": {"nodes-1": "10.64.0.3"}}`, on bare metal also with `hosts`, `tickets` and
+///   `deleted`; use it through an ``AuthenticatedStore``.
 public struct MachineAddresses: Sendable {
     private struct Document: Codable, Equatable {
         var addresses: [String: String] = [:]
         var hosts: [EnrolledHost]?
+        var tickets: [String: JoinTicket.Digests]?
+        var deleted: [String]?
     }
 
     private let store: any StateStore
@@ -32,6 +34,21 @@ public struct MachineAddresses: Sendable {
     /// - Throws: ``StoreError``.
     public func hosts() async throws -> [EnrolledHost] { try await read().document.hosts ?? [] }
 
+    /// The names that bare-metal machines had until they were deleted; they still have certificates for them.
+    package func deleted() async throws -> [String] { try await read().document.deleted ?? [] }
+
+    /// What each machine's ticket has to be, by machine.
+    package func tickets() async throws -> [String: JoinTicket.Digests] { try await read().document.tickets ?? [:] }
+
+    /// Records a machine's ticket; `nil` if it has none any more.
+    package func record(_ ticket: JoinTicket.Digests?, of machine: String) async throws {
+        try await changeDocument { document in
+            var tickets = document.tickets ?? [:]
+            tickets[machine] = ticket
+            if tickets != document.tickets ?? [:] { document.tickets = tickets }
+        }
+    }
+
     /// Changes the addresses, starting over if somebody else does so at the same time.
     ///
     /// - Throws: ``StoreError``.
@@ -48,6 +65,10 @@ public struct MachineAddresses: Sendable {
         try await changeDocument { document in
             var hosts = document.hosts ?? []
             try edit(&hosts)
+            let names = hosts.map(\.name)
+            let deleted = Set((document.hosts ?? []).map(\.name) + (document.deleted ?? [])).subtracting(names)
+            document.deleted = deleted.isEmpty ? nil : deleted.sorted()
+            document.tickets = document.tickets?.filter { names.contains($0.key) }
             document.hosts = hosts.sorted { $0.name < $1.name }
             document.addresses = hosts.reduce(into: [:]) { $0[$1.name] = $1.login.address }
         }

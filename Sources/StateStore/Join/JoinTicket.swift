@@ -23,6 +23,12 @@ public struct JoinTicket: Sendable {
         }
     }
 
+    /// The SHA-256 of a ticket in each of its two states, since the machine that empties it cannot add a code.
+    package struct Digests: Codable, Sendable, Equatable {
+        package let unused: String
+        package let used: String
+    }
+
     private struct Stored: Codable {
         var expires: String
         var box: Data?
@@ -44,13 +50,12 @@ public struct JoinTicket: Sendable {
     }
 
     /// Writes the ticket, which makes the machine's earlier documents useless.
-    public func issue(_ keys: Keys) async throws {
+    @discardableResult
+    package func issue(_ keys: Keys) async throws -> Digests {
         let box = try ChaChaPoly.seal(encodeForStore(keys), using: key, authenticating: document.signedBytes())
-        try await store.write(
-            encodeForStore(Stored(expires: document.expires, box: box.combined)),
-            to: place,
-            when: .always
-        )
+        let bytes = try encodeForStore(Stored(expires: document.expires, box: box.combined))
+        try await store.write(bytes, to: place, when: .always)
+        return Digests(unused: bytes.sha256, used: try emptied().sha256)
     }
 
     /// Checks that the ticket could be redeemed now.
@@ -64,7 +69,7 @@ public struct JoinTicket: Sendable {
     public func redeem() async throws -> Keys {
         let (keys, version) = try await open()
         do {
-            try await store.write(encodeForStore(Stored(expires: document.expires)), to: place, when: .version(version))
+            try await store.write(emptied(), to: place, when: .version(version))
         } catch StoreError.conflict {
             throw Self.used
         }
@@ -78,6 +83,8 @@ public struct JoinTicket: Sendable {
             stored(in: object).map { $0.box != nil && $0.expires <= now.formatted(.iso8601) } ?? false
         }.keys.sorted()
     }
+
+    private func emptied() throws -> [UInt8] { try encodeForStore(Stored(expires: document.expires)) }
 
     private func open() async throws -> (Keys, ObjectVersion) {
         let withdrawn = JoinDocument.refusal(
