@@ -29,7 +29,7 @@ struct ClusterValidation {
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
         }
         var problems: [ValidationReport.Problem] =
-            apiProblems() + groupProblems() + machineProblems() + nodeProblems() + agentProblems()
+            apiProblems() + groupProblems() + machineProblems() + nodeProblems() + unenrolledNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         problems += versionProblems()
         // Whatever else is wrong says more.
