@@ -15,7 +15,7 @@ import Testing
 /// Simulated machines with their agents, and the Kubernetes on them; time passes in ticks.
 ///
 /// It runs a deployment with a disruption budget, and records an issue for whatever would hurt it or etcd.
-actor Fleet: MachineControl, KubeReading {
+actor Fleet: MachineControl, KubernetesAPI {
     struct Killed: Error {}
 
     struct Machine {

@@ -46,7 +46,7 @@ struct FleetWorld: World {
     func store(at url: String, credentialsFile: String?) -> any StateStore { Store(base: bench.store, fleet: fleet) }
     func agent(named name: String) -> [UInt8]? { nil }
     func cloud(named name: String) -> any Cloud { fleet }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubeReading { fleet }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet }
 
     func run(_ line: String) async -> Bench.Result {
         let transcript = Transcript()

@@ -141,7 +141,7 @@ actor TestCloud: MachineControl {
 }
 
 /// An API server with fixed answers.
-struct TestKube: KubeReading {
+struct TestKube: KubernetesAPI {
     var nodes: [JSONValue] = []
     var pods: [JSONValue] = []
     /// Other lists, by path.
@@ -269,7 +269,7 @@ struct Bench: World {
 
     func cloud(named name: String) -> any Cloud { cloud }
 
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) throws -> any KubeReading {
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) throws -> any KubernetesAPI {
         if let kubeFailure { throw CommandFailure(kubeFailure) }
         return kube
     }

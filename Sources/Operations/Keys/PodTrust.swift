@@ -18,7 +18,7 @@ struct PodTrust {
     private static let directory = "/var/run/secrets/kubernetes.io/serviceaccount"
 
     /// Asks the API server about a CA certificate, PEM.
-    init(in authority: String, by api: any KubeReading) async throws {
+    init(in authority: String, by api: any KubernetesAPI) async throws {
         let selector = "fieldSelector=metadata.name=kube-root-ca.crt"
         let maps = try await api.get("/api/v1/configmaps?\(selector)")["items"]?.array ?? []
         let namespaces = try await api.get("/api/v1/namespaces")["items"]?.array ?? []

@@ -25,7 +25,7 @@ struct TokenUse {
     ///   - api: The API server.
     ///   - now: The current time, for the age of tokens.
     /// - Throws: Errors of the API server's client.
-    init(of pair: Keyset.Pair, signingNoMoreSince successor: Date?, by api: any KubeReading, now: Date) async throws {
+    init(of pair: Keyset.Pair, signingNoMoreSince successor: Date?, by api: any KubernetesAPI, now: Date) async throws {
         let selector = "fieldSelector=type=kubernetes.io/service-account-token"
         let secrets = try await api.get("/api/v1/secrets?\(selector)")["items"]?.array ?? []
         let key = pair.tokenKeyID

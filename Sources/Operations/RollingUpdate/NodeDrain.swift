@@ -8,7 +8,7 @@ struct NodeDrain {
     /// Marks a node that a rolling update has cordoned, so that an operator's own cordon stays.
     static let annotation = "kopslite.io/cordoned-for-update"
 
-    let api: any KubeReading
+    let api: any KubernetesAPI
 
     static func isCordonedForUpdate(_ node: JSONValue) -> Bool {
         node["metadata"]?["annotations"]?.object?.keys.contains(annotation) == true

@@ -135,7 +135,10 @@ struct RolloutPlanner {
 
     private func forcing(_ machine: String) -> String? {
         if record?.forced.contains(machine) == true || record?.turns[machine]?.step == .deleting
-            || options.isForced && record?.isForced != true { return "forced" }
+            || options.isForced && record?.isForced != true
+        {
+            return "forced"
+        }
         let isAnnotated = nodes?[machine]?["metadata"]?["annotations"]?[Self.needsUpdate]?.string != .none
         // The Node outlives its machine, and loses the annotation when the new one is ready.
         return isAnnotated && record?.turns[machine] == nil ? "its Node has the annotation \(Self.needsUpdate)" : nil

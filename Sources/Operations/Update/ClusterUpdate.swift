@@ -110,7 +110,7 @@ public struct ClusterUpdate: Sendable {
     package var repository: ClusterRepository { request.repository }
     var store: any StateStore { repository.store }
     var clock: any Clock<Duration> { world.clock }
-    var kubeAPI: @Sendable () async throws -> any KubeReading {
+    var kubeAPI: @Sendable () async throws -> any KubernetesAPI {
         { try await world.kubeAPI(of: cluster, in: repository) }
     }
     var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }

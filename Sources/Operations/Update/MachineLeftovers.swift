@@ -10,7 +10,7 @@ import StateStore
 struct MachineLeftovers: Sendable {
     let clusterName: String
     let store: any StateStore
-    let kubeAPI: @Sendable () async throws -> any KubeReading
+    let kubeAPI: @Sendable () async throws -> any KubernetesAPI
     let clock: any Clock<Duration>
     let now: Date
 

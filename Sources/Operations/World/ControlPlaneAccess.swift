@@ -14,7 +14,7 @@ struct ControlPlaneAccess {
     let now: Date
 
     /// A client whose certificate is valid for an hour.
-    func client(_ http: any HTTPClient) async throws -> any KubeReading {
+    func client(_ http: any HTTPClient) async throws -> any KubernetesAPI {
         let credentials = try await credentials(lifetime: .seconds(3600))
         let identity = TLSIdentity(
             authorities: credentials.authorities,
@@ -82,7 +82,7 @@ struct ControlPlaneAccess {
 }
 
 /// Uses the first API server that answers, because the shared address may be moving to another machine.
-private struct LiveKubeAPI: KubeReading {
+private struct LiveKubeAPI: KubernetesAPI {
     let clients: [KubeClient]
 
     func get(_ path: String) async throws -> JSONValue { try await first { try await $0.get(path) } ?? .null }

@@ -65,7 +65,8 @@ public struct LiveWorld: World {
     }
 
     /// A client for the addresses that the control plane has published.
-    public func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubeReading {
+    public func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubernetesAPI
+    {
         try await ControlPlaneAccess(repository: repository, cluster: cluster, now: now).client(http)
     }
 }

@@ -31,7 +31,7 @@ public protocol World: Sendable {
     /// The cloud with the given name, other than bare metal.
     func cloud(named name: String) throws -> any Cloud
     /// A cluster's API server, accessed as an administrator.
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubeReading
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubernetesAPI
     /// A new administrator's certificate for a cluster's API server.
     func adminCredentials(
         of cluster: ResolvedCluster,
@@ -55,7 +55,7 @@ extension World {
 }
 
 /// The API server's operations that commands need.
-public protocol KubeReading: Sendable {
+public protocol KubernetesAPI: Sendable {
     /// The object or list at a path, such as `/api/v1/nodes`.
     func get(_ path: String) async throws -> JSONValue
     /// Deletes an object; a missing one is not an error.
