@@ -105,7 +105,7 @@ struct AWSBench: World {
     func store(at url: String, credentialsFile: String?) -> any StateStore { store }
     func agent(named name: String) -> [UInt8]? { Array(name.utf8) }
     func cloud(named name: String) -> any Cloud { TestCloud() }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubeReading { TestKube() }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { TestKube() }
 
     /// Runs a test with a server of its own.
     static func run(_ body: @Sendable (AWSBench) async throws -> Void) async throws {

@@ -32,6 +32,8 @@ struct DeleteClusterCommand: ContextCommand {
     var external = false
     @Option(help: "With --external: the region of a cluster on AWS.")
     var region: String?
+    @Flag(help: "Delete a cluster whose keyring is lost; implied by --external.")
+    var withoutKeyring = false
     @Flag(name: [.short, .long], help: "Delete the cluster.")
     var yes = false
 
@@ -44,6 +46,7 @@ struct DeleteClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
         if keys.isEmpty, !external { _ = try await repository.existing(name) }
+        if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
         let clouds = try await clouds(of: name, in: repository, context)
         guard yes else { return try await preview(name, clouds, objects: keys.count, context) }
         for cloud in clouds {
