@@ -22,8 +22,7 @@ extension AWSObject {
         try await Self.all(in: account).first { $0.name == name }
     }
 
-    /// Only a write is followed by this, so it gives the write some time to show, even if its response was lost.
-    /// Otherwise the object would be created twice.
+    /// Gives a write some time to show, even if its response was lost, so that no object is created twice.
     func find(in account: AWSAccount) async throws -> Self? {
         var found = try await current(in: account)
         if await account.deleted.contains(reference) {

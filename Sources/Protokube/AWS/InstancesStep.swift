@@ -59,8 +59,9 @@ struct InstancesStep: Step {
         try await admit(instances.filter { $0.role == .node && !nodes.contains($0.id) }, in: store, observer)
     }
 
-    /// Pods that know an earlier control plane's address from their hosts file have to start again. A kubelet learns of
-    /// that only once its own machine has the new address.
+    /// Restarts the pods that have an earlier control plane's address in their hosts file.
+    ///
+    /// A kubelet learns of that only once its own machine has the new address.
     private func retireControlPlanes(
         in store: any StateStore,
         _ kube: KubeClient,

@@ -7,7 +7,7 @@ struct CloudFormationResource {
     let name: String
     private(set) var document: JSONValue
 
-    /// - Parameter type: Without the leading `AWS::`.
+    /// Creates a resource, whose type is given without the leading `AWS::`.
     init(_ type: String, _ name: String, after others: [String] = [], _ properties: JSONValue) {
         self.name = Self.logicalID(type, name)
         document = ["Type": "AWS::\(type)", "Properties": properties]
