@@ -55,6 +55,8 @@ struct AWSTests {
             #expect(await bench.run("update cluster --target terraform").notes.contains("managed by the target direct"))
             try #require(await bench.edit("cluster", "172.20.0.0/16", "172.20.0.0/17").code == 0)
             #expect(await bench.run("update cluster --yes").notes.contains("spec.networkCIDR"))
+            let elsewhere = await bench.run("delete cluster --external --region eu-west-1 --yes")
+            #expect(elsewhere.notes.contains("is not in eu-west-1"), "\(elsewhere.text)")
             _ = try await counted("delete cluster --yes", atMost: 70)
             #expect(try await bench.left() == [])
         }
@@ -128,6 +130,10 @@ struct AWSTests {
             for key in try await bench.store.list(ClusterLayout(clusterName: "demo.example.com").root()) {
                 try await bench.store.remove(key, when: .always)
             }
+            // A cluster that has never been updated does not own what has its name.
+            try await bench.succeed(Self.create)
+            try await bench.succeed("delete cluster --yes")
+            #expect(try await bench.left().count == Self.resourceCount)
             bench.wire.inject(AWSWire.Faults(throttles: true, losesResponses: true, lag: 3))
             try await bench.succeed("delete cluster --external --region us-east-1 --yes")
             #expect(try await bench.left() == [])

@@ -240,6 +240,14 @@ import Testing
         }
     }
 
+    @Test("reconcile fails on an invalid cluster, also when there is nothing to change")
+    func invalid() async throws {
+        let world = try await FleetWorld(workers: 2)
+        try await world.fleet.delete("/api/v1/nodes/nodes-1")
+        let result = await world.run("\(Self.reconcile) --yes --validation-timeout 3s")
+        #expect(result.output.hasPrefix("No changes") && result.notes.contains("is not valid"), "\(result.text)")
+    }
+
     @Test("validate tolerates as many unready workers as it is told to")
     func unready() async throws {
         let world = try await FleetWorld(workers: 2)

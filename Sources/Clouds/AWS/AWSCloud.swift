@@ -36,16 +36,7 @@ package struct AWSCloud: Cloud {
     /// Machines go first, since they hold on to most other things.
     package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
         let found = try await look(at: clusterName)
-        if let network = found.objects.lazy.compactMap({ $0 as? VPC }).first(where: {
-            $0.tags.values[VPC.targetTag] == nil
-        }) {
-            throw Failure(
-                .permanent,
-                code: "aws-other-target",
-                "\(network.id) has the tag of \(clusterName), but another tool has created it",
-                hint: "delete that cluster with its own tool"
-            )
-        }
+        try found.refuseOtherTool()
         for isMachines in [true, false] {
             let objects = found.objects.filter { ($0 is AutoscalingGroup) == isMachines }
             let target = try AWSSnapshot.Target(declared: [], found: objects)

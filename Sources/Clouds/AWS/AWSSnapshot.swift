@@ -91,6 +91,21 @@ struct AWSSnapshot: CloudSnapshot {
         return objects.filter { !($0 is EBSVolume) || declared.contains($0.reference) }
     }
 
+    /// Throws if the resources are not kopslite's; kops gives a cluster in a shared VPC the same tags, but not that VPC.
+    func refuseOtherTool() throws {
+        let networks = objects.compactMap { $0 as? VPC }
+        let group = networks.isEmpty ? objects.first { $0 is AutoscalingGroup }?.reference.name : nil
+        guard let stranger = networks.first(where: { $0.tags.values[VPC.targetTag] == nil })?.id ?? group else {
+            return
+        }
+        throw Failure(
+            .permanent,
+            code: "aws-other-target",
+            "\(stranger) has the tag of \(account.names.cluster), but another tool has created it",
+            hint: "manage that cluster with its own tool"
+        )
+    }
+
     private func refuseOtherOwner() throws {
         guard let network = objects.lazy.compactMap({ $0 as? VPC }).first else { return }
         let owner = network.tags.values[VPC.targetTag]

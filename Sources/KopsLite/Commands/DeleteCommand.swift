@@ -66,7 +66,16 @@ struct DeleteClusterCommand: ContextCommand {
         in repository: ClusterRepository,
         _ context: CommandContext
     ) async throws -> [any Cloud] {
-        let declared = (try? await repository.cluster(name))?.spec.cloudProvider
+        let spec = (try? await repository.cluster(name))?.spec
+        let declared = spec?.cloudProvider
+        if let region, let spec, !spec.subnets.contains(where: { $0.zone.hasPrefix(region) }) {
+            throw CommandFailure(
+                "the cluster \(name) in this state store is not in \(region)",
+                remedy: "to delete another cluster of that name, pass an empty store with --state"
+            )
+        }
+        // Whatever has its name on AWS then belongs to a cluster in another store.
+        if declared == CloudCatalog.aws.name, !external, try await repository.wasNeverUpdated(name) { return [] }
         if declared == nil, let region { return [context.world.aws(for: repository, region: region)] }
         // Forgetting the cluster would leave its machines running, and costing money.
         if declared == nil, (try? await repository.cloudName(of: name)) == CloudCatalog.aws.name {

@@ -40,7 +40,8 @@ struct ReconcileClusterCommand: ContextCommand {
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let console = context.console
         console.line(reconciliation.changes.text)
-        guard !reconciliation.isEmpty else { return }
+        // Even without changes, --yes promises a valid cluster.
+        guard yes || !reconciliation.isEmpty else { return }
         if !reconciliation.rollout.isEmpty { console.line("\n" + reconciliation.rollout.text) }
         console.line()
         guard yes else { return console.line("Must specify --yes to apply changes") }

@@ -18,7 +18,11 @@ struct YamlDocument {
     /// - Throws: ``CommandFailure`` with the file, the line and, for a duplicate key, its path.
     static func all(in text: String, file: String) throws -> [YamlDocument] {
         do {
-            return try nodes(in: text).compactMap { node in
+            // `get -o json` prints several objects as a list.
+            let objects = try nodes(in: text).flatMap { node in
+                node.sequence.flatMap { $0.first?.mapping == nil ? nil : Array($0) } ?? [node]
+            }
+            return try objects.compactMap { node in
                 var reader = NodeReading()
                 let value = try reader.value(node)
                 return value == .null ? nil : YamlDocument(value: value, node: node)

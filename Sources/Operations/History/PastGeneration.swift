@@ -20,6 +20,9 @@ struct PastGeneration: Sendable {
     /// The specs that were written since the current generation, and that stay.
     private var drafts: [String: ObjectVersion] = [:]
 
+    /// The lines of the current specs that were never published, and that going back discards.
+    private(set) var discarded: [String] = []
+
     /// Reads and verifies a generation.
     ///
     /// - Throws: ``CommandFailure`` if it contains no specs; ``GenerationError``, ``StoreError``.
@@ -83,6 +86,10 @@ struct PastGeneration: Sendable {
     ) async throws {
         var together = declared
         let today = try await repository.declared(cluster).sorted { $0.key < $1.key }
+        for (name, object) in today where !object.isRejected && declared[name] ?? object.bytes != object.bytes {
+            guard let published = try? await history.first?.object(named: name) else { continue }
+            discarded += UpdatePlan.difference(from: [name: published], to: [name: object.bytes])
+        }
         for (name, object) in today where declared[name] == nil {
             if Self.isPublished(name, object, in: history) {
                 obsolete.insert(name)

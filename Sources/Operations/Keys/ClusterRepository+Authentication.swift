@@ -57,11 +57,16 @@ extension ClusterRepository {
         if let keyring = try await location.available() { try await location.refuseForeign(keyring) }
     }
 
+    /// Whether a cluster has nothing but specs.
+    package func wasNeverUpdated(_ cluster: String) async throws -> Bool {
+        try await keyringPlace(of: cluster).isBeforeFirstUpdate()
+    }
+
     /// Throws unless the cluster's keyring is at hand, or there is nothing but specs to delete.
     ///
     /// This guards against the wrong store or name: whoever may delete objects needs no kopslite for it.
     package func requireKeyringToDelete(_ cluster: String) async throws {
-        guard try await !keyringPlace(of: cluster).isBeforeFirstUpdate() else { return }
+        guard try await !wasNeverUpdated(cluster) else { return }
         do {
             _ = try await authenticated.keys.required(for: cluster)
         } catch let error where error is KeyringError || (error as? Failure)?.code == "keyring-foreign" {

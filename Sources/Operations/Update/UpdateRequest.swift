@@ -26,6 +26,9 @@ public struct UpdateRequest: Sendable {
     /// Whether to publish an older minor release of Kubernetes than the control plane has run.
     public var allowsDowngrade = false
 
+    /// The changes to the specs that were never published and that a revert discards, as lines of a difference.
+    public var discardedChanges: [String] { past?.discarded ?? [] }
+
     /// Requests that a cluster match the specs that ``ClusterRepository/resolved(_:)`` has returned.
     public init(repository: ClusterRepository, cluster: ResolvedCluster) {
         self.repository = repository

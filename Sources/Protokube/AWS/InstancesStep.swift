@@ -68,10 +68,12 @@ struct InstancesStep: Step {
         besides existing: [String]
     ) async throws {
         let endpoints = try APIEndpoints(store: store, layout: layout)
-        let gone = try await endpoints.records().keys.filter { !existing.contains($0) }
+        // Anybody who can write to the store can change these records, so only a known machine's counts.
+        let gone = (try? await endpoints.records())?.keys.filter { !existing.contains($0) } ?? []
         guard !gone.isEmpty else { return }
+        let known = try await MachineAddresses(store: AuthenticatedStore(store, keys: nodeState), layout: layout).all()
         let pods = "/api/v1/namespaces/kube-system/pods"
-        for pod in try await kube.list(pods) {
+        for pod in gone.contains(where: known.keys.contains) ? try await kube.list(pods) : [] {
             guard ["kube-proxy", "pod-network"].contains(pod["metadata"]?["labels"]?["k8s-app"]?.string ?? ""),
                 let name = pod["metadata"]?["name"]?.string
             else { continue }

@@ -112,6 +112,7 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
 resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
   availability_zone = "us-east-1c"
   encrypted         = true
+  final_snapshot    = true
   size              = 20
   type              = "gp3"
 
@@ -129,6 +130,7 @@ resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
 resource "aws_ebs_volume" "c-etcd-main-demo-example-com" {
   availability_zone = "us-east-1c"
   encrypted         = true
+  final_snapshot    = true
   size              = 20
   type              = "gp3"
 

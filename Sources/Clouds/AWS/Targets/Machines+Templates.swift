@@ -49,7 +49,7 @@ extension EBSVolume: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
         let body: [String: HCL] = [
             "availability_zone": .text(zone), "size": .number(size), "type": "gp3", "encrypted": true,
-            "tags": .map(tags.values),
+            "final_snapshot": true, "tags": .map(tags.values),
         ]
         return [TF("aws_ebs_volume", name, body)]
     }

@@ -30,6 +30,10 @@ struct RevertCommand: ContextCommand {
         request.leavesMachines = scope.leavesMachines
         request.acceptsRollback = rollback.acceptRollback
         request.allowsDowngrade = rollback.allowDowngrade
+        if !request.discardedChanges.isEmpty {
+            context.console.note("warning: going back discards these changes, which were never published:")
+            for line in request.discardedChanges { context.console.note("  \(line)") }
+        }
         try await context.update(request, isConfirmed: yes)
     }
 }
