@@ -2,7 +2,10 @@
 package import Core
 
 extension JSONValue {
-    /// The condition `Ready` of a Node; `nil` if it has not reported one.
+    /// Whether a Node or a Pod is ready.
+    package var isReady: Bool { readyCondition?["status"]?.string == "True" }
+
+    /// The condition `Ready` of a Node or a Pod; `nil` if it has not reported one.
     package var readyCondition: JSONValue? {
         self["status"]?["conditions"]?.array?.first { $0["type"]?.string == "Ready" }
     }

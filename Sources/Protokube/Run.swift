@@ -131,14 +131,15 @@ struct Run: Sendable {
         let pods = StaticPods(node: node, now: { Date() })
         let elapsed = Stopwatch(clock).elapsed
         let restart = APIServerRestart(now: elapsed)
-        let turn = RestartTurn(
-            leases: KubeLeases(name: KubeLeases.restart, api: api, now: { Date() }),
-            identity: boot.instance,
-            api: api,
-            machines: {
-                try await nodeState.inputs().config.controlPlane?.etcdClusters.first?.members.count ?? 1
-            }
-        )
+        func turn(_ subject: RestartTurn.Subject) -> RestartTurn {
+            RestartTurn(
+                subject: subject,
+                leases: KubeLeases(name: "kopslite-\(subject.rawValue)-restart", api: api, now: { Date() }),
+                identity: boot.instance,
+                api: api,
+                machines: { try await nodeState.inputs().config.controlPlane?.etcdClusters.first?.members.count ?? 1 }
+            )
+        }
         return (
             IdlePodsStep(api: api, pods: pods, etcdServes: { await etcd?.serves() ?? false }, now: elapsed),
             [
@@ -147,11 +148,14 @@ struct Run: Sendable {
                     api: api,
                     pods: pods,
                     restart: restart,
-                    turn: turn,
+                    turn: turn(.apiServer),
                     recess: recess,
-                    runs: { await reporter.runs(generation: $0) }
+                    runs: { await reporter.runs(generation: $0, .apiServer) }
                 ),
                 ManifestsStep(pods: pods),
+                ControllerRestartStep(api: api, pods: pods, turn: turn(.controllers)) {
+                    await reporter.runs(generation: $0, .controllers)
+                },
             ]
         )
     }

@@ -44,6 +44,8 @@ actor Fleet: MachineControl, KubernetesAPI {
     /// What has been done to machines, such as `delete nodes-1`.
     private(set) var log: [String] = []
     private(set) var ticks = 0
+    /// The most machines that there have been at a time.
+    private(set) var peak = 0
     /// How many more changes the CLI makes before it is killed.
     private var changesLeft = Int.max
     private(set) var isKilled = false
@@ -136,6 +138,7 @@ actor Fleet: MachineControl, KubernetesAPI {
             found.template = wanted.template
             machines[wanted.name] = Machine(found: found, boot: boots, run: (3, false))
             log.append("launch \(wanted.name)")
+            peak = max(peak, machines.count)
         }
     }
 

@@ -74,7 +74,8 @@ struct FleetWorld: World {
 
     /// Checks that nothing is left of a rolling update.
     func expectTidy(workers: Int, _ comment: String = "") async throws {
-        let names = EtcdScene.controlPlanes.map { "\($0)-1" } + (1...workers).map { "nodes-\($0)" }
+        let names = try await bench.repository.resolved(Fleet.cluster).machines.map(\.name)
+        #expect(names.count == EtcdScene.controlPlanes.count + workers, "\(comment)")
         #expect(await Set(fleet.machines.keys) == Set(names), "\(comment)")
         #expect(await Set(fleet.nodes.keys) == Set(names), "\(comment)")
         #expect(await fleet.nodes.values.allSatisfy { !$0.isCordoned && $0.annotations.isEmpty }, "\(comment)")

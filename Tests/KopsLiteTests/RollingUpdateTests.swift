@@ -74,22 +74,28 @@ import Testing
         #expect(try await world.succeed(Self.reconcile) == "No changes need to be applied\n")
     }
 
-    @Test("the CLI may be killed before any of its changes: no machine is left cordoned, or replaced twice")
-    func killed() async throws {
+    @Test(
+        "the CLI may be killed before any of its changes: no machine is left cordoned, or replaced twice",
+        arguments: [("maxSurge: 1", ["nodes-1b", "nodes-2b"]), ("maxSurge: 1, maxUnavailable: 1", [])]
+    )
+    func killed(pace: String, successors: [String]) async throws {
         let isThorough = ProcessInfo.processInfo.environment["TEST_THOROUGH"] == "1"
-        let line = "\(Self.roll) --yes --force --instance-group control-plane-local-a,nodes"
-        for changes in stride(from: 1, to: .max, by: isThorough ? 1 : 7) {
-            let world = try await FleetWorld(workers: 2, rollingUpdate: "maxSurge: 1")
+        let groups = successors.isEmpty ? "nodes" : "control-plane-local-a,nodes"
+        let line = "\(Self.roll) --yes --force --instance-group \(groups)"
+        for changes in stride(from: 1, to: .max, by: isThorough ? 1 : 9) {
+            let world = try await FleetWorld(workers: 2, rollingUpdate: pace)
             await world.fleet.kill(after: changes)
             _ = await world.run(line)
-            guard await world.fleet.isKilled else { return #expect(changes > 30) }
+            guard await world.fleet.isKilled else { return #expect(changes > 20) }
             await world.fleet.kill(after: .max)
             try await world.succeed(line)
-            let launches = await world.fleet.log.filter { $0.hasPrefix("launch") && $0 != "launch nodes-3" }
-            #expect(
-                launches == [Self.controlPlanes[0], "nodes-1", "nodes-2"].map { "launch \($0)" },
-                "after \(changes)"
-            )
+            let launched = await world.fleet.log.filter { $0.hasPrefix("launch") }.map { String($0.dropFirst(7)) }
+            if successors.isEmpty {
+                #expect(launched.map { $0.prefix(7) }.sorted() == ["nodes-1", "nodes-2"], "after \(changes)")
+            } else {
+                #expect(launched == [Self.controlPlanes[0]] + successors, "after \(changes)")
+            }
+            #expect(await world.fleet.peak == 6, "after \(changes)")
             try await world.expectTidy(workers: 2, "after \(changes)")
         }
     }
@@ -117,7 +123,7 @@ import Testing
         await world.fleet.require(available: 3)
         let result = await world.run("\(Self.roll) --yes --force --instance-group-roles node --drain-timeout 5s")
         try expectGolden(result.text, "rolling-update-budget.txt")
-        #expect(await world.fleet.log == ["launch nodes-3"])
+        #expect(await world.fleet.log == ["launch nodes-1b"])
         #expect(await world.fleet.nodes.values.allSatisfy { !$0.isCordoned })
         // The extra machine belongs to the cluster until the update ends.
         #expect(try await world.succeed(Self.update) == "No changes need to be applied\n")
@@ -181,16 +187,64 @@ import Testing
         #expect(world.hooks.all == ["pre nodes-1 replace", "pre nodes-1 replace", "post nodes-1 replace"])
     }
 
-    @Test("a surge replaces as many machines at a time")
+    @Test("with a surge of three, ten workers take four rounds instead of ten, and one launch each")
     func surge() async throws {
-        let world = try await FleetWorld(workers: 4, rollingUpdate: "maxSurge: 50%")
-        try await world.succeed("\(Self.roll) --yes --force --instance-group nodes")
-        let batches = [("launch", 5), ("delete", 1), ("launch", 1), ("delete", 3), ("launch", 3), ("delete", 5)]
-        #expect(await world.fleet.log == batches.flatMap { ["\($0) nodes-\($1)", "\($0) nodes-\($1 + 1)"] })
-        try await world.expectTidy(workers: 4)
+        var ticks: [Int] = []
+        for surge in [0, 3] {
+            var world = try await FleetWorld(
+                workers: 10,
+                rollingUpdate: "maxSurge: \(surge), maxUnavailable: \(surge == 0 ? 1 : 0)"
+            )
+            await world.fleet.require(available: 0)
+            try await world.bench.edit("ig nodes", "  role:", "  image: \(CloudCatalog.localImages[1])\n  role:")
+            try await world.succeed("\(Self.update) --yes")
+            let start = await world.fleet.ticks
+            try await world.succeed("\(Self.roll) --yes --instance-group nodes")
+            ticks.append(await world.fleet.ticks - start)
+            #expect(await world.fleet.log.count == 20)
+            #expect(await world.fleet.peak == 13 + surge)
+            try await world.expectTidy(workers: 10)
+        }
+        #expect(ticks[0] * 4 >= ticks[1] * 10, "\(ticks)")
     }
 
-    @Test("a group that shrinks does not use its old machines as extra ones")
+    @Test("successors belong to the cluster, and the next surge gives the first names back")
+    func twins() async throws {
+        let world = try await FleetWorld(workers: 1, rollingUpdate: "maxSurge: 1")
+        for (old, new) in [("nodes-1", "nodes-1b"), ("nodes-1b", "nodes-1")] {
+            await world.fleet.clearLog()
+            try await world.succeed("\(Self.roll) --yes --force --instance-group nodes")
+            #expect(try await world.succeed("\(Self.reconcile) --yes").hasPrefix("No changes"))
+            #expect(await world.fleet.log == ["launch \(new)", "delete \(old)"])
+        }
+    }
+
+    @Test("a successor that fails costs no machine, and goes away after a revert")
+    func badSuccessor() async throws {
+        var world = try await FleetWorld(workers: 3, rollingUpdate: "maxSurge: 3")
+        let bad = "  image: \(CloudCatalog.localImages[1])\n  kubelet: {featureGates: {Bogus: \"true\"}}\n  role:"
+        try await world.bench.edit("ig nodes", "  role:", bad)
+        #expect(await world.run("\(Self.reconcile) --yes").notes.contains("nodes-1b has failed to apply"))
+        try await world.succeed("revert 2 --name demo.example.com --yes")
+        try await world.succeed("\(Self.roll) --yes")
+        #expect(await world.fleet.log == ["launch nodes-1b", "delete nodes-1b"])
+        try await world.expectTidy(workers: 3)
+    }
+
+    @Test("update drains the workers that it deletes, and deletes none whose pods cannot leave")
+    func scalingDown() async throws {
+        var world = try await FleetWorld(workers: 3)
+        try await world.bench.edit("ig nodes", "Size: 3", "Size: 2")
+        #expect(try await world.succeed(Self.update).contains("1. machine/nodes-3: drained"))
+        await world.fleet.require(available: 3)
+        #expect(await world.run("\(Self.update) --yes").notes.contains("on nodes-3 cannot be evicted"))
+        #expect(await world.fleet.nodes["nodes-3"]?.isCordoned == false)
+        await world.fleet.require(available: 2)
+        try await world.succeed("\(Self.update) --yes")
+        try await world.expectTidy(workers: 2)
+    }
+
+    @Test("a group can shrink and be replaced at once")
     func shrinkingWithSurge() async throws {
         var world = try await FleetWorld(workers: 3, rollingUpdate: "maxSurge: 1")
         try await world.bench.edit("ig nodes", "Size: 3", "Size: 2")

@@ -155,6 +155,7 @@ struct TestKube: KubernetesAPI {
         case "/api/v1/nodes": return ["items": .array(nodes)]
         case "/api/v1/pods": return ["items": .array(pods)]
         case "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases": return ["items": .array(leases)]
+        case _ where path.hasPrefix("/api/v1/pods?fieldSelector=spec.nodeName"): return ["items": []]
         case _ where path.hasPrefix("/api/v1/nodes/"):
             return nodes.first { "/api/v1/nodes/\($0["metadata"]?["name"]?.string ?? "")" == path } ?? .null
         default:
@@ -166,7 +167,7 @@ struct TestKube: KubernetesAPI {
     }
 
     func delete(_ path: String) { removals.add(path) }
-    func merge(_ patch: JSONValue, into path: String) throws { throw CommandFailure("\(path) is read-only") }
+    func merge(_ patch: JSONValue, into path: String) {}
     func create(_ object: JSONValue, in path: String) throws { throw CommandFailure("\(path) is read-only") }
 }
 

@@ -128,6 +128,7 @@ actor FakeAPI: ControlPlaneAPI {
         return true
     }
     func servers() -> Int { 1 }
+    func systemPod(_ name: String) -> JSONValue? { .none }
     func nodes() -> [JSONValue] { registered.sorted { $0.key < $1.key }.map(\.value) }
     func change(node name: String, by patch: JSONValue) {
         changes += 1

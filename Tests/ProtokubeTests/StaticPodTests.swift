@@ -17,6 +17,7 @@ import Testing
     private final class Server: ControlPlaneAPI {
         private let failure = Mutex<Failure?>(nil)
         let others = SharedValue<Int>()
+        let mirror = SharedValue<JSONValue>()
         let registered: [String]
 
         init(_ registered: [String]) { self.registered = registered }
@@ -26,6 +27,7 @@ import Testing
         func apply(_ object: JSONValue) -> Bool { false }
         func servers() -> Int { 1 + (others.value ?? 2) }
         func nodes() -> [JSONValue] { registered.map { ["metadata": ["name": .string($0)]] } }
+        func systemPod(_ name: String) -> JSONValue? { mirror.value }
         func change(node name: String, by patch: JSONValue) {}
     }
 
@@ -203,6 +205,38 @@ import Testing
         #expect(await code(machine.restart) == nil)
         #expect(await code(machine.restart) == nil)
         #expect(machine.runs.value == 7)
+    }
+
+    @Test func aSchedulerThatDoesNotStartKeepsTheOthersAsTheyAre() async throws {
+        let (leases, pod) = (Shared(), "kube-scheduler")
+        let machines = [Machine("a", leases), Machine("b", leases)]
+        let steps = zip(machines, ["a", "b"]).map { machine, name in
+            let turn = RestartTurn(subject: .controllers, leases: leases, identity: name, api: machine.server) { 2 }
+            return ControllerRestartStep(api: machine.server, pods: machine.pods, turn: turn) { _ in }
+        }
+        func start(_ machine: Machine) async throws {
+            var mirror = try #require(await machine.handed(pod))
+            mirror["status"] = ["conditions": [["type": "Ready", "status": "True"]]]
+            machine.server.mirror.value = mirror
+        }
+        for machine in machines {
+            await machine.declare("old", pod)
+            try await ManifestsStep(pods: machine.pods).converge(SilentObserver())
+            try await start(machine)
+            await machine.declare("bad", pod)
+            try await ManifestsStep(pods: machine.pods).converge(SilentObserver())
+        }
+        // The mirror of the old pod is still ready.
+        #expect(await code(steps[0]) == "controller-restarts")
+        #expect(await code(steps[1]) == "controllers-turn")
+        #expect(await machines[1].handed(pod)?["spec"]?["flag"]?.string == "old")
+
+        for machine in machines { await machine.declare("good", pod) }
+        #expect(await code(steps[0]) == "controller-restarts")
+        try await start(machines[0])
+        #expect(await code(steps[0]) == nil)
+        #expect(await code(steps[1]) == "controller-restarts")
+        #expect(await machines[1].handed(pod)?["spec"]?["flag"]?.string == "good")
     }
 
     /// kubelet then takes it for another pod, without the back-off of earlier failures.

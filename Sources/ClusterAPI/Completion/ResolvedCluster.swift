@@ -15,8 +15,9 @@ public struct ResolvedCluster: Sendable, Equatable {
     public let etcd: EtcdClusterSpec
     /// The machines of a bare-metal cluster, which its specs do not name.
     public var hosts: [EnrolledHost] = []
-    /// The number of extra machines that a rolling update has added, by instance group.
-    public var surge: [String: Int] = [:]
+    /// The machines that a cloud has given an address, which tells whether a worker or its
+    /// ``ResolvedMachine/twin`` is in use, or both.
+    public var addressed: Set<String> = []
     /// On AWS, the instance group of each machine that the control plane has seen, by the machine's name.
     public var instances: [String: String] = [:]
     /// All etcd clusters as in machines' configurations, `main` first.
@@ -103,8 +104,9 @@ public struct ResolvedCluster: Sendable, Equatable {
         }
         let zones = group.spec.subnets.compactMap { name in cluster.spec.subnets.first { $0.name == name }?.zone }
         guard let size = group.spec.minSize, size > 0, !zones.isEmpty else { return [] }
-        return (0..<size + min(size, max(0, surge[name] ?? 0))).map {
-            ResolvedMachine(name: "\(name)-\($0 + 1)", group: name, role: role, zone: zones[$0 % zones.count])
+        return (0..<size).flatMap { index in
+            ResolvedMachine(number: index + 1, of: name, role: role, zone: zones[index % zones.count])
+                .inUse(among: addressed)
         }
     }
 
@@ -159,25 +161,6 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// The operating system packages for a group, sorted and without duplicates.
     public func packages(for group: InstanceGroup) -> [String] {
         Set(cluster.spec.packages + group.spec.packages).sorted()
-    }
-}
-
-/// A declared machine.
-public struct ResolvedMachine: Sendable, Equatable {
-    /// The name, unique in the cluster; a cloud uses the group's name and a number starting at 1.
-    public let name: String
-    /// The instance group's name.
-    public let group: String
-    /// The machine's role.
-    public let role: InstanceRole
-    /// The machine's zone; empty on bare metal.
-    public let zone: String
-
-    package init(name: String, group: String, role: InstanceRole, zone: String = "") {
-        self.name = name
-        self.group = group
-        self.role = role
-        self.zone = zone
     }
 }
 

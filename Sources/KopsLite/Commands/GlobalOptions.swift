@@ -95,6 +95,10 @@ struct RollbackOption: ParsableArguments {
     var acceptRollback = false
     @Flag(help: "Publish an older minor release of Kubernetes than the control plane has run.")
     var allowDowngrade = false
+
+    func apply(to request: inout UpdateRequest) {
+        (request.acceptsRollback, request.allowsDowngrade) = (acceptRollback, allowDowngrade)
+    }
 }
 
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {

@@ -38,8 +38,7 @@ struct UpdateClusterCommand: ContextCommand {
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.awsTarget = scope.awsTarget
-        request.acceptsRollback = rollback.acceptRollback
-        request.allowsDowngrade = rollback.allowDowngrade
+        rollback.apply(to: &request)
         request.acceptsNewDigests = digests.acceptNewDigests
         try await context.update(request, isConfirmed: yes)
         guard let wait else { return }

@@ -34,8 +34,7 @@ struct ReconcileClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
         var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
-        request.acceptsRollback = rollback.acceptRollback
-        request.allowsDowngrade = rollback.allowDowngrade
+        rollback.apply(to: &request)
         request.acceptsNewDigests = digests.acceptNewDigests
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let console = context.console

@@ -75,7 +75,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
         console.line(plan.text)
         console.line()
         guard yes else { return console.line("Must specify --yes to rolling-update.") }
-        console.line(try await update.run(observer: observer).text(for: name, options: options()))
+        console.line(try await update.run(plan, observer: observer).text(for: name, options: options()))
     }
 
     private func options() throws -> RolloutOptions {

@@ -36,6 +36,7 @@ final class RolloutConsole: RolloutObserver {
         let variables = [
             "KOPSLITE_CLUSTER": cluster, "KOPSLITE_MACHINE": machine.name, "KOPSLITE_INSTANCE_GROUP": machine.group,
             "KOPSLITE_ADDRESS": machine.address, "KOPSLITE_COST": "\(machine.cost)",
+            "KOPSLITE_SUCCESSOR": machine.successor ?? machine.name,
         ]
         let status = try await context.runProgram([hook, machine.name], variables)
         guard status == 0 else {

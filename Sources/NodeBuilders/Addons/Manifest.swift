@@ -93,6 +93,8 @@ enum Manifest {
             "selector": ["matchLabels": labels],
             "template": ["metadata": ["labels": labels], "spec": .object(pod)],
             "updateStrategy": ["type": "RollingUpdate"],
+            // A container without a probe is ready for a moment even if it exits at once; the next node must not follow.
+            "minReadySeconds": 10,
         ]
         return object("DaemonSet", api: "apps/v1", name: name, labels: ["k8s-app": name], members: ["spec": spec])
     }

@@ -29,7 +29,7 @@ struct KubeletCanary: Sendable {
         init(_ node: JSONValue) {
             machine = node["metadata"]?["name"]?.string ?? ""
             words = node["metadata"]?["annotations"]?[CanaryAnnotation.name]?.string?.split(separator: " ") ?? []
-            isReady = node.readyCondition?["status"]?.string == "True"
+            isReady = node.isReady
         }
 
         var isUnderWay: Bool { words.first == Self.started[...] }

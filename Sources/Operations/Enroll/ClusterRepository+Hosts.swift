@@ -11,11 +11,13 @@ extension ClusterRepository {
     /// Adds to a cluster the machines that its specs do not name.
     func withHosts(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
         var cluster = cluster
-        if cluster.isMetal { cluster.hosts = try await hosts(of: cluster.name) }
-        if !cluster.isMetal { cluster.surge = try await rollout(of: cluster.name)?.record.surge ?? [:] }
-        if cluster.cluster.isAWS {
-            let layout = ClusterLayout(clusterName: cluster.name)
-            cluster.instances = try await MachineAddresses(store: store, layout: layout).groups()
+        let addresses = MachineAddresses(store: store, layout: ClusterLayout(clusterName: cluster.name))
+        if cluster.isMetal {
+            cluster.hosts = try await addresses.hosts()
+        } else if cluster.cluster.isAWS {
+            cluster.instances = try await addresses.groups()
+        } else {
+            cluster.addressed = Set(try await addresses.all().keys)
         }
         return cluster
     }

@@ -46,9 +46,9 @@ struct MachineLauncher: Sendable {
     func machines() async throws -> [CloudInventory.Machine] { try await cloud.inventory(of: name).machines }
 
     /// Launches those of the machines that do not exist yet, and leaves all others alone.
-    func launch(_ names: [String], surge: [String: Int]) async throws {
+    func launch(_ names: [String]) async throws {
         var cluster = target.cluster
-        cluster.surge = surge
+        cluster.addressed.formUnion(names)
         let machines = cluster.machines.filter { names.contains($0.name) }
         guard !machines.isEmpty else { return }
         let secrets = try await repository.secrets(of: name)
@@ -58,15 +58,9 @@ struct MachineLauncher: Sendable {
         renderer.keys = try machines.reduce(into: [:]) { $0[$1.name] = try issuer.key(of: $1) }
         let known = try await addresses.all()
         let snapshot = try await cloud.snapshot(of: name)
-        var desired = DesiredCloud(
-            clusterName: name,
-            networkCIDR: cluster.networkCIDR.description,
-            store: repository.store.url,
-            fileRepository: try AssetInventory(cluster: cluster, world: world).repository().base,
-            machines: try machines.map(renderer.machine),
-            volumes: DesiredVolumes(cluster: cluster).all.filter { names.contains($0.machine) },
-            retained: Set(snapshot.inventory.machines.map(\.name))
-        )
+        var desired = try DesiredCloud(cluster, machines: machines.map(renderer.machine), in: repository, world)
+        desired.volumes.removeAll { !names.contains($0.machine) }
+        desired.retained = Set(snapshot.inventory.machines.map(\.name))
         for index in desired.machines.indices {
             desired.machines[index].formerAddress = known[desired.machines[index].name]
         }

@@ -7,6 +7,8 @@ import NodeBuilders
 struct NodeDrain {
     /// Marks a node that a rolling update has cordoned, so that an operator's own cordon stays.
     static let annotation = "kopslite.io/cordoned-for-update"
+    /// What to do about a pod that has not left in time.
+    static let remedy = "no machine was deleted; let the pod leave, for example by relaxing its PodDisruptionBudget"
 
     let api: any KubernetesAPI
 
@@ -18,6 +20,12 @@ struct NodeDrain {
     func node(_ name: String) async throws -> JSONValue? {
         let node = try await api.get(Self.path(name))
         return node.object == nil ? .none : .some(node)
+    }
+
+    /// All Nodes, by name.
+    func nodes() async throws -> [String: JSONValue] {
+        let nodes = try await api.get("/api/v1/nodes")["items"]?.array ?? []
+        return nodes.reduce(into: [:]) { $0[$1["metadata"]?["name"]?.string ?? ""] = $1 }
     }
 
     func pods(on name: String) async throws -> [JSONValue] {
@@ -47,10 +55,18 @@ struct NodeDrain {
 
     func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
 
-    /// Asks a node's pods to leave, through the API that respects PodDisruptionBudgets.
+    /// Cordons nodes and asks their pods to leave, through the API that respects PodDisruptionBudgets.
     ///
-    /// - Returns: Why the node is not empty yet; `nil` if it is.
-    func evict(from name: String) async throws -> String? {
+    /// - Returns: Why the nodes are not empty yet; `nil` if they are.
+    func empty(_ names: [String]) async throws -> String? {
+        // All of them first, so that no pod moves from one to another.
+        for name in names { try await cordon(name) }
+        var reasons: [String?] = []
+        for name in names { reasons.append(try await evict(from: name)) }
+        return reasons.compactMap(\.self).first
+    }
+
+    private func evict(from name: String) async throws -> String? {
         guard let node = try await node(name) else { return nil }
         var (refusals, leaving) = ([String](), [String]())
         for pod in try await pods(on: name) where Self.hasToLeave(pod) {
@@ -58,7 +74,7 @@ struct NodeDrain {
             let (namespace, pod) = (metadata["namespace"]?.string ?? "", metadata["name"]?.string ?? "")
             if metadata["deletionTimestamp"]?.string == .none, let refusal = try await evict(pod, in: namespace) {
                 refusals.append("pod \(namespace)/\(pod) on \(name) cannot be evicted: \(refusal)")
-            } else if node.readyCondition?["status"]?.string == "True" {
+            } else if node.isReady {
                 // A kubelet that is down would never confirm that its pods have ended.
                 leaving.append("pod \(namespace)/\(pod) on \(name) is terminating")
             }

@@ -33,7 +33,7 @@ public struct Reconciliation {
 
     /// Applies the changes, updates the machines, and waits until the cluster is valid.
     ///
-    /// - Throws: ``CommandFailure`` as ``RollingUpdate/run(observer:)`` does, and if the cluster does not become valid.
+    /// - Throws: ``CommandFailure`` as ``RollingUpdate/run(_:observer:)`` does, and if the cluster does not become valid.
     @discardableResult
     public func apply(
         observer: any RolloutObserver,
@@ -43,10 +43,10 @@ public struct Reconciliation {
         try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
         if !changes.isEmpty { try await update.apply(changes, progress: progress) }
         let rolling = try await RollingUpdate(of: name, options: options, in: repository, world)
-        let outcome = try await rolling.run(observer: observer)
+        let outcome = try await rolling.run(rolling.plan(), observer: observer)
         guard outcome == .completed else { return outcome }
         let report = try await ValidationReport.validating(
-            rolling.cluster,
+            repository.withHosts(rolling.cluster),
             in: repository,
             world: world,
             wait: options.validationTimeout,

@@ -46,20 +46,21 @@ public struct RollingUpdate: Sendable {
             launched: launcher.machines(),
             in: repository
         )
-        if !options.isCloudOnly,
-            let nodes = try? await world.kubeAPI(of: cluster, in: repository).get("/api/v1/nodes")["items"]?.array
-        {
-            planner.nodes = nodes.reduce(into: [:]) { $0[$1["metadata"]?["name"]?.string ?? ""] = $1 }
+        if !options.isCloudOnly {
+            planner.nodes = try? await NodeDrain(api: world.kubeAPI(of: cluster, in: repository)).nodes()
         }
         return try planner.plan()
     }
 
-    /// Updates the machines, or goes on with an update that is not finished.
+    /// Carries out a plan; if an earlier update is not finished, what is left of it is planned again.
     ///
     /// - Throws: ``CommandFailure`` at the first machine that fails or takes too long, and if somebody else is running
     ///   a rolling update. No machine is touched afterwards, and the next run resumes.
     @discardableResult
-    public func run(observer: any RolloutObserver) async throws -> Outcome { try await run(nil, observer) }
+    public func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
+        try refuseReplacingHosts(plan)
+        return try await leased(observer) { try await $0.run(plan) }
+    }
 
     /// Asks whoever runs the update to stop once the current machines are ready.
     ///
@@ -68,7 +69,7 @@ public struct RollingUpdate: Sendable {
         try await repository.request(.pause, of: cluster.name, now: world.now)
     }
 
-    /// Ends an unfinished update: deleted machines are launched, nodes uncordoned and extra machines removed.
+    /// Ends an unfinished update: deleted machines are launched, nodes uncordoned and successors removed.
     ///
     /// - Returns: Who has been asked to do that; `nil` if nobody was running the update, and it has been done.
     public func abort(observer: any RolloutObserver) async throws -> String? {
@@ -81,7 +82,7 @@ public struct RollingUpdate: Sendable {
                 return holder
             }
         }
-        _ = try await run(.abort, observer)
+        _ = try await leased(observer) { try await $0.abort() }
         return nil
     }
 
@@ -95,12 +96,13 @@ public struct RollingUpdate: Sendable {
         try await RolloutLease.vacant(name, in: repository, world, note: note)
     }
 
-    private func run(_ request: RolloutRecord.Request?, _ observer: any RolloutObserver) async throws -> Outcome {
-        if request == nil { try refuseReplacingHosts(try await plan()) }
+    private func leased(
+        _ observer: any RolloutObserver,
+        _ body: (Rollout) async throws -> Outcome
+    ) async throws -> Outcome {
         let lease = try await RolloutLease(of: cluster.name, in: repository, world, note: observer.progress)
-        if let request { try await lease.change { $0.request = request } }
         do {
-            let outcome = try await Rollout(self, lease: lease, observer: observer).run()
+            let outcome = try await body(Rollout(self, lease: lease, observer: observer))
             if outcome == .paused {
                 try await lease.release(because: "it was paused")
             } else {

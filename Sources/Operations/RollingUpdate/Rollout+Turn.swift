@@ -6,55 +6,56 @@ import Core
 
 /// What happens to machines when it is their turn.
 extension Rollout {
-    /// Updates machines together, and returns once all of them are ready and in service.
-    func turn(_ batch: [RolloutPlan.Machine]) async throws {
-        guard !batch.isEmpty else { return }
-        let elapsed = update.world.stopwatch()
-        try await watch.untilSafe(toUpdate: batch)
-        try await lease.change { record in
-            for machine in batch {
-                let turn = record.turns[machine.name] ?? .init()
-                record.turns[machine.name] = turn
-                record.turns[machine.name]?.isAnnounced = turn.isAnnounced || machine.cost >= .restart
-            }
+    /// Updates a machine, and ends once it or its successor is ready and in service.
+    func turn(of machine: RolloutPlan.Machine, maySurge: Bool) -> RolloutStep {
+        let (elapsed, isLaunched) = (update.world.stopwatch(), machine.successor != nil)
+        var machine = machine
+        if maySurge, machine.cost == .replace { machine.successor = machine.twin }
+        let names = [machine.name, machine.successor].compactMap(\.self)
+        watch.busy.formUnion(names)
+        var steps: [RolloutStep] = [.action { [self] in try await check([machine]) }]
+        if machine.cost >= .drain { steps.append(watch.untilDispensable(machine)) }
+        steps.append(.action { [self] in try await begin(machine) })
+        if let successor = machine.successor { steps.append(launch([successor], prompting: isLaunched)) }
+        if machine.cost >= .drain { steps.append(drain([machine.name])) }
+        if machine.successor == nil { steps += inPlace(machine) }
+        let last = RolloutStep.action { [self] in
+            try await end(machine)
+            watch.busy.subtract(names)
+            isProven = true
+            let result = machine.successor.map { "replaced by \($0)" } ?? "up to date"
+            observer.progress("\(machine.name): \(result) after \(elapsed().components.seconds) s")
         }
-        for machine in batch where machine.cost >= .restart { try await observer.willUpdate(machine) }
-        // A hook may have outlasted the lease.
-        try await lease.change { _ in }
-        try await drain(batch.filter { $0.cost >= .drain }.map(\.name))
-        try await replace(batch.filter { $0.cost == .replace }.map(\.name))
-        let kept = batch.filter { $0.cost < .replace }
-        for machine in kept where machine.cost >= .drain || update.options.isCloudOnly { await apply(on: machine) }
-        try await watch.untilReady(batch.map(\.name), prompting: kept.filter { $0.cost < .drain }.map(\.name))
-        for machine in batch {
-            try await uncordon(machine.name)
-            if lease.record.turns[machine.name]?.isAnnounced == true { try await observer.didUpdate(machine) }
-            try await lease.change { $0.turns[machine.name] = nil }
-        }
-        let names = batch.map(\.name).joined(separator: ", ")
-        observer.progress("\(names): up to date after \(elapsed().components.seconds) s")
+        return .sequence(steps + [last])
+    }
+
+    /// Has machines apply a change that disturbs nothing, all at once.
+    func reload(_ machines: [RolloutPlan.Machine]) async throws {
+        guard !machines.isEmpty else { return }
+        let (elapsed, names) = (update.world.stopwatch(), machines.map(\.name))
+        try await check(machines)
+        if update.options.isCloudOnly { for machine in machines { await apply(on: machine) } }
+        try await watch.complete(watch.untilReady(names, prompting: true))
+        for machine in machines { try await end(machine) }
+        observer.progress("\(names.joined(separator: ", ")): up to date after \(elapsed().components.seconds) s")
     }
 
     /// Empties nodes; if their pods cannot leave in time, the nodes are put back into service.
-    func drain(_ machines: [String]) async throws {
-        guard !machines.isEmpty, !update.options.isCloudOnly else { return }
+    func drain(_ machines: [String]) -> RolloutStep {
+        guard !update.options.isCloudOnly else { return .sequence([]) }
         let names = machines.joined(separator: ", ")
-        observer.progress("draining \(names)")
-        do {
-            try await watch.until("\(names) could not be drained", within: update.options.drainTimeout) { drain in
-                // All of them first, so that no pod moves from one to another.
-                for machine in machines { try await drain.cordon(machine) }
-                var reasons: [String?] = []
-                for machine in machines { reasons.append(try await drain.evict(from: machine)) }
-                return reasons.compactMap(\.self).first
-            }
-        } catch let timeout as RolloutWatch.Timeout where !timeout.isUnanswered {
-            for machine in machines { try? await watch.drain().uncordon(machine) }
-            throw CommandFailure(
-                "\(timeout)",
-                remedy: "no machine was deleted; let the pod leave, for example by relaxing its PodDisruptionBudget"
-            )
+        let eviction = watch.wait("\(names) could not be drained", within: update.options.drainTimeout) {
+            try await $0.empty(machines)
         }
+        let guarded = RolloutStep { [self] in
+            do {
+                return try await eviction.advance()
+            } catch let timeout as RolloutWatch.Timeout where !timeout.isUnanswered {
+                for machine in machines { try? await watch.drain().uncordon(machine) }
+                throw CommandFailure("\(timeout)", remedy: NodeDrain.remedy)
+            }
+        }
+        return .sequence([.action { [self] in observer.progress("draining \(names)") }, guarded])
     }
 
     func uncordon(_ machine: String) async throws {
@@ -73,28 +74,65 @@ extension Rollout {
         let new = lease.record.machines(at: .launching)
         guard !new.isEmpty else { return }
         observer.progress("launching \(new.joined(separator: ", "))")
-        try await launcher.launch(new, surge: lease.record.surge)
+        try await launcher.launch(new)
         try await lease.change { for machine in new { $0.turns[machine]?.step = .started } }
     }
 
-    private func replace(_ machines: [String]) async throws {
-        guard !machines.isEmpty else { return }
-        var boots: [String: String] = [:]
-        try await watch.kubernetes("reading \(machines.joined(separator: ", "))") { drain in
-            for machine in machines {
-                boots[machine] = try await drain.node(machine)?["status"]?["nodeInfo"]?["bootID"]?.string
-            }
+    private func check(_ machines: [RolloutPlan.Machine]) async throws {
+        if let stopped = machines.first(where: { $0.state != "running" && $0.cost < .replace }) {
+            throw CommandFailure(
+                "machine \(stopped.name) is \(stopped.state)",
+                remedy: "start it with kopslite toolbox start \(stopped.name) --name \(update.cluster.name)"
+            )
         }
-        // A drain may have taken minutes.
-        for machine in machines { try await watch.untilQuorum(without: machine) }
+        try await watch.refuseFailures()
+    }
+
+    private func begin(_ machine: RolloutPlan.Machine) async throws {
         try await lease.change { record in
-            record.forced.removeAll(where: machines.contains)
-            for machine in machines {
-                record.turns[machine]?.step = .deleting
-                record.turns[machine]?.formerBoot = boots[machine] ?? ""
-            }
+            record.turns[machine.name, default: .init()].isAnnounced = true
+            record.turns[machine.name]?.successor = machine.successor
         }
-        watch.doomed.subtract(machines)
+        try await observer.willUpdate(machine)
+        // A hook may have outlasted the lease.
+        try await lease.change { _ in }
+    }
+
+    private func end(_ machine: RolloutPlan.Machine) async throws {
+        let turn = lease.record.turns[machine.name]
+        if machine.successor == nil { try await uncordon(machine.name) }
+        if turn?.isAnnounced == true { try await observer.didUpdate(machine) }
+        if machine.successor != nil {
+            try await retire([machine.name], isDrained: true)
+        } else if turn != nil {
+            try await lease.change { $0.turns[machine.name] = nil }
+        }
+    }
+
+    /// The steps for a machine that keeps its name.
+    private func inPlace(_ machine: RolloutPlan.Machine) -> [RolloutStep] {
+        let ready = watch.untilReady([machine.name], prompting: machine.cost < .drain)
+        if machine.cost == .replace {
+            // A drain may have taken minutes.
+            return [
+                watch.untilQuorum(without: machine.name), .action { [self] in try await replace(machine.name) }, ready,
+            ]
+        }
+        guard machine.cost == .drain || update.options.isCloudOnly else { return [ready] }
+        return [.action { [self] in await apply(on: machine) }, ready]
+    }
+
+    private func replace(_ machine: String) async throws {
+        var boot: String?
+        try await watch.kubernetes("reading \(machine)") {
+            boot = try await $0.node(machine)?["status"]?["nodeInfo"]?["bootID"]?.string
+        }
+        try await lease.change { record in
+            record.forced.removeAll { $0 == machine }
+            record.turns[machine]?.step = .deleting
+            record.turns[machine]?.formerBoot = boot ?? ""
+        }
+        watch.doomed.remove(machine)
         try await finishReplacing()
     }
 

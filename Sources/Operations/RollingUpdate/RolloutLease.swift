@@ -11,6 +11,8 @@ final class RolloutLease {
     static let duration: TimeInterval = 30
 
     private(set) var record: RolloutRecord
+    /// Whether there was a record already.
+    let isResumed: Bool
     private var condition: WriteCondition
     private let id = UUID().uuidString
     private let cluster: String
@@ -26,6 +28,7 @@ final class RolloutLease {
         self.repository = repository
         self.world = world
         let found = try await Self.vacant(cluster, in: repository, world, note: note)
+        isResumed = found != nil
         record = found?.record ?? RolloutRecord()
         condition = found.map { .version($0.version) } ?? .absent
         (record.request, record.interruption) = (nil, nil)

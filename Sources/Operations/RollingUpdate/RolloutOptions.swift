@@ -53,7 +53,7 @@ public protocol RolloutObserver {
     func progress(_ line: String)
     /// Called before a machine is disturbed; again if the update is resumed before the machine is done.
     func willUpdate(_ machine: RolloutPlan.Machine) async throws
-    /// Called once such a machine is ready again.
+    /// Called once such a machine is ready again, or its pods have left for its successor.
     func didUpdate(_ machine: RolloutPlan.Machine) async throws
     /// Whether to go on with the next machines; otherwise the update is paused.
     func shouldContinue() async throws -> Bool

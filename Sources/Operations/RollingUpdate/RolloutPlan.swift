@@ -25,6 +25,10 @@ public struct RolloutPlan: Sendable {
         public internal(set) var reason = ""
         /// Whether it has yet to apply the generation, or to be seen ready afterwards.
         public internal(set) var needsUpdate = false
+        /// The machine that is launched beside it to take its place; `nil` without a surge, or before its turn.
+        public internal(set) var successor: String?
+        /// The name that such a machine would have.
+        var twin: String?
         /// Whether it works at the moment.
         var isHealthy = true
         /// Whether it is replaced only because somebody has asked for it.
@@ -36,16 +40,16 @@ public struct RolloutPlan: Sendable {
         /// The group's completed spec.
         public let spec: InstanceGroup
         /// The machines that stay.
-        public let machines: [Machine]
+        public internal(set) var machines: [Machine] = []
         /// The workers to launch.
         public internal(set) var missing: [String] = []
         /// The workers to drain and delete.
         public internal(set) var surplus: [String] = []
-        /// Machines that have the name of an extra machine, but are too old to serve as one.
-        var outdatedExtras: [String] = []
+        /// The successors from an earlier run that are outdated themselves, or no longer needed.
+        var spares: [String] = []
         /// How many of the machines have a Node; `nil` if Kubernetes was not asked.
         public internal(set) var nodes: Int?
-        /// How many extra machines run while others are drained.
+        /// How many machines at a time may get a successor before they are drained.
         public internal(set) var surge = 0
         /// How many machines are updated at a time.
         public internal(set) var width = 1
@@ -57,7 +61,7 @@ public struct RolloutPlan: Sendable {
         /// The highest cost of any machine.
         public var cost: MachineCost { outdated.map(\.cost).max() ?? .nothing }
         /// Whether there is nothing to do.
-        public var isEmpty: Bool { outdated.isEmpty && missing.isEmpty && surplus.isEmpty }
+        public var isEmpty: Bool { outdated.isEmpty && missing.isEmpty && surplus.isEmpty && spares.isEmpty }
     }
 
     /// The groups in their order: control planes first.
@@ -74,7 +78,10 @@ public struct RolloutPlan: Sendable {
 
 extension RolloutPlan.Group {
     fileprivate var steps: [String] {
-        var lines = missing.isEmpty ? [] : ["launch \(missing.joined(separator: ", "))"]
+        func step(_ action: String, _ names: [String]) -> [String] {
+            names.isEmpty ? [] : ["\(action) \(names.joined(separator: ", "))"]
+        }
+        var lines = step("drain and delete", spares) + step("launch", missing)
         let kinds = Dictionary(grouping: outdated) { "\($0.cost) \($0.reason)" }.values
         for machines in kinds.sorted(by: { ($0[0].cost, $1[0].reason) > ($1[0].cost, $0[0].reason) }) {
             let (first, count) = (machines[0], Count.of(machines.count, "machine"))
@@ -90,6 +97,6 @@ extension RolloutPlan.Group {
                 }
             lines.append(action + pace + extra + (first.reason.isEmpty ? "" : " (\(first.reason))"))
         }
-        return lines + (surplus.isEmpty ? [] : ["drain and delete \(surplus.joined(separator: ", "))"])
+        return lines + step("drain and delete", surplus)
     }
 }

@@ -63,35 +63,50 @@ struct RolloutPlanner {
     }
 
     private func plan(_ spec: InstanceGroup) -> RolloutPlan.Group {
-        let declared = target.cluster.machines(of: spec).map(\.name)
+        let places = target.places(of: spec)
         let existing = launched.filter { $0.instanceGroup == spec.metadata.name }
-        let machines = declared.compactMap { name in existing.first { $0.name == name } }.map(plan)
-        var group = RolloutPlan.Group(
-            spec: spec,
-            machines: machines.filter(isUrgent) + machines.filter { !isUrgent($0) }
-        )
+        let isResizing = options.resizes && spec.spec.role.role == .node && !target.cluster.isMetal
+        var group = RolloutPlan.Group(spec: spec)
         group.nodes = nodes.map { nodes in existing.count { nodes[$0.name] != nil } }
-        guard spec.spec.role.role == .node else { return group }
-        if options.resizes, !target.cluster.isMetal {
-            group.missing = declared.filter { name in !existing.contains { $0.name == name } }
-            group.surplus = existing.map(\.name).filter { !declared.contains($0) }.sorted()
+        for place in places {
+            add(existing.filter { place.names.contains($0.name) }.map { plan($0, in: place) }, to: &group)
+            if isResizing, !existing.contains(where: { place.names.contains($0.name) }) {
+                group.missing.append(place.name)
+            }
         }
-        let (own, shared) = (spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
-        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(declared.count, roundingUp: true) ?? 0
-        let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(declared.count, roundingUp: false) ?? 0
-        let canSurge = !target.cluster.isMetal && !options.isCloudOnly
-        group.surge = canSurge ? min(surge, group.outdated.count { $0.cost >= .drain }) : 0
-        var grown = target.cluster
-        grown.surge[spec.metadata.name] = max(group.surge, record?.surge[spec.metadata.name] ?? 0)
-        let extras = grown.machines(of: spec).map(\.name).dropFirst(declared.count)
-        group.outdatedExtras = existing.filter {
-            extras.contains($0.name) && change(of: $0, board.report(of: "nodeup", on: $0.name)).cost >= .drain
-        }.map(\.name).sorted()
-        group.width = max(1, group.surge + unavailable)
+        if isResizing { group.surplus = Set(existing.map(\.name)).subtracting(places.flatMap(\.names)).sorted() }
+        let isFirst = { (machine: RolloutPlan.Machine) in machine.successor != nil || isUrgent(machine) }
+        group.machines = group.machines.filter(isFirst) + group.machines.filter { !isFirst($0) }
+        if spec.spec.role.role == .node { pace(&group, size: places.count) }
         return group
     }
 
-    private func plan(_ found: CloudInventory.Machine) -> RolloutPlan.Machine {
+    /// Adds the machine in a place; if it has a twin, that is either its successor or a spare.
+    private func add(_ twins: [RolloutPlan.Machine], to group: inout RolloutPlan.Group) {
+        let age = { (machine: RolloutPlan.Machine) in (record?.turns[machine.name] == nil ? 0 : 1, machine.cost) }
+        guard var old = twins.max(by: { age($0) < age($1) }) else { return }
+        if let new = twins.first(where: { $0.name != old.name }) {
+            if old.cost >= .drain, new.cost < .drain {
+                (old.successor, old.cost) = (new.name, .replace)
+            } else {
+                group.spares.append(new.name)
+            }
+        }
+        group.machines.append(old)
+    }
+
+    private func pace(_ group: inout RolloutPlan.Group, size: Int) {
+        let (own, shared) = (group.spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
+        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? 0
+        let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(size, roundingUp: false) ?? 0
+        let drained = group.machines.indices.filter { group.machines[$0].cost >= .drain }
+        if !options.isCloudOnly { group.surge = min(surge, drained.count { group.machines[$0].twin != nil }) }
+        // Once a successor runs, there is no use in updating the old machine as well.
+        if group.surge > 0 { for index in drained { group.machines[index].cost = .replace } }
+        group.width = max(1, group.surge + unavailable)
+    }
+
+    private func plan(_ found: CloudInventory.Machine, in place: ResolvedMachine) -> RolloutPlan.Machine {
         let name = found.name
         let report = board.report(of: "nodeup", on: name)
         var machine = RolloutPlan.Machine(
@@ -102,13 +117,16 @@ struct RolloutPlanner {
             state: found.state,
             generation: report?.generation
         )
-        var change = change(of: found, report)
+        machine.twin = place.names.first { $0 != name }
+        var change =
+            MachineChange(launchedFrom: found.template, instead: target.template(of: place))
+            ?? change(of: found, report)
         if change.cost < .replace, let reason = forcing(name) {
             change = MachineChange(cost: .replace, reason: reason)
             machine.isForced = true
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
-        let isReady = nodes.map { $0[name]?.readyCondition?["status"]?.string == "True" } ?? true
+        let isReady = nodes.map { $0[name]?.isReady == true } ?? true
         machine.isHealthy = found.state == "running" && report?.phase == .converged && isReady
         machine.needsUpdate =
             change.cost > .nothing || record?.turns[name] != nil || report?.phase != .converged
@@ -117,9 +135,6 @@ struct RolloutPlanner {
     }
 
     private func change(of machine: CloudInventory.Machine, _ report: AgentStatus?) -> MachineChange {
-        if let change = MachineChange(launchedFrom: machine.template, instead: target.template(of: machine)) {
-            return change
-        }
         var change = MachineChange()
         if let old = running[machine.name], let new = target.configs[machine.instanceGroup] {
             change = MachineChange(from: old, to: new)

@@ -36,6 +36,8 @@ struct RolloutRecord: Codable, Sendable, Equatable {
         var step = Step.started
         /// The boot ID of the machine that is replaced, by which its Node's old status is recognized.
         var formerBoot: String?
+        /// The machine that is launched beside it, to take its place.
+        var successor: String?
         /// Whether the observer has been told of it, and so has to be told when it is ready.
         var isAnnounced = false
     }
@@ -50,13 +52,18 @@ struct RolloutRecord: Codable, Sendable, Equatable {
     var forced: [String] = []
     /// By machine.
     var turns: [String: Turn] = [:]
-    /// The number of extra machines, by instance group.
-    var surge: [String: Int] = [:]
     /// The machines that are being drained to be deleted for good, sorted.
     var leaving: [String] = []
 
     /// How the update stands, in words that follow "it is not finished".
     var state: String { interruption ?? "it was started by \(holder?.author ?? "somebody else")" }
+
+    /// Notes that machines are leaving, and forgets all else about them, since their names may be used again.
+    mutating func begin(retiring machines: [String]) {
+        leaving = machines
+        forced.removeAll(where: machines.contains)
+        turns = turns.filter { !machines.contains($0.key) }
+    }
 
     /// The machines at a step, sorted.
     func machines(at step: Turn.Step) -> [String] { turns.filter { $1.step == step }.keys.sorted() }

@@ -6,7 +6,6 @@ import StateStore
 
 /// What a rolling update brings machines to.
 struct RolloutTarget: Sendable {
-    /// The specs, without any extra machines.
     let cluster: ResolvedCluster
     /// The number of the generation; for one that is not published yet, any higher than the current one.
     let generation: Int
@@ -15,8 +14,6 @@ struct RolloutTarget: Sendable {
     private let machines: [DesiredMachine]
 
     init(cluster: ResolvedCluster, generation: Int, objects: [String: [UInt8]], machines: [DesiredMachine]) throws {
-        var cluster = cluster
-        cluster.surge = [:]
         self.cluster = cluster
         self.generation = generation
         configs = try cluster.groups.reduce(into: [:]) { configs, group in
@@ -27,9 +24,14 @@ struct RolloutTarget: Sendable {
         self.machines = machines
     }
 
-    /// What a machine would be launched from now; for one that is not declared, what its group's have in common.
-    func template(of machine: CloudInventory.Machine) -> [String: String] {
-        if let declared = machines.first(where: { $0.name == machine.name }) { return declared.template }
-        return machines.first { $0.instanceGroup == machine.instanceGroup }?.template.filter { $0.key != "zone" } ?? [:]
+    /// The places in a group: its machines, with a worker and its twin as one.
+    func places(of group: InstanceGroup) -> [ResolvedMachine] {
+        var seen: Set<String> = []
+        return cluster.machines(of: group).filter { seen.insert($0.names.min() ?? "").inserted }
+    }
+
+    /// What a machine would be launched from now.
+    func template(of place: ResolvedMachine) -> [String: String] {
+        machines.first { $0.name == place.name }?.template ?? [:]
     }
 }

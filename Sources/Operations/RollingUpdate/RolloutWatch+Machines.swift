@@ -15,58 +15,46 @@ extension RolloutWatch {
 
     private var limit: Duration { update.options.validationTimeout }
 
-    /// Waits until the cluster can do without machines.
-    func untilSafe(toUpdate batch: [RolloutPlan.Machine]) async throws {
-        if let stopped = batch.first(where: { $0.state != "running" && $0.cost < .replace }) {
-            throw CommandFailure(
-                "machine \(stopped.name) is \(stopped.state)",
-                remedy: "start it with kopslite toolbox start \(stopped.name) --name \(cluster.name)"
-            )
-        }
-        try await refuseFailures()
-        let drained = batch.filter { $0.cost >= .drain }
-        guard let first = drained.first else { return }
-        try await untilQuorum(without: first.name)
-        let others = cluster.machines.filter { machine in
-            (machine.group == first.group || machine.role == .controlPlane)
-                && !batch.contains { $0.name == machine.name }
-        }.map(\.name)
-        try await until("the cluster did not become healthy enough to drain \(first.name)", within: limit) { drain in
-            let nodes = try await drain.api.get("/api/v1/nodes")["items"]?.array ?? []
-            // Nothing more is lost with machines that are out of service, and updating them may be the cure.
-            let serving = nodes.filter {
-                $0.readyCondition?["status"]?.string == "True" && !NodeDrain.isCordonedForUpdate($0)
+    /// Waits until the cluster can do without a machine.
+    func untilDispensable(_ machine: RolloutPlan.Machine) -> RolloutStep {
+        let needed = cluster.machines.filter { $0.group == machine.group || $0.role == .controlPlane }
+        let health = wait("the cluster did not become healthy enough to drain \(machine.name)", within: limit) {
+            [self] drain in
+            let nodes = try await drain.nodes()
+            // Nothing more is lost with a machine that is out of service, and updating it may be the cure.
+            guard let node = nodes[machine.name], node.isReady, !NodeDrain.isCordonedForUpdate(node) else { return nil }
+            let isServing = { (name: String) in self.busy.contains(name) || nodes[name]?.isReady == true }
+            if let other = needed.first(where: { !$0.names.contains(where: isServing) }) {
+                return "node \(other.name) is not ready"
             }
-            .compactMap { $0["metadata"]?["name"]?.string }
-            guard drained.contains(where: { serving.contains($0.name) }) else { return nil }
-            let ready = nodes.filter { $0.readyCondition?["status"]?.string == "True" }
-                .compactMap { $0["metadata"]?["name"]?.string }
-            if let name = others.first(where: { !ready.contains($0) }) { return "node \(name) is not ready" }
+            let excused = busy.subtracting([machine.name]).union(nodes.filter { !$1.isReady }.keys)
             let pods = try await drain.api.get("/api/v1/namespaces/kube-system/pods")["items"]?.array ?? []
-            let lost = nodes.compactMap { $0["metadata"]?["name"]?.string }.filter { !ready.contains($0) }
-            return pods.filter { !lost.contains($0["spec"]?["nodeName"]?.string ?? "") }
+            return pods.filter { !excused.contains($0["spec"]?["nodeName"]?.string ?? "") }
                 .compactMap(PodHealth.problem).first?.message
         }
+        return .sequence([untilQuorum(without: machine.name), health])
     }
 
     /// Waits until etcd would keep its quorum without a machine, and the store has all the keys that are on its disk.
-    func untilQuorum(without machine: String) async throws {
-        guard isControlPlane(machine) else { return }
-        try await update.repository.refuseLostKeysets(of: cluster.name)
-        try await until("\(machine) could not be taken out of service", within: limit) {
+    func untilQuorum(without machine: String) -> RolloutStep {
+        guard isControlPlane(machine) else { return .sequence([]) }
+        let quorum = wait("\(machine) could not be taken out of service", within: limit) { [self] in
             try await etcdClusters().lazy.compactMap { $0.objection(toLosing: machine) }.first?.lines
                 .joined(separator: "; ")
         }
+        return .sequence([
+            .action { [self] in try await update.repository.refuseLostKeysets(of: cluster.name) }, quorum,
+        ])
     }
 
-    /// Waits until machines run the generation and serve; those to be prompted are told to look for it.
-    func untilReady(_ machines: [String], prompting prompted: [String] = []) async throws {
+    /// Waits until machines run the generation and serve; if prompted, they are told to look for it.
+    func untilReady(_ machines: [String], prompting: Bool = false) -> RolloutStep {
         let elapsed = update.world.stopwatch()
         var (left, nextPrompt) = (machines, Duration.zero)
-        try await until("the rolling update did not go on", within: limit) {
-            if elapsed() >= nextPrompt {
+        return wait("the rolling update did not go on", within: limit) { [self] in
+            if prompting, elapsed() >= nextPrompt {
                 // One that cannot be reached finds the generation by its timer.
-                for machine in left where prompted.contains(machine) { _ = await execute(Self.follow, on: machine) }
+                for machine in left { _ = await execute(Self.follow, on: machine) }
                 nextPrompt = elapsed() + Self.round
             }
             var reasons: [String: String] = [:]
@@ -107,7 +95,7 @@ extension RolloutWatch {
         guard let boot = info?["bootID"]?.string, boot != lease.record.turns[name]?.formerBoot else {
             return "\(name) has not joined the cluster"
         }
-        guard node?.readyCondition?["status"]?.string == "True" else { return "node \(name) is not ready" }
+        guard node?.isReady == true else { return "node \(name) is not ready" }
         return try await drain.pods(on: name).lazy.compactMap(PodHealth.problem).first?.message
     }
 

@@ -21,12 +21,14 @@ final class RolloutWatch {
     /// How often the lease is renewed and the whole cluster is looked at.
     static let round = Duration.seconds(5)
 
-    private static let unanswered = "Kubernetes does not answer"
-
     let update: RollingUpdate
     let lease: RolloutLease
     /// The machines that will be replaced, so that their failures do not matter.
     var doomed: Set<String> = []
+    /// The machines whose turn it is, and their successors.
+    var busy: Set<String> = []
+    /// Whether the last attempt to ask Kubernetes has failed.
+    private var isUnanswered = false
     private let observer: any RolloutObserver
     private let elapsed: () -> Duration
     private var lastRound = Duration.zero
@@ -40,20 +42,12 @@ final class RolloutWatch {
         elapsed = update.world.stopwatch()
     }
 
-    /// Repeats a check until it returns `nil` instead of a reason to wait.
-    ///
-    /// - Throws: ``Timeout``, which starts with `failure` and ends with the last reason.
-    func until(_ failure: String, within limit: Duration, _ check: () async throws -> String?) async throws {
+    /// Advances a step until it is done.
+    func complete(_ step: RolloutStep) async throws {
         let start = elapsed()
         var said = ""
-        while let reason = try await check() {
+        while let reason = try await step.advance() {
             let now = elapsed()
-            guard now - start < limit else {
-                throw Timeout(
-                    description: "\(failure) within \(limit.components.seconds) s: \(reason)",
-                    isUnanswered: reason.hasPrefix(Self.unanswered)
-                )
-            }
             if now - lastRound >= Self.round {
                 lastRound = now
                 try await lease.change { _ in }
@@ -65,27 +59,50 @@ final class RolloutWatch {
         }
     }
 
+    /// A step that waits until a check returns `nil` instead of a reason to wait.
+    ///
+    /// After `limit` it throws ``Timeout``, which starts with `failure` and ends with the last reason.
+    func wait(_ failure: String, within limit: Duration, _ check: @escaping () async throws -> String?) -> RolloutStep {
+        var start: Duration?
+        return RolloutStep { [self] in
+            let began = start ?? elapsed()
+            start = began
+            guard let reason = try await check() else { return nil }
+            guard elapsed() - began >= limit else { return reason }
+            throw Timeout(
+                description: "\(failure) within \(limit.components.seconds) s: \(reason)",
+                isUnanswered: isUnanswered
+            )
+        }
+    }
+
     /// The same for a check that needs Kubernetes.
-    func until(_ failure: String, within limit: Duration, _ check: (NodeDrain) async throws -> String?) async throws {
-        try await until(failure, within: limit) { try await asking(check) }
+    func wait(
+        _ failure: String,
+        within limit: Duration,
+        _ check: @escaping (NodeDrain) async throws -> String?
+    ) -> RolloutStep {
+        wait(failure, within: limit) { [self] in try await asking(check) }
     }
 
     /// Does something in Kubernetes as soon as it answers; nothing with `--cloudonly`.
-    func kubernetes(_ attempt: String, _ body: (NodeDrain) async throws -> Void) async throws {
-        try await until("\(attempt) did not succeed", within: update.options.validationTimeout) { drain in
+    func kubernetes(_ attempt: String, _ body: @escaping (NodeDrain) async throws -> Void) async throws {
+        let step = wait("\(attempt) did not succeed", within: update.options.validationTimeout) { drain in
             try await body(drain)
             return nil
         }
+        try await complete(step)
     }
 
     /// Runs a check, for which an API server that does not answer is a reason to wait; it passes with `--cloudonly`.
     func asking(_ check: (NodeDrain) async throws -> String?) async throws -> String? {
         guard !update.options.isCloudOnly else { return nil }
         do {
+            isUnanswered = false
             return try await check(drain())
         } catch let error where error is FetchError || error is KubeError || (error as? Failure)?.kind == .waiting {
-            client = nil
-            return "\(Self.unanswered) (\(CommandFailure.lines(of: error).joined(separator: "; ")))"
+            (client, isUnanswered) = (nil, true)
+            return "Kubernetes does not answer (\(CommandFailure.lines(of: error).joined(separator: "; ")))"
         }
     }
 

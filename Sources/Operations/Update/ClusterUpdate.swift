@@ -142,15 +142,7 @@ public struct ClusterUpdate: Sendable {
             keys: keys,
             lock: lock
         )
-        var cloud = DesiredCloud(
-            clusterName: cluster.name,
-            networkCIDR: cluster.networkCIDR.description,
-            store: store.url,
-            fileRepository: try assets.repository().base,
-            machines: try machines(lock, keyring).all(),
-            volumes: DesiredVolumes(cluster: cluster).all
-        )
-        cloud.groups = Set(cluster.groups.map(\.metadata.name))
+        let cloud = try DesiredCloud(cluster, machines: machines(lock, keyring).all(), in: repository, world)
         return (try renderer.objects(), cloud)
     }
 

@@ -14,12 +14,14 @@ struct MachineRemoval: Sendable, Equatable {
     /// The etcd members that are no longer declared.
     var departures: [MemberRemoval] = []
 
-    /// The machines to keep until their members have left.
-    var retained: Set<String> { departures.isEmpty ? [] : controlPlanes }
+    /// The running machines among them that this update drains.
+    var drained: [String] = []
+
+    /// The machines to keep until their members and pods have left.
+    var retained: Set<String> { Set(drained).union(departures.isEmpty ? [] : controlPlanes) }
 
     /// The steps in their order, one line each; empty if the order does not matter.
     var order: [String] {
-        guard !departures.isEmpty else { return [] }
         let leaving = departures.map { departure in
             let names = departure.members
             let subject =
@@ -28,9 +30,9 @@ struct MachineRemoval: Sendable, Equatable {
                 "\(subject) etcd \(departure.etcdCluster)\(names.count == 1 ? "" : " one at a time"), which keeps its"
                 + " quorum"
         }
-        let machines = controlPlanes.sorted().map { "machine/\($0)" }.joined(separator: ", ")
-        return ["machines receive the new list of members"] + leaving
-            + (machines.isEmpty ? [] : ["\(machines): deleted"])
+        let last = [(drained, "drained"), (retained.sorted(), "deleted")].filter { !$0.0.isEmpty }
+            .map { names, action in names.map { "machine/\($0)" }.joined(separator: ", ") + ": \(action)" }
+        return (leaving.isEmpty ? [] : ["machines receive the new list of members"]) + leaving + last
     }
 }
 
@@ -151,6 +153,10 @@ extension ClusterUpdate {
             machines: surplus.map(\.name).sorted(),
             controlPlanes: Set(surplus.filter { $0.role == .controlPlane }.map(\.name))
         )
+        if cloud is any MachineControl {
+            removal.drained = surplus.filter { $0.state == "running" && ($0.role != .node || !request.defersWorkers) }
+                .map(\.name).sorted()
+        }
         for etcd in cluster.cluster.spec.etcdClusters {
             let place = EtcdPlace(cluster.name, etcd.name, in: store)
             let names = etcd.etcdMembers.map(\.name)
@@ -173,42 +179,6 @@ extension ClusterUpdate {
             if let departure = try plan.departure() { removal.departures.append(departure) }
         }
         return removal
-    }
-
-    /// Applies the changes to the cloud, where machines are deleted once their members have left etcd, and cleans up
-    /// after them.
-    func applyCloud(
-        _ desired: DesiredCloud,
-        _ plan: UpdatePlan,
-        progress: @escaping @Sendable (String) -> Void
-    ) async throws {
-        let removal = plan.removal
-        let desired = request.defersWorkers ? plan.withoutResizing(desired) : desired
-        var first = desired
-        first.retained.formUnion(removal.retained)
-        try await cloud.apply(first, approved: plan.changes) { progress($0.description) }
-        try await recordAddresses(after: plan)
-        if !removal.retained.isEmpty {
-            try await MemberRemovalWait(
-                clusterName: cluster.name,
-                store: store,
-                clock: clock,
-                resume: commands.resume,
-                progress: progress
-            )
-            .run(removal.departures)
-            try await cloud.apply(desired, approved: plan.changes) { progress($0.description) }
-        }
-        let deleted = removal.machines.filter { !desired.retained.contains($0) }
-        guard !deleted.isEmpty else { return }
-        let remains = MachineLeftovers(
-            clusterName: cluster.name,
-            store: store,
-            kubeAPI: kubeAPI,
-            clock: clock,
-            now: now
-        )
-        for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
     }
 
     private func board() async throws -> StatusBoard { try await StatusBoard.read(of: cluster.name, in: store) }

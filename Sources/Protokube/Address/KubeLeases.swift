@@ -10,8 +10,6 @@ import KubeAPI
 struct KubeLeases: MachineLeases {
     /// The Lease for the API servers' address.
     static let address = "kopslite-api-address"
-    /// The Lease for restarting an API server.
-    static let restart = "kopslite-api-server-restart"
     private static let collection = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
     private var path: String { "\(Self.collection)/\(name)" }
     /// The only connection error that proves that nobody is listening.

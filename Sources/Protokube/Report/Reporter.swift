@@ -26,7 +26,7 @@ actor Reporter: PipelineReport {
     private var storeFailure: Failure?
     /// The generation of each part of the control plane, and the parts that have to be known.
     private var generations: [String: Int] = [:]
-    private var parts: Set<String> = [Reporter.addons, Reporter.apiServer]
+    private var parts = Set([Reporter.addons] + RestartTurn.Subject.allCases.map(\.rawValue))
 
     /// Starts a report; `subject` is what the steps maintain.
     init(
@@ -66,9 +66,9 @@ actor Reporter: PipelineReport {
         storeFailure = failure
     }
 
-    /// Notes the generation of the running API server, which may restart long after its manifest was written.
-    func runs(generation: Int) {
-        generations[Self.apiServer] = generation
+    /// Notes the generation of running static pods, which may restart long after their manifests were written.
+    func runs(generation: Int, _ subject: RestartTurn.Subject) {
+        generations[subject.rawValue] = generation
         status.generation = oldest
     }
 
@@ -79,7 +79,6 @@ actor Reporter: PipelineReport {
     }
 
     private static let addons = "add-ons"
-    private static let apiServer = "API server"
     private static func part(_ etcdCluster: String) -> String { "etcd \(etcdCluster)" }
 
     /// The oldest of all parts; `nil` until each of them is known.

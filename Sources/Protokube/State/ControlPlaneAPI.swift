@@ -16,6 +16,10 @@ protocol ControlPlaneAPI: AddonTarget {
     ///
     /// - Throws: `AddonError`.
     func nodes() async throws -> [JSONValue]
+    /// A pod in `kube-system`; `nil` if there is none.
+    ///
+    /// - Throws: `AddonError`.
+    func systemPod(_ name: String) async throws -> JSONValue?
     /// Changes a registered node (JSON merge patch, RFC 7386).
     ///
     /// - Throws: `AddonError`.

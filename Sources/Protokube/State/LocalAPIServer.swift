@@ -59,6 +59,11 @@ actor LocalAPIServer: ControlPlaneAPI {
         return try await asked { try await client.list("/api/v1/nodes") }
     }
 
+    func systemPod(_ name: String) async throws -> JSONValue? {
+        let client = try await client()
+        return try await asked { try await client.get("/api/v1/namespaces/kube-system/pods/\(name)") }
+    }
+
     /// Uses a merge patch, because server-side apply would create a node that has not registered.
     func change(node name: String, by patch: JSONValue) async throws {
         let client = try await client()

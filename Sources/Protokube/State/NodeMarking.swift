@@ -25,11 +25,7 @@ struct NodeMarking {
 
     /// The instance group of a node, whose name is the group's followed by a number.
     static func group(of node: String, among groups: some Collection<String>) -> String? {
-        guard let dash = node.lastIndex(of: "-"), node[node.index(after: dash)...].allSatisfy(\.isNumber) else {
-            return nil
-        }
-        let name = String(node[..<dash])
-        return groups.first { $0 == name }
+        ResolvedMachine.group(ofName: node).flatMap { groups.contains($0) ? $0 : nil }
     }
 
     /// The merge patch; `nil` if the node is up to date or follows a newer generation.

@@ -36,6 +36,21 @@ struct StaticPods: Sendable {
         }
     }
 
+    /// Those of them that have a standing.
+    func dependents(_ wanted: Standing) async throws -> [String] {
+        var names: [String] = []
+        for name in try await dependents() where try await standing(of: name) == wanted { names.append(name) }
+        return names
+    }
+
+    /// Whether a mirror pod is that of the last handover.
+    func isHanded(_ mirror: JSONValue, as name: String) async throws -> Bool {
+        let marks = try await [mirror, manifest(target.appending(name))].map {
+            $0?["metadata"]?["annotations"]?[Self.mark]?.string
+        }
+        return marks[0] == marks[1]
+    }
+
     /// The generation that nodeup has fully applied; `nil` while it is applying one, or after a failure.
     func appliedGeneration() async -> Int? {
         let status = try? await AgentStatus(parsing: node.read(NodePaths.nodeupStatus))

@@ -28,8 +28,7 @@ struct RevertCommand: ContextCommand {
         let name = try nameOption.resolve(nil, in: context)
         var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
         request.leavesMachines = scope.leavesMachines
-        request.acceptsRollback = rollback.acceptRollback
-        request.allowsDowngrade = rollback.allowDowngrade
+        rollback.apply(to: &request)
         if !request.discardedChanges.isEmpty {
             context.console.note("warning: going back discards these changes, which were never published:")
             for line in request.discardedChanges { context.console.note("  \(line)") }

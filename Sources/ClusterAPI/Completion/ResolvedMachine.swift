@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A declared machine.
+public struct ResolvedMachine: Sendable, Equatable {
+    /// The name, unique in the cluster; a cloud uses the group's name and a number starting at 1.
+    public private(set) var name: String
+    /// The name of the worker that takes this one's place in a surge, and the other way round: `nodes-1b` for
+    /// `nodes-1`. `nil` for a machine that cannot have one beside it.
+    public private(set) var twin: String?
+    /// The instance group's name.
+    public let group: String
+    /// The machine's role.
+    public let role: InstanceRole
+    /// The machine's zone; empty on bare metal.
+    public let zone: String
+
+    /// Its own name and that of its twin.
+    package var names: [String] { [name, twin].compactMap(\.self) }
+
+    package init(name: String, group: String, role: InstanceRole, zone: String = "") {
+        self.name = name
+        self.group = group
+        self.role = role
+        self.zone = zone
+    }
+
+    init(number: Int, of group: String, role: InstanceRole, zone: String) {
+        self.init(name: "\(group)-\(number)", group: group, role: role, zone: zone)
+        twin = role == .node ? name + "b" : nil
+    }
+
+    /// The instance group that a machine is named after; `nil` if its name has another form.
+    package static func group(ofName name: String) -> String? {
+        guard let dash = name.lastIndex(of: "-") else { return nil }
+        let number = name[name.index(after: dash)...].dropLast(name.hasSuffix("b") ? 1 : 0)
+        return !number.isEmpty && number.allSatisfy(\.isNumber) ? String(name[..<dash]) : nil
+    }
+
+    /// This machine and its twin as far as they are among the names; this one if neither is.
+    func inUse(among names: Set<String>) -> [ResolvedMachine] {
+        guard let twin, names.contains(twin) else { return [self] }
+        var other = self
+        (other.name, other.twin) = (twin, name)
+        return names.contains(name) ? [self, other] : [other]
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+
+/// The part of an update that changes the cloud.
+extension ClusterUpdate {
+    /// Applies the changes, where machines are deleted once their etcd members and their pods have left, and cleans up
+    /// after them.
+    func applyCloud(
+        _ desired: DesiredCloud,
+        _ plan: UpdatePlan,
+        progress: @escaping @Sendable (String) -> Void
+    ) async throws {
+        func apply(_ desired: DesiredCloud) async throws {
+            try await cloud.apply(desired, approved: plan.changes) { progress($0.description) }
+            try await recordAddresses(after: plan)
+        }
+        let removal = plan.removal
+        let desired = request.defersWorkers ? plan.withoutResizing(desired) : desired
+        var first = desired
+        first.retained.formUnion(removal.retained)
+        try await apply(first)
+        if !removal.retained.isEmpty {
+            if !removal.departures.isEmpty {
+                try await MemberRemovalWait(
+                    clusterName: cluster.name,
+                    store: store,
+                    clock: clock,
+                    resume: commands.resume,
+                    progress: progress
+                )
+                .run(removal.departures)
+            }
+            if !removal.drained.isEmpty { try await drain(removal.drained, progress: progress) }
+            try await apply(desired)
+        }
+        let deleted = removal.machines.filter { !desired.retained.contains($0) }
+        guard !deleted.isEmpty else { return }
+        let remains = MachineLeftovers(
+            clusterName: cluster.name,
+            store: store,
+            kubeAPI: kubeAPI,
+            clock: clock,
+            now: now
+        )
+        for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
+    }
+
+    /// Empties nodes, unless Kubernetes does not answer: machines can be deleted from a cluster that is down.
+    private func drain(_ machines: [String], progress: (String) -> Void) async throws {
+        let (elapsed, names) = (world.stopwatch(), machines.joined(separator: ", "))
+        let (limit, patience) = (RolloutOptions().drainTimeout, Duration.seconds(30))
+        var (drain, said) = (NodeDrain?.none, "")
+        progress("drain \(names)")
+        while elapsed() < limit {
+            do {
+                if drain == nil { drain = NodeDrain(api: try await kubeAPI()) }
+                guard let reason = try await drain?.empty(machines) else { return }
+                if reason != said { progress("waiting: \(reason)") }
+                said = reason
+            } catch let error where !(error is CancellationError) {
+                drain = nil
+                // Once a pod has been seen, it has to leave.
+                if said.isEmpty, elapsed() >= patience {
+                    let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+                    return progress("\(names) cannot be drained, because the API server does not answer: \(reason)")
+                }
+            }
+            try await clock.sleep(for: .seconds(1))
+        }
+        for machine in machines { try? await drain?.uncordon(machine) }
+        throw CommandFailure(
+            "\(names) could not be drained within \(limit.components.seconds) s: \(said)",
+            remedy: "\(NodeDrain.remedy); then \(commands.resume)"
+        )
+    }
+}

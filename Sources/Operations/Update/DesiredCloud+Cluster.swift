@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import StateStore
+
+extension DesiredCloud {
+    /// A cluster's network and volumes, with the given machines.
+    init(
+        _ cluster: ResolvedCluster,
+        machines: [DesiredMachine],
+        in repository: ClusterRepository,
+        _ world: any World
+    ) throws {
+        self.init(
+            clusterName: cluster.name,
+            networkCIDR: cluster.networkCIDR.description,
+            store: repository.store.url,
+            fileRepository: try AssetInventory(cluster: cluster, world: world).repository().base,
+            machines: machines,
+            volumes: DesiredVolumes(cluster: cluster).all
+        )
+        groups = Set(cluster.groups.map(\.metadata.name))
+    }
+}
