@@ -81,6 +81,7 @@ bench: release assets
 	@bench/state
 	@bench/etcd
 	@bench/requests
+	@bench/rolling
 
 fmt:
 	swift format --in-place --recursive Sources Tests Package.swift

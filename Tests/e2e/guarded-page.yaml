@@ -1,4 +1,5 @@
-# A page that can be moved without a failed request: a disruption budget, and time for kube-proxy to forget a pod.
+# A page that never fails a request: a disruption budget, time for kube-proxy to forget a pod, and one pod per node, since
+# a kubelet that restarts takes its pods for unready until it has probed them.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: guarded}
@@ -11,6 +12,12 @@ spec:
       labels: {app: guarded}
     spec:
       terminationGracePeriodSeconds: 6
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: guarded}
       containers:
         - name: page
           image: kopslite/page:1
