@@ -41,6 +41,10 @@ struct SurfaceTests {
         "networkCIDR": ["10.70.0.0/24"], "nonMasqueradeCIDR": ["10.128.0.0/10"], "podCIDR": ["100.112.0.0/12"],
         "serverIP": ["100.64.0.20"], "serviceClusterIPRange": ["100.72.0.0/16"], "subnets": [["a"], ["b"]],
         "maxSurge": [1], "maxUnavailable": [2],
+        "featureGates": [["A": "true"]], "kubeReserved": [["cpu": "1"]], "systemReserved": [["cpu": "1"]],
+        "evictionHard": ["a<1"], "evictionSoft": ["a<1"], "evictionMinimumReclaim": ["a=1"],
+        "evictionSoftGracePeriod": ["a=1s"], "containerLogMaxSize": ["7Mi"], "minResyncPeriod": ["7h"],
+        "metricsBindAddress": ["0.0.0.0"], "serviceNodePortRange": ["28000-32767"],
         "sysctlParameters": [["vm.max_map_count=262144"]], "taints": [["a=b:NoSchedule"]],
         "upstreamNameservers": [["10.0.0.1"]], "version": ["3.5.9"], "volumeSize": [5], "zones": [["local-a"], ["b"]],
     ]

@@ -44,13 +44,7 @@ public struct ClusterCheck: Sendable {
         if let problem = cloudProblem { return [SpecError(subject: subject, problems: [problem])] }
         var errors: [SpecError] = []
         let unsupported = cluster.reworded(cluster.written.problems)
-        let problems =
-            unsupported.isEmpty
-            ? identityProblems() + storeProblems() + networkProblems() + subnetProblems() + settingProblems()
-                + accessProblems() + fileProblems() + etcdProblems() + metalProblems() + awsProblems()
-                + emulationProblems()
-                + (full.rollingUpdate?.problems() ?? [])
-            : unsupported
+        let problems = unsupported.isEmpty ? clusterProblems() : unsupported
         if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
         for group in groups {
             let problems = GroupCheck(group: group, cluster: cluster).problems()
@@ -58,6 +52,15 @@ public struct ClusterCheck: Sendable {
             errors.append(SpecError(subject: "InstanceGroup \(group.metadata.name)", problems: problems))
         }
         return errors
+    }
+
+    private func clusterProblems() -> [SpecProblem] {
+        let all: [[SpecProblem]] = [
+            identityProblems(), storeProblems(), networkProblems(), subnetProblems(), settingProblems(),
+            accessProblems(), fileProblems(), etcdProblems(), metalProblems(), awsProblems(), emulationProblems(),
+            full.rollingUpdate?.problems() ?? [], flagProblems(),
+        ]
+        return all.flatMap { $0 }
     }
 
     private var isUnderstood: Bool {

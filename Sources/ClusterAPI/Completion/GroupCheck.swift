@@ -8,10 +8,13 @@ struct GroupCheck {
     func problems() -> [SpecProblem] {
         let unsupported = cluster.unsupportedFields(of: group)
         guard unsupported.isEmpty else { return unsupported }
-        return identityProblems() + sizeProblems() + placeProblems() + taintProblems() + labelProblems()
-            + cluster.problems(ofCloudLabels: group.spec.cloudLabels) + launchProblems()
-            + rollingUpdateProblems()
-            + group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) }
+        let all: [[SpecProblem]] = [
+            identityProblems(), sizeProblems(), placeProblems(), taintProblems(), labelProblems(),
+            cluster.problems(ofCloudLabels: group.spec.cloudLabels), launchProblems(), rollingUpdateProblems(),
+            group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) },
+            FlagRule.problems(of: group.spec.kubelet, in: "kubelet"),
+        ]
+        return all.flatMap { $0 }
     }
 
     private var spec: SpecPath { SpecPath("spec") }

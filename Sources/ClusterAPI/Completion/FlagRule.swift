@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// The values that a flag takes, beyond its type; with others, its component would not start.
+///
+/// These rules are not part of ``Schema``, so that a stored spec that breaks one can still be read and repaired.
+struct FlagRule: Sendable {
+    /// Such as `true or false`.
+    private let wanted: String
+    private let accepts: @Sendable (String) -> Bool
+
+    private init(_ wanted: String, accepts: @escaping @Sendable (String) -> Bool) {
+        self.wanted = wanted
+        self.accepts = accepts
+    }
+
+    /// The problems of the flags in a section of a spec, such as `kubelet`; the values of a map are checked one by one.
+    static func problems(of flags: [String: FlagValue], in section: String) -> [SpecProblem] {
+        let type = Schema.kops.types["cluster"]?[section]?.type ?? section
+        return flags.sorted { $0.key < $1.key }.flatMap { name, value -> [SpecProblem] in
+            guard let rule = byName[name] ?? standard(for: Schema.kops.types[type]?[name]?.kind) else { return [] }
+            let path = SpecPath("spec", section, name)
+            guard case .map(let members) = value else { return rule.problems(of: value.argument, at: path) }
+            return members.sorted { $0.key < $1.key }.flatMap { rule.problems(of: $0.value, at: path.key($0.key)) }
+        }
+    }
+
+    private func problems(of text: String, at path: SpecPath) -> [SpecProblem] {
+        accepts(text) ? [] : [SpecProblem(path, "must be \(wanted), found \"\(text)\"")]
+    }
+
+    private static func standard(for kind: Schema.Kind?) -> FlagRule? {
+        switch kind {
+        case .int?: return number(from: 0)
+        case .duration?: return duration
+        case .quantity?: return quantity
+        default: return nil
+        }
+    }
+
+    /// The fields whose kind says too little or too much.
+    private static let byName: [String: FlagRule] = [
+        // Negative numbers mean that there is no limit.
+        "evictionMaxPodGracePeriod": number(from: -1), "podPidsLimit": number(from: -1),
+        "terminatedPodGCThreshold": number(from: -1),
+        "concurrentDeploymentSyncs": number(from: 1), "concurrentEndpointSyncs": number(from: 1),
+        "concurrentNamespaceSyncs": number(from: 1), "concurrentReplicasetSyncs": number(from: 1),
+        "containerLogMaxFiles": number(from: 2), "nodeCIDRMaskSize": number(from: 1, to: 32),
+        "imageGCHighThresholdPercent": number(from: 0, to: 100), "imageGCLowThresholdPercent": number(from: 0, to: 100),
+        "readOnlyPort": number(from: 0, to: 65535), "serviceNodePortRange": portRange, "metricsBindAddress": address,
+        "containerLogMaxSize": quantity, "kubeReserved": quantity, "systemReserved": quantity,
+        "minResyncPeriod": duration, "featureGates": truth,
+        "evictionHard": pairs("memory.available<100Mi,nodefs.available<10%", around: "<", of: amount),
+        "evictionSoft": pairs("memory.available<100Mi,nodefs.available<10%", around: "<", of: amount),
+        "evictionMinimumReclaim": pairs("memory.available=100Mi,nodefs.available=1%", around: "=", of: amount),
+        "evictionSoftGracePeriod": pairs("memory.available=30s,nodefs.available=1m", around: "=", of: duration),
+    ]
+
+    private static let duration = FlagRule("a duration of 0 or more, such as 1m30s") { text in
+        !text.hasPrefix("-") && GoText.isDuration(.string(text))
+    }
+
+    private static let quantity = FlagRule("a quantity of 0 or more, such as 100m or 512Mi") { text in
+        !text.hasPrefix("-") && GoText.isQuantity(.string(text))
+    }
+
+    private static let amount = FlagRule("a quantity or a percentage") { text in
+        guard text.hasSuffix("%") else { return FlagRule.quantity.accepts(text) }
+        guard let share = Double(String(text.dropLast())) else { return false }
+        return share >= 0 && share <= 100
+    }
+
+    /// As Go's `strconv.ParseBool` reads it.
+    private static let truth = FlagRule("true or false") { text in
+        ["true", "True", "TRUE", "t", "T", "1", "false", "False", "FALSE", "f", "F", "0"].contains(text)
+    }
+
+    private static let portRange = FlagRule("a range of ports such as 30000-32767") { text in
+        let ends = text.split(separator: "-", omittingEmptySubsequences: false)
+        guard ends.count == 2, let first = UInt16(ends[0]), let last = UInt16(ends[1]) else { return false }
+        return first > 0 && first <= last
+    }
+
+    /// Only IPv4 is checked, and the empty text turns the server off.
+    private static let address = FlagRule("an address such as 127.0.0.1 or 127.0.0.1:10249") { text in
+        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+        guard parts.count < 3, !text.isEmpty else { return true }
+        return IPv4Address(String(parts[0])) != nil && (parts.count == 1 || UInt16(parts[1]) != nil)
+    }
+
+    /// Kubernetes keeps most numbers in 32 bits.
+    private static func number(from least: Int, to most: Int = Int(Int32.max)) -> FlagRule {
+        FlagRule("between \(least) and \(most)") { text in
+            guard let value = Int(text) else { return false }
+            return value >= least && value <= most
+        }
+    }
+
+    /// Names with values, separated by commas.
+    private static func pairs(_ example: String, around sign: Character, of rule: FlagRule) -> FlagRule {
+        FlagRule("a list such as \(example)") { text in
+            let compact: String = text.filter { $0 != " " }
+            return compact.split(separator: ",").allSatisfy { pair in
+                let parts = pair.split(separator: sign)
+                return parts.count == 2 && rule.accepts(String(parts[1]))
+            }
+        }
+    }
+}
+
+extension ClusterCheck {
+    func flagProblems() -> [SpecProblem] {
+        let stated = cluster.spec
+        let sections: [(name: String, flags: [String: FlagValue])] = [
+            ("kubeAPIServer", stated.kubeAPIServer), ("kubeControllerManager", stated.kubeControllerManager),
+            ("kubeProxy", stated.kubeProxy), ("kubeScheduler", stated.kubeScheduler), ("kubelet", stated.kubelet),
+            ("masterKubelet", stated.controlPlaneKubelet),
+        ]
+        return sections.flatMap { FlagRule.problems(of: $0.flags, in: $0.name) }
+    }
+}
