@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
+import StateStore
 import Testing
 
+@testable import EtcdManager
 @testable import KopsLite
 @testable import Operations
 
@@ -35,6 +37,33 @@ import Testing
         #expect(refused.notes.contains("kopslite revert 1 --name demo.example.com --yes"), "\(refused.text)")
         #expect(await bench.run("revert 1 --name demo.example.com --yes").code == 0)
         #expect(await bench.run("update cluster demo.example.com").output == "No changes need to be applied\n")
+    }
+
+    @Test("without machines, the networks can change only if etcd has never had data")
+    func networksOfData() async throws {
+        var used = try await EtcdScene().bench
+        var unused = try await bench()
+        used.cloud = TestCloud()
+        unused.cloud = TestCloud()
+        let change = "set cluster demo.example.com spec.serviceClusterIPRange=100.72.0.0/16"
+        try await unused.succeed(change, "update cluster demo.example.com --yes")
+        try await used.succeed(change)
+        let refused = await used.run("update cluster demo.example.com --yes")
+        #expect(refused.code == 1 && refused.notes.contains("in etcd keep their addresses"), "\(refused.text)")
+    }
+
+    @Test("without machines, a member that has data cannot be renamed", arguments: [false, true])
+    func renamedMember(isRecordLost: Bool) async throws {
+        var bench = try await EtcdScene().bench
+        bench.cloud = TestCloud()
+        try await bench.edit("all", "      name: c\n", "      name: d\n")
+        for name in EtcdClusterConfig.names where isRecordLost {
+            let key = try ClusterLayout(clusterName: EtcdScene.cluster).etcdRegister(name, Slot.record.path)
+            try await bench.store.remove(key, when: .always)
+        }
+        let refused = await bench.run("update cluster demo.example.com --yes")
+        let reason = isRecordLost ? "has lost the list of members" : "but d is declared for it"
+        #expect(refused.code == 1 && refused.notes.contains(reason), "\(refused.text)")
     }
 
     @Test("a machine cannot change its role")

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import StateStore
 
-/// Refuses changes that existing machines cannot apply, not even in a rolling update.
+/// Refuses changes that existing machines cannot apply, not even in a rolling update, or that etcd's data contradicts.
 struct InPlaceCheck {
     let cluster: ResolvedCluster
     let inForce: CurrentConfiguration
@@ -10,6 +11,8 @@ struct InPlaceCheck {
     let machines: [String: [String]]
     /// The addresses of the machines in their network.
     var addresses: [String] = []
+    /// Whether etcd has data, which outlives the machines on its volumes and in its backups.
+    var hasData = false
     let commands: UpdateCommands
 
     private var undo: String { commands.undo(current: inForce.number) }
@@ -26,6 +29,9 @@ struct InPlaceCheck {
             guard let old = inForce.nodes[group.metadata.name], machines[group.metadata.name] != nil else { continue }
             try refuseNetwork(from: old.network)
             try refuseRole(of: group, from: old.role)
+        }
+        if hasData, let old = inForce.nodes.values.first?.network {
+            try refuseRanges(from: old, because: "because the Nodes and Services in etcd keep their addresses")
         }
         if let address = addresses.first(where: { IPv4Address($0).map { !cluster.networkCIDR.contains($0) } ?? false })
         {
@@ -45,11 +51,16 @@ struct InPlaceCheck {
             let reason = old.apiAddress.map { "machines use \($0)" } ?? "a machine has it"
             throw CommandFailure("\(address) cannot become the API address of \(cluster.name): \(reason)", remedy: undo)
         }
+        try refuseRanges(from: old, because: "while machines use it")
+    }
+
+    private func refuseRanges(from old: NetworkConfig, because reason: String) throws {
+        let new = cluster.network
         for (field, before, after) in [
             ("podCIDR", old.podCIDR, new.podCIDR), ("serviceClusterIPRange", old.serviceCIDR, new.serviceCIDR),
         ] where before != after {
             throw CommandFailure(
-                "spec.\(field) of \(cluster.name) cannot be changed from \(before) to \(after) while machines use it",
+                "spec.\(field) of \(cluster.name) cannot be changed from \(before) to \(after) \(reason)",
                 remedy: undo
             )
         }
@@ -63,5 +74,13 @@ struct InPlaceCheck {
                 + " to \(new.rawValue)",
             remedy: "create another group, and \(undo)"
         )
+    }
+}
+
+extension ClusterUpdate {
+    /// Whether the store has a trace of etcd's data, or may have one that cannot be read.
+    func hasEtcdData() async -> Bool {
+        let place = EtcdPlace(cluster.name, EtcdClusterConfig.names[0], in: store)
+        return (try? await place.isThere()) ?? true
     }
 }

@@ -46,11 +46,13 @@ extension ClusterUpdate {
                 ? try await reporting() : launched.map { (group: $0.instanceGroup, name: $0.name) }
             // Without a current generation, only the machines tell which groups there were.
             if request.leavesMachines, inForce.number == nil { try refuseLostGroups(of: there) }
+            let hasData = there.isEmpty ? await hasEtcdData() : false
             try InPlaceCheck(
                 cluster: cluster,
                 inForce: inForce,
                 machines: Dictionary(grouping: there, by: \.group).mapValues { $0.map(\.name).sorted() },
                 addresses: launched.map(\.address),
+                hasData: hasData,
                 commands: commands
             ).run()
         } else {
@@ -155,11 +157,12 @@ extension ClusterUpdate {
             let place = EtcdPlace(cluster.name, etcd.name, in: store)
             let names = etcd.etcdMembers.map(\.name)
             let isConcerned = if removal.controlPlanes.isEmpty { await place.hasMember(besides: names) } else { true }
-            guard isConcerned else { continue }
+            // The record may be lost, although volumes and backups have the data of the published members.
+            let known = inForce?.members(of: etcd.name) ?? []
+            guard isConcerned || known.contains(where: { !names.contains($0) }) else { continue }
             let facts = MachineHealth(launched: launched, board: try await board(), now: now)
             guard let sight = try await EtcdClusterState(of: place, facts) else { continue }
             try refuseReturn(of: sight, with: names, inForce)
-            let known = inForce?.members(of: etcd.name) ?? []
             let plan = MemberRemovalPlan(
                 sight: sight,
                 declared: etcd.etcdMembers.map { member in
