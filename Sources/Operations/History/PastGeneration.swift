@@ -118,10 +118,11 @@ struct PastGeneration: Sendable {
         return unpublished.map { ResourceChange(.delete, $0, details: [reason]) }
     }
 
-    /// Whether the current specs are those of the generation.
-    func isDeclared(_ cluster: String, in repository: ClusterRepository) async throws -> Bool {
+    /// What going back does to the current specs.
+    func edit(of cluster: String, in repository: ClusterRepository) async throws -> DeclarationEdit {
         let today = try await repository.declared(cluster)
-        return obsolete.isDisjoint(with: today.keys) && declared.allSatisfy { today[$0.key]?.bytes == $0.value }
+        let kept: [String: [UInt8]] = today.filter { !obsolete.contains($0.key) }.mapValues(\.bytes)
+        return try DeclarationEdit(of: cluster, from: today, to: kept.merging(declared) { _, past in past })
     }
 
     /// Replaces the current specs, unless somebody else has changed them in the meantime.

@@ -45,11 +45,8 @@ public struct ClusterUpdate: Sendable {
         let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]
         let desired = try await desired(declared, lock, keyring)
         var changes = missing.map { ResourceChange(.create, $0) } + versions
-        if let change = try await generationChange(desired.objects, standing, keyring) {
-            changes.append(change)
-        } else if try await changesDeclaration() {
-            changes.append(ResourceChange(.modify, "declaration"))
-        }
+        if let change = try await generationChange(desired.objects, standing, keyring) { changes.append(change) }
+        if let change = try await declarationChange(beside: changes) { changes.append(change) }
         changes += request.past?.losses ?? []
         changes += try await agentChanges(for: lock)
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
@@ -180,11 +177,5 @@ public struct ClusterUpdate: Sendable {
             )
         }
         return specs
-    }
-
-    /// Whether the specs in the store will change.
-    private func changesDeclaration() async throws -> Bool {
-        if let past = request.past { return try await !past.isDeclared(cluster.name, in: repository) }
-        return request.edit.map { !$0.changes.changes.isEmpty } ?? false
     }
 }
