@@ -21,13 +21,14 @@ private func silent(_: String) {}
         #expect(declared.kubernetes.description == "1.24.17" && declared.runtime == .containerd)
     }
 
-    @Test("a file repository with one release needs no upgrade") func singleRelease() async throws {
+    @Test("a file repository with one release allows no upgrade") func singleRelease() async throws {
         var scene = try await UpgradeScene("1.20.2")
         scene.bench.fileRepository.lacking = ["v1.21."]
         #expect(try await scene.bench.succeed(upgrade).contains("1.20.2\t1.20.15"))
         scene.bench.fileRepository.lacking.append("v1.20.15")
         let result = await scene.bench.run(upgrade, "--yes")
-        #expect(result.code == 0 && result.output.isEmpty && result.notes.hasSuffix("No upgrade required\n"))
+        #expect(result.code == 0 && result.output.isEmpty && !result.notes.contains("No upgrade required"))
+        #expect(result.notes.hasSuffix("the file repository has the files of Kubernetes 1.21.14 or 1.20.15\n"))
         #expect(result.notes.contains("recommends Kubernetes 1.21.14, but the file repository lacks"))
         #expect(try await scene.bench.succeed(update) == "No changes need to be applied\n")
     }

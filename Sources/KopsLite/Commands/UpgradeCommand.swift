@@ -85,7 +85,11 @@ struct UpgradeClusterCommand: ContextCommand {
     ) async throws {
         let proposal = try await upgrade.proposal(for: release, finishing: finish)
         for line in proposal.notes + (proposal.changes.isEmpty ? proposal.advice : []) { console.note(line) }
-        guard !proposal.changes.isEmpty else { return console.note("\nNo upgrade required") }
+        guard !proposal.changes.isEmpty else {
+            guard !proposal.unavailable.isEmpty else { return console.note("\nNo upgrade required") }
+            let releases = proposal.unavailable.joined(separator: " or ")
+            return console.note("\nCannot upgrade until the file repository has the files of Kubernetes \(releases)")
+        }
         let rows = proposal.changes.map { ["Cluster", $0.property, $0.old, $0.new] }
         console.output(Table(["ITEM", "PROPERTY", "OLD", "NEW"], rows: rows).text)
         paragraph(proposal.advice, console)

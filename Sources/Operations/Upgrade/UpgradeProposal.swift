@@ -14,6 +14,8 @@ package struct UpgradeProposal {
     /// What stands in the way of the channel's recommendations, and what is left to do.
     package let notes: [String]
     fileprivate let versions: ClusterVersions
+    /// The recommended releases, if the file repository lacks files for every one of them.
+    package fileprivate(set) var unavailable: [String] = []
 }
 
 extension ClusterUpgrade {
@@ -33,7 +35,8 @@ extension ClusterUpgrade {
         if let required = channel.requirement(for: current), required > current {
             notes.append("warning: the channel \(channel.name) requires Kubernetes \(required) or later")
         }
-        for release in candidates(in: channel) {
+        let releases = candidates(in: channel)
+        for release in releases {
             do {
                 return try await proposal(of: release, finishing: false, notes: notes)
             } catch let failure as Failure where failure.code == Self.unavailable {
@@ -43,7 +46,9 @@ extension ClusterUpgrade {
                 )
             }
         }
-        return proposal(of: declaration.versions, notes: notes)
+        var unchanged = proposal(of: declaration.versions, notes: notes)
+        unchanged.unavailable = releases.map(\.description)
+        return unchanged
     }
 
     /// Changes the spec, and nothing else.
