@@ -117,6 +117,24 @@ struct ValidateTests {
         #expect(result.code == 2)
     }
 
+    @Test("another runtime than the declared one is a warning, and a pod that is left in the old one a problem")
+    func runtimes() async throws {
+        var bench = try await healthy()
+        let declared = try await bench.repository.resolved("demo.example.com").containerRuntime.rawValue
+        let other = declared == "docker" ? "containerd" : "docker"
+        bench.kube.nodes[0]["status"]?["nodeInfo"] = ["containerRuntimeVersion": .string("\(other)://1.0")]
+        let warned = await bench.run("validate cluster demo.example.com")
+        #expect(warned.code == 0 && warned.text.contains("runs its pods in \(other)"), "\(warned.text)")
+        let container: JSONValue = ["containerID": .string("\(declared)://1"), "state": ["running": [:]]]
+        let left: JSONValue = [
+            "metadata": ["name": "old", "namespace": "default"], "spec": ["nodeName": "nodes-1"],
+            "status": ["containerStatuses": .array([container])],
+        ]
+        bench.kube.pods.append(left)
+        let failed = await bench.run("validate cluster demo.example.com")
+        #expect(failed.code == 2 && failed.output.contains("still runs in \(declared)"), "\(failed.text)")
+    }
+
     @Test("a machine that has not joined shows its progress")
     func notJoined() async throws {
         var bench = try await healthy()

@@ -36,12 +36,13 @@ struct ClusterValidation {
         var problems: [ValidationReport.Problem] =
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + unenrolledNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
-        problems += versionProblems()
+        problems += versionProblems() + runtimeProblems()
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
+        let warnings = agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings()
         return ValidationReport(
             problems: problems + (isAwaited ? unfinished : []),
-            warnings: agentWarnings() + generationWarnings() + versionWarnings() + (isAwaited ? [] : unfinished),
+            warnings: warnings + (isAwaited ? [] : unfinished),
             nodes: nodes.map(\.row).sorted { $0.name < $1.name },
             backups: observation.backups.map { .init(etcdCluster: $0.etcdCluster, text: $0.text) },
             leftovers: leftovers()
