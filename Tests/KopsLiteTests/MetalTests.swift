@@ -9,6 +9,14 @@ import Testing
 @testable import Operations
 
 @Suite("bare metal") struct MetalTests {
+    @Test(arguments: ["ig nodes spec.machineType=big", "ig nodes spec.maxPrice=1", "cluster spec.subnets[0].egress=a"])
+    func refusalsNameTheCloud(change: String) async throws {
+        let bench = Bench()
+        try await bench.succeed(Bench.createMetal)
+        let refused = await bench.run("set \(change) --name demo.example.com")
+        #expect(refused.code == 1 && refused.notes.contains("it has no effect on bare metal"), "\(refused.text)")
+    }
+
     private let layout = ClusterLayout(clusterName: "demo.example.com")
 
     @Test(

@@ -14,21 +14,17 @@ extension Cluster {
         let stated = [
             ("machineType", group.spec.machineType != nil), ("rootVolumeSize", group.spec.rootVolumeSize != nil),
         ]
-        return group.written.problems
-            + stated.filter(\.1).map {
-                SpecProblem(
-                    SpecPath("spec", $0.0),
-                    "is not supported",
-                    remedy: "remove it, the local cloud has no equivalent"
-                )
-            }
+        let remedy = "remove it, the local cloud has no equivalent"
+        let refused = stated.filter(\.1).map { SpecProblem(SpecPath("spec", $0.0), "is not supported", remedy: remedy) }
+        return reworded(group.written.problems + refused)
     }
 
     /// Fields are decoded before the cloud is known, so their remedies speak of the local one.
     func reworded(_ problems: [SpecProblem]) -> [SpecProblem] {
         problems.map { problem in
-            guard isAWS, problem.remedy?.contains("local cloud") == true else { return problem }
-            return SpecProblem(problem.path, problem.message, remedy: "remove it, it has no effect on AWS yet")
+            guard isAWS || isMetal, problem.remedy?.contains("local cloud") == true else { return problem }
+            let place = isAWS ? "AWS yet" : "bare metal"
+            return SpecProblem(problem.path, problem.message, remedy: "remove it, it has no effect on \(place)")
         }
     }
 

@@ -52,7 +52,7 @@ struct NameOption: ParsableArguments {
         }
         let found = argument ?? name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
         guard !found.isEmpty else {
-            throw CommandFailure("no cluster given", remedy: "pass its name, or export KOPS_CLUSTER_NAME")
+            throw CommandFailure("no cluster given", remedy: "pass --name NAME, or export KOPS_CLUSTER_NAME")
         }
         guard DNSName.isClusterName(found) else {
             throw CommandFailure(ClusterCheck.badName(found, at: SpecPath()).description)

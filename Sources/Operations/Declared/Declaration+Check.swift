@@ -39,7 +39,10 @@ extension Declaration {
     private static func refusal(of object: APIObject, in cluster: Cluster) -> SpecError? {
         guard case .sshCredential(let key) = object else { return nil }
         let reason =
-            cluster.isAWS ? "key pairs are not supported on AWS yet" : "machines of the local cloud do not run SSH"
+            cluster.isAWS
+            ? "key pairs are not supported on AWS yet"
+            : cluster.isMetal
+                ? "bare-metal machines keep their own SSH keys" : "machines of the local cloud do not run SSH"
         let problem = SpecProblem(SpecPath("kind"), reason, remedy: "remove it")
         return SpecError(subject: "SSHCredential \(key.metadata.name)", problems: [problem])
     }
