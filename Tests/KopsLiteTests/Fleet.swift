@@ -34,6 +34,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     }
 
     static let cluster = "demo.example.com"
+    static let bootTicks = 3
     nonisolated let name = "local"
     private let bench: Bench
     private(set) var machines: [String: Machine] = [:]
@@ -58,6 +59,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func kill(after changes: Int) { (changesLeft, isKilled) = (changes, false) }
     func require(available: Int) { minAvailable = available }
     func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
+    func removePods() { pods = [] }
     func clearLog() { log = [] }
 
     /// Every request of the CLI passes here.
@@ -136,7 +138,7 @@ actor Fleet: MachineControl, KubernetesAPI {
                 state: "running"
             )
             found.template = wanted.template
-            machines[wanted.name] = Machine(found: found, boot: boots, run: (3, false))
+            machines[wanted.name] = Machine(found: found, boot: boots, run: (Self.bootTicks, false))
             log.append("launch \(wanted.name)")
             peak = max(peak, machines.count)
         }

@@ -195,7 +195,7 @@ import Testing
                 workers: 10,
                 rollingUpdate: "maxSurge: \(surge), maxUnavailable: \(surge == 0 ? 1 : 0)"
             )
-            await world.fleet.require(available: 0)
+            await world.fleet.removePods()
             try await world.bench.edit("ig nodes", "  role:", "  image: \(CloudCatalog.localImages[1])\n  role:")
             try await world.succeed("\(Self.update) --yes")
             let start = await world.fleet.ticks
@@ -205,7 +205,7 @@ import Testing
             #expect(await world.fleet.peak == 13 + surge)
             try await world.expectTidy(workers: 10)
         }
-        #expect(ticks[0] * 4 >= ticks[1] * 10, "\(ticks)")
+        #expect(ticks == [10, 4].map { $0 * Fleet.bootTicks })
     }
 
     @Test("successors belong to the cluster, and the next surge gives the first names back")
@@ -229,6 +229,54 @@ import Testing
         try await world.succeed("\(Self.roll) --yes")
         #expect(await world.fleet.log == ["launch nodes-1b", "delete nodes-1b"])
         try await world.expectTidy(workers: 3)
+    }
+
+    /// A cluster whose only worker has a successor, and cannot be drained.
+    private func stuckSurge() async throws -> FleetWorld {
+        let world = try await FleetWorld(workers: 1, rollingUpdate: "maxSurge: 1")
+        await world.fleet.require(available: 3)
+        #expect(await world.run("\(Self.roll) --yes --force --instance-group nodes --drain-timeout 2s").code == 1)
+        await world.fleet.require(available: 0)
+        await world.fleet.clearLog()
+        return world
+    }
+
+    @Test("a run for other groups leaves a surge to the next run")
+    func otherGroups() async throws {
+        let world = try await stuckSurge()
+        try await world.succeed("\(Self.roll) --yes --cloudonly --instance-group-roles control-plane")
+        #expect(await world.fleet.log.isEmpty)
+        try await world.succeed("\(Self.roll) --yes")
+        #expect(await world.fleet.log == ["delete nodes-1"])
+        try await world.expectTidy(workers: 1)
+    }
+
+    @Test("an abort keeps the twin that works")
+    func abortBesideBrokenMachine() async throws {
+        let world = try await stuckSurge()
+        await world.fleet.stop(machine: "nodes-1", of: Fleet.cluster)
+        try await world.succeed("\(Self.roll) --abort --yes")
+        #expect(await world.fleet.log == ["delete nodes-1"])
+    }
+
+    @Test("a successor that is deleted by hand does not come back by itself")
+    func deletedSuccessor() async throws {
+        let world = try await stuckSurge()
+        try await world.succeed("delete instance nodes-1b --name demo.example.com --yes")
+        #expect(try await world.succeed(Self.update) == "No changes need to be applied\n")
+    }
+
+    @Test("neither lost addresses nor an old record cost a successor its place")
+    func forgottenSuccessor() async throws {
+        let world = try await stuckSurge()
+        try await world.succeed("\(Self.roll) --yes")
+        await world.fleet.clearLog()
+        await world.bench.store.remove(try ClusterLayout(clusterName: Fleet.cluster).addresses(), when: .always)
+        let dead = try await RolloutLease(of: Fleet.cluster, in: world.bench.repository, world) { _ in }
+        try await dead.change { ($0.turns["nodes-1"], $0.leaving) = (.init(step: .launching), ["nodes-1b"]) }
+        try await world.succeed("\(Self.reconcile) --yes")
+        #expect(await world.fleet.log.isEmpty)
+        try await world.expectTidy(workers: 1)
     }
 
     @Test("update drains the workers that it deletes, and deletes none whose pods cannot leave")

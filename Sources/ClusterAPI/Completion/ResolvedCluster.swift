@@ -74,6 +74,18 @@ public struct ResolvedCluster: Sendable, Equatable {
         return result
     }
 
+    /// The cluster with the twins that its cloud has, which is more certain than the store's list of addresses.
+    public func preferring(_ existing: [String]) -> ResolvedCluster {
+        var result = self
+        result.addressed = addressed.union(existing).subtracting(absentTwins(beside: Set(existing)))
+        return result
+    }
+
+    /// The names that are not in use because the twin exists instead.
+    package func absentTwins(beside existing: Set<String>) -> [String] {
+        machines.map(\.names).filter { !existing.isDisjoint(with: $0) }.joined().filter { !existing.contains($0) }
+    }
+
     /// The cluster's DNS name.
     public var name: String { cluster.metadata.name }
     /// The Kubernetes release.

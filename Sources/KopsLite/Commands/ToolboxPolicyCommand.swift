@@ -34,7 +34,7 @@ struct ToolboxPolicy: ContextCommand {
         }
         let repository = try state.repository(in: context)
         let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
-        let known = cluster.machines.first { $0.name == machine }
+        let known = cluster.machines.first { $0.names.contains(machine ?? "") }
         // A host needs its credentials before it is enrolled.
         let isNewHost = cluster.isMetal && known == nil && DNSName.isLabel(machine ?? "")
         guard machine == nil || known?.role == role || isNewHost else {

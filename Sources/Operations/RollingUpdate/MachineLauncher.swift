@@ -23,11 +23,12 @@ struct MachineLauncher: Sendable {
             throw standing.fault ?? GenerationError.notPublished(cluster: name)
         }
         let published = try await PastGeneration(generation)
-        let cluster = try await repository.withHosts(published.resolved(name, store: repository.store.url))
+        var cluster = try await repository.withHosts(published.resolved(name, store: repository.store.url))
         let provider = cluster.cluster.spec.cloudProvider
         guard let cloud = try world.cloud(named: provider, for: repository) as? any MachineControl else {
             throw CommandFailure("rolling updates are not supported on the cloud \(provider)")
         }
+        cluster = cluster.preferring(try await cloud.inventory(of: name).machines.map(\.name))
         (self.cloud, self.repository, self.world, lock) = (cloud, repository, world, published.lock)
         let keyring = try await repository.secrets(of: name).keyring
         target = try await RolloutTarget(

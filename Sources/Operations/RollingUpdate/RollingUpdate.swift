@@ -105,6 +105,8 @@ public struct RollingUpdate: Sendable {
             let outcome = try await body(Rollout(self, lease: lease, observer: observer))
             if outcome == .paused {
                 try await lease.release(because: "it was paused")
+            } else if outcome == .completed, !lease.record.isSettled {
+                try await lease.release(because: "it has left out some instance groups")
             } else {
                 try await lease.finish()
             }
@@ -142,7 +144,7 @@ extension ClusterUpdate {
     {
         let isNew = plan.changes.contains { $0.kind == "generation" }
         let target = try RolloutTarget(
-            cluster: cluster,
+            cluster: cluster.preferring(plan.launched.map(\.name)),
             generation: plan.standing.place.number + (isNew ? 1 : 0),
             objects: plan.desired.objects,
             machines: plan.desired.cloud.machines

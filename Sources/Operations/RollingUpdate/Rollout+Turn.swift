@@ -89,10 +89,7 @@ extension Rollout {
     }
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {
-        try await lease.change { record in
-            record.turns[machine.name, default: .init()].isAnnounced = true
-            record.turns[machine.name]?.successor = machine.successor
-        }
+        try await lease.change { $0.turns[machine.name, default: .init()].isAnnounced = true }
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
         try await lease.change { _ in }
@@ -103,7 +100,7 @@ extension Rollout {
         if machine.successor == nil { try await uncordon(machine.name) }
         if turn?.isAnnounced == true { try await observer.didUpdate(machine) }
         if machine.successor != nil {
-            try await retire([machine.name], isDrained: true)
+            try await remove([machine.name])
         } else if turn != nil {
             try await lease.change { $0.turns[machine.name] = nil }
         }

@@ -27,51 +27,62 @@ final class Rollout {
     func run(_ shown: RolloutPlan) async throws -> RollingUpdate.Outcome {
         var plan = shown
         if lease.isResumed || shown.unfinished != nil {
-            doom(shown)
             try await recover()
             plan = try await update.plan()
         }
-        doom(plan)
+        let machines = plan.groups.flatMap(\.machines)
+        watch.doomed = Set(machines.filter { $0.cost == .replace }.map(\.name))
+            .union(plan.groups.flatMap { $0.surplus + $0.spares })
         try await lease.change { record in
             record.isForced = record.isForced || update.options.isForced
-            record.forced = Set(record.forced + plan.groups.flatMap(\.machines).filter(\.isForced).map(\.name)).sorted()
+            record.forced = Set(record.forced + machines.filter(\.isForced).map(\.name)).sorted()
         }
         for group in plan.groups where lease.record.request == nil { try await roll(group) }
-        return lease.record.request == .pause ? .paused : try await finish()
+        if lease.record.request == .pause { return .paused }
+        if lease.record.request == .abort { return try await abandon() }
+        let covered = plan.groups.map(\.name)
+        let others = update.cluster.machines.filter { !covered.contains($0.group) }.flatMap(\.names)
+        // Any turn that is left in these groups is that of a machine which was deleted meanwhile.
+        for machine in lease.record.turns.keys.sorted() where !others.contains(machine) { try await uncordon(machine) }
+        try await lease.change { $0.forget { !others.contains($0) } }
+        return .completed
     }
 
     func abort() async throws -> RollingUpdate.Outcome {
         try await lease.change { $0.request = .abort }
         try await recover()
-        return try await finish()
+        return try await abandon()
     }
 
-    private func doom(_ plan: RolloutPlan) {
-        let replaced = plan.groups.flatMap(\.machines).filter { $0.cost == .replace }.map(\.name)
-        watch.doomed = Set(replaced + plan.groups.flatMap { $0.surplus + $0.spares } + lease.record.leaving)
+    /// Puts machines back into service, and removes their successors.
+    private func abandon() async throws -> RollingUpdate.Outcome {
+        for machine in lease.record.turns.keys.sorted() { try await uncordon(machine) }
+        let groups = try await update.plan().groups
+        try await retire(groups.flatMap { $0.spares + $0.machines.compactMap(\.successor) })
+        return .aborted
     }
 
     /// Completes the deletions and launches that an earlier run has begun.
+    ///
+    /// No machine is deleted because of the record alone: it may be an old copy, or the machine may be back in service.
     private func recover() async throws {
-        // A machine that was about to be deleted may have gone back into service since, so it starts over.
-        let running = try await launcher.machines().filter { $0.state == "running" }.map(\.name)
+        let existing = Set(try await launcher.machines().map(\.name))
+        let superseded = update.cluster.absentTwins(beside: existing)
+        let (spared, gone) = (
+            lease.record.leaving.filter(existing.contains), lease.record.leaving.filter { !existing.contains($0) }
+        )
+        for machine in spared where lease.record.turns[machine] == nil { try await uncordon(machine) }
+        try await remove(gone)
         try await lease.change { record in
-            for machine in record.machines(at: .deleting) where running.contains(machine) {
+            record.leaving = []
+            record.forget(superseded.contains)
+            for machine in record.machines(at: .deleting) where existing.contains(machine) {
                 record.forced = Set(record.forced + [machine]).sorted()
                 record.turns[machine]?.step = .started
                 record.turns[machine]?.formerBoot = nil
             }
         }
         try await finishReplacing()
-        try await retire(lease.record.leaving)
-    }
-
-    /// Puts the machines whose turn will not be completed back into service.
-    private func finish() async throws -> RollingUpdate.Outcome {
-        let isAborted = lease.record.request == .abort
-        for machine in lease.record.turns.keys.sorted() { try await uncordon(machine) }
-        try await retire(lease.record.turns.values.compactMap(\.successor))
-        return isAborted ? .aborted : .completed
     }
 
     private func roll(_ group: RolloutPlan.Group) async throws {
@@ -118,24 +129,25 @@ final class Rollout {
         ])
     }
 
-    /// Drains and deletes machines for good, unless one has since become the only machine in a declared place.
-    func retire(_ machines: [String], isDrained: Bool = false) async throws {
+    /// Drains and deletes machines for good.
+    private func retire(_ machines: [String]) async throws {
         guard !machines.isEmpty else { return }
-        let staying = Set(try await launcher.machines().map(\.name)).subtracting(machines)
-        let needed = update.cluster.machines.map(\.names).filter(staying.isDisjoint).flatMap(\.self)
-        let leaving = machines.filter { !needed.contains($0) }.sorted()
-        for machine in machines where needed.contains(machine) { try await uncordon(machine) }
-        try await lease.change { $0.begin(retiring: leaving) }
-        guard !leaving.isEmpty else { return }
-        if !isDrained { try await watch.complete(drain(leaving)) }
-        observer.progress("deleting \(leaving.joined(separator: ", "))")
-        try await lease.change { _ in }
-        try await launcher.delete(leaving)
-        try await launcher.release(leaving)
-        for machine in leaving {
+        try await lease.change { $0.leaving = machines }
+        try await watch.complete(drain(machines))
+        try await remove(machines)
+    }
+
+    /// Deletes drained machines, with their Nodes.
+    func remove(_ machines: [String]) async throws {
+        guard !machines.isEmpty else { return }
+        try await lease.change { $0.leaving = machines }
+        observer.progress("deleting \(machines.joined(separator: ", "))")
+        try await launcher.delete(machines)
+        try await launcher.release(machines)
+        for machine in machines {
             try await watch.kubernetes("deleting node \(machine)") { try await $0.delete(machine) }
         }
-        try await lease.change { $0.leaving = [] }
-        watch.doomed.subtract(leaving)
+        try await lease.change { $0.forget(machines.contains) }
+        watch.doomed.subtract(machines)
     }
 }

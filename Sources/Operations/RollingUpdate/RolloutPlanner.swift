@@ -83,8 +83,11 @@ struct RolloutPlanner {
 
     /// Adds the machine in a place; if it has a twin, that is either its successor or a spare.
     private func add(_ twins: [RolloutPlan.Machine], to group: inout RolloutPlan.Group) {
-        let age = { (machine: RolloutPlan.Machine) in (record?.turns[machine.name] == nil ? 0 : 1, machine.cost) }
-        guard var old = twins.max(by: { age($0) < age($1) }) else { return }
+        // One that works is never the spare of one that does not.
+        let rank = { (machine: RolloutPlan.Machine) in
+            (machine.isHealthy ? 1 : 0, record?.turns[machine.name] == nil ? 0 : 1, machine.cost)
+        }
+        guard var old = twins.max(by: { rank($0) < rank($1) }) else { return }
         if let new = twins.first(where: { $0.name != old.name }) {
             if old.cost >= .drain, new.cost < .drain {
                 (old.successor, old.cost) = (new.name, .replace)
@@ -128,9 +131,11 @@ struct RolloutPlanner {
         (machine.cost, machine.reason) = (change.cost, change.reason)
         let isReady = nodes.map { $0[name]?.isReady == true } ?? true
         machine.isHealthy = found.state == "running" && report?.phase == .converged && isReady
+        let isCurrent = found.role.agents.map { board.report(of: $0, on: name) }
+            .allSatisfy { $0?.phase == .converged && $0?.generation == target.generation }
         machine.needsUpdate =
-            change.cost > .nothing || record?.turns[name] != nil || report?.phase != .converged
-            || report?.generation != target.generation || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
+            change.cost > .nothing || record?.turns[name] != nil || !isCurrent
+            || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
         return machine
     }
 
@@ -158,4 +163,9 @@ struct RolloutPlanner {
         // The Node outlives its machine, and loses the annotation when the new one is ready.
         return isAnnotated && record?.turns[machine] == nil ? "its Node has the annotation \(Self.needsUpdate)" : nil
     }
+}
+
+extension InstanceRole {
+    /// The agents that report on a machine.
+    var agents: [String] { self == .controlPlane ? ["nodeup", "protokube"] : ["nodeup"] }
 }

@@ -36,8 +36,6 @@ struct RolloutRecord: Codable, Sendable, Equatable {
         var step = Step.started
         /// The boot ID of the machine that is replaced, by which its Node's old status is recognized.
         var formerBoot: String?
-        /// The machine that is launched beside it, to take its place.
-        var successor: String?
         /// Whether the observer has been told of it, and so has to be told when it is ready.
         var isAnnounced = false
     }
@@ -58,11 +56,14 @@ struct RolloutRecord: Codable, Sendable, Equatable {
     /// How the update stands, in words that follow "it is not finished".
     var state: String { interruption ?? "it was started by \(holder?.author ?? "somebody else")" }
 
-    /// Notes that machines are leaving, and forgets all else about them, since their names may be used again.
-    mutating func begin(retiring machines: [String]) {
-        leaving = machines
-        forced.removeAll(where: machines.contains)
-        turns = turns.filter { !machines.contains($0.key) }
+    /// Whether no machine is waiting for its turn, or for the end of it.
+    var isSettled: Bool { turns.isEmpty && forced.isEmpty }
+
+    /// Forgets machines, whose names may be used again.
+    mutating func forget(_ isForgotten: (String) -> Bool) {
+        leaving.removeAll(where: isForgotten)
+        forced.removeAll(where: isForgotten)
+        turns = turns.filter { !isForgotten($0.key) }
     }
 
     /// The machines at a step, sorted.

@@ -67,7 +67,7 @@ extension RolloutWatch {
     /// Why a machine is not done yet; `nil` if it is.
     private func obstacle(of machine: String) async throws -> String? {
         let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store, machine: machine)
-        for agent in isControlPlane(machine) ? ["nodeup", "protokube"] : ["nodeup"] {
+        for agent in (isControlPlane(machine) ? InstanceRole.controlPlane : .node).agents {
             guard let report = board.report(of: agent, on: machine) else {
                 return "\(agent) on \(machine) has not reported"
             }

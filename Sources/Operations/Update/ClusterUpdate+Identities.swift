@@ -23,7 +23,11 @@ extension ClusterUpdate {
     func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [ResourceChange] {
         guard !cluster.cluster.isAWS else { return [] }
         let known = try await addresses.all()
-        let lines = launched.filter { known[$0.name] != $0.address }.map { "+ \($0.name) \($0.address)" }
+        let lines =
+            launched.filter { known[$0.name] != $0.address }.map { "+ \($0.name) \($0.address)" }
+            + cluster.absentTwins(beside: Set(launched.map(\.name))).compactMap { name in
+                known[name].map { "- \(name) \($0)" }
+            }
         return lines.isEmpty ? [] : [ResourceChange(.modify, Self.addressesKind, details: lines.sorted())]
     }
 
@@ -32,7 +36,9 @@ extension ClusterUpdate {
         guard plan.changes.contains(where: { ["machine", Self.addressesKind].contains($0.kind) }) else { return }
         let launched = try await cloud.inventory(of: cluster.name).machines
         try await addresses.change { known in
-            for machine in plan.removal.machines { known[machine] = nil }
+            for machine in plan.removal.machines + cluster.absentTwins(beside: Set(launched.map(\.name))) {
+                known[machine] = nil
+            }
             let leaving = plan.removal.controlPlanes
             for machine in launched where !leaving.contains(machine.name) { known[machine.name] = machine.address }
         }

@@ -13,7 +13,7 @@ import StateStore
 /// Keys come first, since the generation contains their certificates, and machines last, since they read the
 /// generation.
 public struct ClusterUpdate: Sendable {
-    package let request: UpdateRequest
+    package private(set) var request: UpdateRequest
     let cloud: any Cloud
     let world: any World
     /// One time for everything that the update writes.
@@ -29,6 +29,22 @@ public struct ClusterUpdate: Sendable {
 
     /// The changes, without making any.
     public func plan() async throws -> UpdatePlan {
+        let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
+        return try await preferring(found?.inventory.machines ?? []).plan(found)
+    }
+
+    /// Makes the changes of a plan, and reports each one.
+    public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws {
+        try await preferring(plan.launched).carryOut(plan, progress: progress)
+    }
+
+    private func preferring(_ launched: [CloudInventory.Machine]) -> ClusterUpdate {
+        var update = self
+        update.request.cluster = cluster.preferring(launched.map(\.name))
+        return update
+    }
+
+    private func plan(_ found: (any CloudSnapshot)?) async throws -> UpdatePlan {
         let missing = try await provision.missing()
         let keyring =
             try await provision.keyring() == nil ? nil : repository.currentKeyring(of: cluster.name, isPreview: true)
@@ -49,7 +65,6 @@ public struct ClusterUpdate: Sendable {
         if let change = try await declarationChange(beside: changes) { changes.append(change) }
         changes += request.past?.losses ?? []
         changes += try await agentChanges(for: lock)
-        let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
         let removal = try await checkedRemoval(of: found?.inventory.machines ?? [])
         try await refuseEncryptionBesideOlderMachines()
         if request.acceptsRollback {
@@ -79,8 +94,7 @@ public struct ClusterUpdate: Sendable {
         )
     }
 
-    /// Makes the changes of a plan, and reports each one.
-    public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws {
+    private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws {
         try await StoreMarker.ensure(in: store, now: now)
         try await request.edit?.changes.apply(in: store)
         for name in plan.missing { progress("create \(name)") }

@@ -11,6 +11,8 @@ package struct MachineDeletion {
     package let duties: [String]
     private let machine: String
     private let isDeclared: Bool
+    /// Whether its twin has its place, so that it will not be created again.
+    private let isTwin: Bool
     private let remains: MachineLeftovers
 
     /// Checks that a machine may be deleted; `nil` if there is no trace of it.
@@ -33,7 +35,10 @@ package struct MachineDeletion {
         let isKnown = if isThere { true } else { try await remains.exist(of: machine) }
         guard isKnown else { return nil }
         // If the spec cannot be read, assume that the machine is declared.
-        isDeclared = (try? await repository.resolved(cluster))?.machines.contains { $0.name == machine } ?? true
+        let resolved = try? await repository.resolved(cluster)
+        let others = Set(launched.map(\.name)).subtracting([machine])
+        isTwin = resolved?.absentTwins(beside: others).contains(machine) ?? false
+        isDeclared = !isTwin && resolved?.machines.contains { $0.names.contains(machine) } ?? true
         duties =
             isThere
             ? try await Self.duties(of: machine, isDeclared: isDeclared, launched, cluster, in: repository, world) : []
@@ -42,6 +47,10 @@ package struct MachineDeletion {
     /// Deletes the machine, and returns warnings about what is left of it.
     package func apply(in cloud: any MachineControl) async throws -> [String] {
         if isThere { try await cloud.deleteMachine(machine, of: remains.clusterName) }
+        if isTwin {
+            let layout = ClusterLayout(clusterName: remains.clusterName)
+            try await MachineAddresses(store: remains.store, layout: layout).change { $0[machine] = nil }
+        }
         // A machine can be deleted while no API server answers.
         let left = try await remains.remove(of: [machine])
         // A declared machine is created again with the same name, and takes over its Node.
