@@ -56,6 +56,29 @@ struct KubeconfigTests {
         }
     }
 
+    @Test("update --admin writes a kubeconfig only with --yes, once the cluster has an address")
+    func update() async throws {
+        try await withFolder { folder in
+            var bench = try await Bench.withGeneration()
+            let path = folder + "/config"
+            let update = "update cluster demo.example.com --admin=1h --kubeconfig \(path)"
+            #expect(await bench.run(update).code == 0)
+            #expect(await bench.run(update, "--yes --target store").text.contains("--admin requires --target direct"))
+            bench.hasEndpoint = { false }
+            #expect(await bench.run(update, "--yes").code == 1)
+            #expect(!FileManager.default.fileExists(atPath: path))
+
+            let attempts = Bench.Recorder()
+            bench.hasEndpoint = {
+                attempts.add("")
+                return attempts.all.count == 3
+            }
+            let result = await bench.run(update, "--yes")
+            #expect(result.code == 0 && result.notes.contains("waiting to write the kubeconfig"), "\(result.text)")
+            #expect(try String(contentsOfFile: path, encoding: .utf8).contains("current-context: demo.example.com"))
+        }
+    }
+
     @Test("a validity of zero is refused")
     func noValidity() async throws {
         let bench = try await Bench.withCluster()

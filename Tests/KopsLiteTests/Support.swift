@@ -221,6 +221,8 @@ struct Bench: World {
     var shell: any RemoteShell = TestShell()
     var agents: [String: [UInt8]] = [:]
     var kubeFailure: String?
+    /// Whether a control-plane machine has published its address.
+    var hasEndpoint: @Sendable () -> Bool = { true }
     var files: [String: String] = [:]
     var environment = ["KOPS_STATE_STORE": "memory://store/"]
     var clock: any Clock<Duration> = TestClock()
@@ -280,7 +282,8 @@ struct Bench: World {
         in repository: ClusterRepository,
         lifetime: Duration
     ) async throws -> AdminCredentials {
-        AdminCredentials(
+        guard hasEndpoint() else { throw Failure(.waiting, code: "no-api-endpoint", "there is no address yet") }
+        return AdminCredentials(
             server: "https://\(cluster.cluster.spec.masterPublicName ?? "")",
             serverName: nil,
             authorities: "CA\n",

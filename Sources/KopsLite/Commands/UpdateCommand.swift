@@ -27,9 +27,13 @@ struct UpdateClusterCommand: ContextCommand {
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
     var wait: DurationArgument?
     @OptionGroup var digests: DigestOption
+    @OptionGroup var kubeconfig: KubeconfigOptions
 
     func validate() throws {
         if wait != nil, !yes { throw ValidationError("--wait requires --yes") }
+        if kubeconfig.admin, scope.target != .direct {
+            throw ValidationError("--admin requires --target direct; export a kubeconfig once the machines run")
+        }
     }
 
     func run(in context: CommandContext) async throws {
@@ -40,7 +44,9 @@ struct UpdateClusterCommand: ContextCommand {
         request.awsTarget = scope.awsTarget
         rollback.apply(to: &request)
         request.acceptsNewDigests = digests.acceptNewDigests
+        let export = try kubeconfig.export(in: context)
         try await context.update(request, isConfirmed: yes)
+        if yes { try await export?.runWhenPossible(for: cluster, in: repository, context) }
         guard let wait else { return }
         let head = try await FollowProgress.wait(for: cluster, in: repository, within: wait.duration, context.world) {
             context.console.note($0)

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Operations
+import StateStore
+
+/// Writes an administrator's credentials for a cluster to a kubeconfig.
+struct KubeconfigExport {
+    let file: Kubeconfig.File
+    let lifetime: Duration
+
+    func run(for cluster: ResolvedCluster, in repository: ClusterRepository, _ context: CommandContext) async throws {
+        let credentials = try await context.world.adminCredentials(of: cluster, in: repository, lifetime: lifetime)
+        try file.merge(credentials, as: cluster.name)
+        context.console.line("kopslite has set your kubectl context to \(cluster.name)")
+    }
+
+    /// Waits up to ten minutes for the API server's address, which a new cluster has only once a machine has booted.
+    func runWhenPossible(
+        for cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws {
+        let elapsed = context.world.stopwatch()
+        var hasSaidSo = false
+        while true {
+            do {
+                return try await run(for: cluster, in: repository, context)
+            } catch let failure as Failure where failure.kind == .waiting && elapsed() < .seconds(600) {
+                if !hasSaidSo { context.console.note("waiting to write the kubeconfig: \(failure.message)") }
+                hasSaidSo = true
+                try await context.world.clock.sleep(for: .seconds(1))
+            }
+        }
+    }
+}
