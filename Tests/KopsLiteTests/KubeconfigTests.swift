@@ -79,6 +79,21 @@ struct KubeconfigTests {
         }
     }
 
+    @Test("validate takes the cluster of kubectl's context unless one is named, and update never does")
+    func currentContext() async throws {
+        try await withFolder { folder in
+            var bench = try await Bench.withGeneration()
+            bench.environment["HOME"] = folder
+            #expect(await bench.run("validate cluster").notes.contains("no cluster given"))
+            #expect(await bench.run("export kubeconfig demo.example.com --admin").code == 0)
+            let result = await bench.run("validate cluster")
+            #expect(result.output.hasPrefix("Validating cluster demo.example.com\n"), "\(result.text)")
+            #expect(result.notes.contains("Using cluster from kubectl context: demo.example.com"))
+            #expect(await bench.run("validate cluster other.example.com").output.isEmpty)
+            #expect(await bench.run("update cluster --yes").notes.contains("no cluster given"))
+        }
+    }
+
     @Test("a validity of zero is refused")
     func noValidity() async throws {
         let bench = try await Bench.withCluster()

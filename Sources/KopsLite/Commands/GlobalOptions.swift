@@ -59,6 +59,18 @@ struct NameOption: ParsableArguments {
         }
         return found
     }
+
+    /// The same, or else the name of kubectl's current context, as in kops.
+    ///
+    /// Only for commands that change nothing: a context that somebody forgot to switch must not choose what is changed.
+    func resolveOrUseKubectl(_ argument: String?, in context: CommandContext) throws -> String {
+        let environment = context.world.environment
+        guard (argument ?? name ?? environment["KOPS_CLUSTER_NAME"] ?? "").isEmpty,
+            let current = Kubeconfig.File(environment: environment)?.currentContext, DNSName.isClusterName(current)
+        else { return try resolve(argument, in: context) }
+        context.console.note("Using cluster from kubectl context: \(current)")
+        return current
+    }
 }
 
 struct FilenameOption: ParsableArguments {

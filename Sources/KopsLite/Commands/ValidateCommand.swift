@@ -22,7 +22,7 @@ struct ValidateClusterCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
+    @Argument(help: "The cluster's name; defaults to that of kubectl's current context.")
     var clusterName: String?
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
@@ -45,7 +45,7 @@ struct ValidateClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolved(try nameOption.resolveOrUseKubectl(clusterName, in: context))
         if output == .table {
             context.console.line("Validating cluster \(cluster.name)")
             context.console.line()

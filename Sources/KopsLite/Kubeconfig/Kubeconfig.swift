@@ -76,6 +76,8 @@ struct Kubeconfig {
         }
     }
 
+    var currentContext: String? { root["current-context"]?.scalar?.string }
+
     func text() throws -> String { try YamlText.text(of: root) }
 
     private mutating func replace(_ list: String, _ name: String, with value: (String, Node)) {

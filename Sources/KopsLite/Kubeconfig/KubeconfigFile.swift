@@ -38,6 +38,9 @@ extension Kubeconfig {
             if after != before { try write(after) }
         }
 
+        /// The name of the current context; `nil` if there is none, or the file cannot be used.
+        var currentContext: String? { try? Kubeconfig(text: read() ?? "", file: path).currentContext }
+
         private func read() throws -> String? {
             guard FileManager.default.fileExists(atPath: path) else { return nil }
             guard let text = String(validating: try InputFile.read(path), as: UTF8.self) else {
