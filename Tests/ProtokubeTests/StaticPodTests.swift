@@ -56,6 +56,8 @@ import Testing
         let server = Server(["a", "b", "other"])
         let clock = SimulatedClock()
         let runs = SharedValue<Int>()
+        /// Units of a fake node start at time zero.
+        let uptime = SharedValue<Duration>()
         let step: APIServerStep
         let restart: APIServerRestartStep
         let pods: StaticPods
@@ -67,7 +69,8 @@ import Testing
                 now: {
                     stamp.value = (stamp.value ?? 0) + 1
                     return Date(timeIntervalSince1970: Double(stamp.value ?? 0))
-                }
+                },
+                uptime: { [uptime] in uptime.value ?? .seconds(3600) }
             )
             let state = APIServerRestart(now: Stopwatch(clock).elapsed)
             step = APIServerStep(api: server, pods: pods, restart: state)
@@ -140,6 +143,29 @@ import Testing
         #expect(leases.holder == "")
         #expect(await code(second.restart) == "api-server-restarts")
         #expect(await second.flag == "new")
+    }
+
+    /// As in an upgrade, which changes kubelet and the manifests together.
+    @Test func noPodIsReplacedWhileKubeletStarts() async throws {
+        let (leases, pod) = (Shared(), "kube-scheduler")
+        let machine = Machine("a", leases)
+        let turn = RestartTurn(subject: .controllers, leases: Shared(), identity: "a", api: machine.server) { 1 }
+        let controllers = ControllerRestartStep(api: machine.server, pods: machine.pods, turn: turn) { _ in }
+        machine.uptime.value = .seconds(2)
+        for name in ["kube-apiserver", pod] { await machine.declare("old", name) }
+        #expect(await code(machine.step) == nil)
+        try await ManifestsStep(pods: machine.pods).converge(SilentObserver())
+        for name in ["kube-apiserver", pod] { await machine.declare("new", name) }
+        #expect(await code(machine.restart) == "kubelet-starts")
+        #expect(await code(controllers) == "kubelet-starts")
+        #expect(await machine.flag == "old")
+        #expect(await machine.handed(pod)?["spec"]?["flag"]?.string == "old")
+        #expect(leases.holder == nil)
+
+        machine.uptime.value = .seconds(11)
+        #expect(await code(machine.restart) == "api-server-restarts")
+        #expect(await code(controllers) == "controller-restarts")
+        #expect(await machine.flag == "new")
     }
 
     @Test func aMachineThatIsGoneHoldsNobodyUp() async throws {

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import FoundationEssentials
+import Glibc
 import NodeBuilders
 import NodeOS
 import SystemPackage
@@ -25,7 +26,15 @@ struct StaticPods: Sendable {
     let now: @Sendable () -> Date
     var source = NodePaths.deferredManifests
     var target = NodePaths.manifests
+    /// The time on the clock by which systemd says when a unit started.
+    var uptime: @Sendable () -> Duration = {
+        var time = timespec()
+        clock_gettime(CLOCK_MONOTONIC, &time)
+        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    }
 
+    /// How long kubelet may take to adopt the pods that ran before it started.
+    private static let adoption: Duration = .seconds(10)
     /// The annotation that makes each handover a new pod.
     private static let mark = "kopslite.io/handed-over"
 
@@ -65,6 +74,18 @@ struct StaticPods: Sendable {
         annotations?[Self.mark] = nil
         if let annotations { handed["metadata"]?["annotations"] = .object(annotations) }
         return handed == declared ? .current : .outdated
+    }
+
+    /// Makes sure that kubelet has run for long enough to replace a running pod promptly.
+    ///
+    /// If a manifest changes while kubelet adopts its pod, kubelet stops the containers, but waits two minutes for the
+    /// old pod's volumes before it starts the new one.
+    ///
+    /// - Throws: ``Failure`` `kubelet-starts` (waiting).
+    func requireSettledKubelet() async throws {
+        let started = try await node.unit(named: "kubelet.service").activeSince
+        guard uptime() - .microseconds(started) < Self.adoption else { return }
+        throw Failure(.waiting, code: "kubelet-starts", "kubelet has only just started")
     }
 
     /// Hands kubelet a pod as it is currently declared.

@@ -61,6 +61,7 @@ struct APIServerRestartStep: Step {
                 // protokube may have restarted since it took the turn.
                 return try await turn.giveBack()
             }
+            try await pods.requireSettledKubelet()
             try await turn.take(isPatient: restart.isPatient())
             await recess.begin()
             restart.begin()

@@ -22,6 +22,7 @@ struct ControllerRestartStep: Step {
         // Read before the manifests, which may change in between.
         let applied = await pods.appliedGeneration()
         for name in try await pods.dependents(.outdated) {
+            try await pods.requireSettledKubelet()
             // A pod that does not run has nothing to lose.
             if try await isReady(name) { try await turn.take() }
             isRestarting.value = true
