@@ -208,6 +208,17 @@ import Testing
         #expect(ticks == [10, 4].map { $0 * Fleet.bootTicks })
     }
 
+    @Test("there are pauses only on request")
+    func pauses() async throws {
+        let world = try await FleetWorld(workers: 1)
+        await world.fleet.removePods()
+        for (options, seconds) in [("--fail-on-drain-error=true", 0), ("--post-drain-delay 2s --node-interval=3s", 5)] {
+            let start = await world.fleet.ticks
+            try await world.succeed("\(Self.roll) --yes --force --instance-group nodes \(options)")
+            #expect(await world.fleet.ticks - start == Fleet.bootTicks + 2 * seconds)
+        }
+    }
+
     @Test("successors belong to the cluster, and the next surge gives the first names back")
     func twins() async throws {
         let world = try await FleetWorld(workers: 1, rollingUpdate: "maxSurge: 1")
@@ -329,6 +340,7 @@ import Testing
         for (options, message) in [
             ("--instance-group gone", "has no published instance group gone"), ("--pause", "no unfinished rolling"),
             ("--instance-group-roles bastion", "is not a role"), ("--abort --yes", "no unfinished rolling"),
+            ("--fail-on-validate-error=false", "always stops at an error"),
         ] {
             #expect(await world.run("\(Self.roll) \(options)").notes.contains(message), "\(options)")
         }

@@ -9,6 +9,16 @@ struct RolloutArguments: ParsableArguments {
     var drainTimeout: DurationArgument?
     @Option(help: "How long a machine may take to become ready; defaults to 15m.")
     var validationTimeout: DurationArgument?
+    @Option(help: "How long to wait after each drain; by default, not at all.")
+    var postDrainDelay: DurationArgument?
+    @Option(help: "How long to wait after each worker is ready, before it is checked again.")
+    var nodeInterval: DurationArgument?
+    @Option(name: [.long, .customLong("master-interval")], help: "The same for control planes.")
+    var controlPlaneInterval: DurationArgument?
+    @Option(help: .hidden)
+    var failOnDrainError = true
+    @Option(help: .hidden)
+    var failOnValidateError = true
     @Flag(name: [.short, .long], help: "Ask before going on to the next machines.")
     var interactive = false
     @Option(help: "A program to run before each machine is disturbed, with the machine's name as its argument.")
@@ -16,10 +26,20 @@ struct RolloutArguments: ParsableArguments {
     @Option(help: "A program to run once each such machine is ready again.")
     var postHook: String?
 
+    func validate() throws {
+        guard !failOnDrainError || !failOnValidateError else { return }
+        throw ValidationError(
+            "a rolling update always stops at an error; to update a cluster that is down, use --cloudonly"
+        )
+    }
+
     var options: RolloutOptions {
         var options = RolloutOptions()
         options.drainTimeout = drainTimeout?.duration ?? options.drainTimeout
         options.validationTimeout = validationTimeout?.duration ?? options.validationTimeout
+        options.postDrainDelay = postDrainDelay?.duration ?? .zero
+        options.intervals[.node] = nodeInterval?.duration
+        options.intervals[.controlPlane] = controlPlaneInterval?.duration
         return options
     }
 

@@ -17,8 +17,11 @@ extension Rollout {
         if machine.cost >= .drain { steps.append(watch.untilDispensable(machine)) }
         steps.append(.action { [self] in try await begin(machine) })
         if let successor = machine.successor { steps.append(launch([successor], prompting: isLaunched)) }
-        if machine.cost >= .drain { steps.append(drain([machine.name])) }
+        if machine.cost >= .drain { steps += [drain([machine.name]), watch.pause(update.options.postDrainDelay)] }
         if machine.successor == nil { steps += inPlace(machine) }
+        if let interval = update.options.intervals[machine.role] {
+            steps += [watch.pause(interval), watch.untilReady([machine.successor ?? machine.name])]
+        }
         let last = RolloutStep.action { [self] in
             try await end(machine)
             watch.busy.subtract(names)

@@ -17,6 +17,10 @@ public struct RolloutOptions: Sendable {
     public var drainTimeout = Duration.seconds(900)
     /// How long a machine may take to become ready.
     public var validationTimeout = Duration.seconds(900)
+    /// How long to wait between a drain and the update of the machine.
+    public var postDrainDelay = Duration.zero
+    /// How long a machine has to be ready before its turn is over, by role.
+    public var intervals: [InstanceRole: Duration] = [:]
 
     /// Creates the options for updating whatever needs it.
     public init() {}

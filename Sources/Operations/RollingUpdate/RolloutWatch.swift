@@ -85,6 +85,15 @@ final class RolloutWatch {
         wait(failure, within: limit) { [self] in try await asking(check) }
     }
 
+    /// A step that only takes time, at an operator's wish.
+    func pause(_ duration: Duration) -> RolloutStep {
+        var start: Duration?
+        return RolloutStep { [self] in
+            start = start ?? elapsed()
+            return elapsed() - (start ?? .zero) >= duration ? nil : "a pause of \(duration.components.seconds) s"
+        }
+    }
+
     /// Does something in Kubernetes as soon as it answers; nothing with `--cloudonly`.
     func kubernetes(_ attempt: String, _ body: @escaping (NodeDrain) async throws -> Void) async throws {
         let step = wait("\(attempt) did not succeed", within: update.options.validationTimeout) { drain in
