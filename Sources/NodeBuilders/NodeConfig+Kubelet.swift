@@ -13,7 +13,9 @@ extension NodeConfig {
 /// The annotation with which a node tells others that it tries new kubelet settings, and whether they work.
 package enum CanaryAnnotation {
     package static let name = "kopslite.io/kubelet-settings"
-    /// The failure code of a machine that waits for such a node.
+    /// Names the settings that a node must not apply before its turn in a rolling update.
+    package static let hold = "kopslite.io/kubelet-settings-held"
+    /// The failure code of a machine that waits for such a node, or for its turn.
     package static let code = "waits-for-canary"
     /// The failure code of a machine whose kubelet does not work with them.
     package static let failureCode = "kubelet-unhealthy"

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import NodeBuilders
 import StateStore
 import Testing
 
@@ -206,6 +207,29 @@ import Testing
             try await world.expectTidy(workers: 10)
         }
         #expect(ticks == [10, 4].map { $0 * Fleet.bootTicks })
+    }
+
+    @Test("machines are told to leave kubelet's settings to their turn, until the update is aborted")
+    func holds() async throws {
+        var world = try await FleetWorld(workers: 3)
+        try await world.bench.edit("ig nodes", "  role:", "  kubelet: {maxPods: 50}\n  role:")
+        world.answer = "n"
+        try await world.succeed("\(Self.reconcile) --yes --interactive")
+        let held = await world.fleet.nodes.filter { $1.annotations.keys.contains(CanaryAnnotation.hold) }
+        #expect(held.keys.sorted() == ["nodes-2", "nodes-3"])
+        try await world.succeed("\(Self.roll) --abort --yes")
+        try await world.expectTidy(workers: 3)
+    }
+
+    @Test("validate --count starts over after a failure")
+    func count() async throws {
+        var world = try await FleetWorld(workers: 1)
+        world.clock = TestClock { [fleet = world.fleet] number in
+            if number == 1 { await fleet.stop(machine: "nodes-1", of: Fleet.cluster) }
+            if number == 2 { await fleet.start(machine: "nodes-1", of: Fleet.cluster) }
+        }
+        let result = await world.run("validate cluster demo.example.com --wait 5m --count 2")
+        #expect(result.code == 0 && result.notes.ranges(of: "valid 1 of 2 times").count == 2, "\(result.text)")
     }
 
     @Test("there are pauses only on request")

@@ -15,7 +15,9 @@ import Testing
         var annotations: [String: String] = [:]
         var unready: Set<String> = []
         var isDown = false
+        var held = JSONValue.null
 
+        func hold(_ settings: String) { held = .string(settings) }
         func set(unready: Set<String> = [], isDown: Bool = false) { (self.unready, self.isDown) = (unready, isDown) }
         func annotate(_ machine: String, _ value: String) throws {
             _ = try nodes()
@@ -27,7 +29,8 @@ import Testing
             return annotations.map { name, value in
                 [
                     "metadata": [
-                        "name": .string(name), "annotations": .object([CanaryAnnotation.name: .string(value)]),
+                        "name": .string(name),
+                        "annotations": .object([CanaryAnnotation.name: .string(value), CanaryAnnotation.hold: held]),
                     ],
                     "status": ["conditions": [["type": "Ready", "status": unready.contains(name) ? "False" : "True"]]],
                 ]
@@ -83,6 +86,14 @@ import Testing
         #expect(try await b.admit(from: old, to: new, isUrged: false)?.message.contains("a is not ready") == true)
         await cluster.set()
         for other in [b, c] { #expect(try await other.admit(from: old, to: new, isUrged: false) == nil) }
+    }
+
+    @Test func aRollingUpdateHoldsOnlyTheSettingsThatItNames() async throws {
+        let a = await machine("a")
+        #expect(try await a.pass(old) == nil)
+        await cluster.hold(new.kubeletSettings)
+        #expect(try await a.admit(from: old, to: new, isUrged: false)?.message.contains("its turn") == true)
+        #expect(try await a.admit(from: old, to: config(maxPods: 60), isUrged: false) == nil)
     }
 
     @Test func aBrokenMachineBlocksAnySettingsAndHealsWithoutKubernetes() async throws {

@@ -37,6 +37,7 @@ struct UpgradeClusterCommand: ContextCommand {
     var finish = false
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
+    @OptionGroup(title: "With --to") var rollout: RolloutArguments
 
     func validate() throws {
         if to != nil, kubernetesVersion != nil { throw ValidationError("use either --to or --kubernetes-version") }
@@ -70,8 +71,8 @@ struct UpgradeClusterCommand: ContextCommand {
     ) async throws {
         let console = context.console
         let request = UpdateRequest(repository: repository, cluster: cluster)
-        let reconciliation = try await Reconciliation(request, in: context.world)
-        let observer = RolloutConsole(cluster: cluster.name, context: context)
+        let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
+        let observer = rollout.observer(of: cluster.name, in: context)
         guard try await reconciliation.apply(observer: observer, progress: { console.line($0) }) == .completed else {
             throw CommandFailure("the rolling update was paused or aborted", remedy: "run this command again to go on")
         }

@@ -3,7 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import Operations
 
-/// The options that `rolling-update` and `reconcile` share.
+/// The options that `rolling-update`, `reconcile` and `upgrade` share.
 struct RolloutArguments: ParsableArguments {
     @Option(help: "How long pods may take to leave a node; defaults to 15m.")
     var drainTimeout: DurationArgument?

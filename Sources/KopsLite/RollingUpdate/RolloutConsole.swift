@@ -10,7 +10,7 @@ final class RolloutConsole: RolloutObserver {
     private var asks: Bool
     private let hooks: (before: String?, after: String?)
 
-    init(cluster: String, context: CommandContext, asks: Bool = false, hooks: (String?, String?) = (nil, nil)) {
+    init(cluster: String, context: CommandContext, asks: Bool, hooks: (String?, String?)) {
         (self.cluster, self.context, self.asks, self.hooks) = (cluster, context, asks, hooks)
     }
 

@@ -24,11 +24,13 @@ struct KubeletCanary: Sendable {
 
         let machine: String
         let words: [Substring]
+        let held: String?
         let isReady: Bool
 
         init(_ node: JSONValue) {
             machine = node["metadata"]?["name"]?.string ?? ""
             words = node["metadata"]?["annotations"]?[CanaryAnnotation.name]?.string?.split(separator: " ") ?? []
+            held = node["metadata"]?["annotations"]?[CanaryAnnotation.hold]?.string
             isReady = node.isReady
         }
 
@@ -74,18 +76,19 @@ struct KubeletCanary: Sendable {
     }
 
     private func objection(to settings: String) async throws -> String? {
-        let trials = try await others()
+        let all = try await registry.nodes().map(Trial.init)
+        if all.contains(where: { $0.machine == boot.instance && $0.held == settings }) {
+            return "it waits for its turn in a rolling update"
+        }
+        let trials = all.filter { $0.machine != boot.instance }
         if trials.contains(where: { $0.hasPassed(settings) && $0.isReady }) { return nil }
         if let canary = trials.first(where: { $0.isUnderWay || $0.hasPassed(settings) }) {
             return canary.isUnderWay ? "\(canary.machine) tries them first" : "\(canary.machine) is not ready with them"
         }
         // Each machine announces itself before it looks again, so of two at the same time at least one sees the other.
         try await registry.annotate(CanaryAnnotation.name, "\(Trial.started) \(settings)")
-        return try await others().first(where: \.isUnderWay).map { "\($0.machine) tries them first" }
-    }
-
-    private func others() async throws -> [Trial] {
-        try await registry.nodes().map(Trial.init).filter { $0.machine != boot.instance }
+        return try await registry.nodes().map(Trial.init).first { $0.isUnderWay && $0.machine != boot.instance }
+            .map { "\($0.machine) tries them first" }
     }
 
     private func waiting(_ message: String) -> Failure {

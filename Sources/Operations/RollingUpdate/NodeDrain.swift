@@ -53,6 +53,13 @@ struct NodeDrain {
         try await api.merge(.object(patch), into: Self.path(name))
     }
 
+    /// Names the kubelet settings that a node has to leave to a rolling update; `nil` for none.
+    func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
+        guard let node, node["metadata"]?["annotations"]?[CanaryAnnotation.hold]?.string != settings else { return }
+        let marks = JSONValue.object([CanaryAnnotation.hold: settings.map(JSONValue.string) ?? .null])
+        try await api.merge(["metadata": ["annotations": marks]], into: Self.path(name))
+    }
+
     func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
 
     /// Cordons nodes and asks their pods to leave, through the API that respects PodDisruptionBudgets.

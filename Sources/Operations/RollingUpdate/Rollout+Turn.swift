@@ -96,6 +96,10 @@ extension Rollout {
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
         try await lease.change { _ in }
+        guard machine.cost == .restart else { return }
+        try await watch.kubernetes("releasing \(machine.name)") {
+            try await $0.hold(machine.name, node: $0.node(machine.name), settings: nil)
+        }
     }
 
     private func end(_ machine: RolloutPlan.Machine) async throws {

@@ -3,6 +3,7 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import Core
+import NodeBuilders
 
 /// One run of a rolling update.
 ///
@@ -37,6 +38,7 @@ final class Rollout {
             record.isForced = record.isForced || update.options.isForced
             record.forced = Set(record.forced + machines.filter(\.isForced).map(\.name)).sorted()
         }
+        try await hold(machines) { $0.cost == .restart }
         for group in plan.groups where lease.record.request == nil { try await roll(group) }
         if lease.record.request == .pause { return .paused }
         if lease.record.request == .abort { return try await abandon() }
@@ -54,10 +56,25 @@ final class Rollout {
         return try await abandon()
     }
 
+    /// Keeps some of the machines from restarting kubelet by themselves, and lets the others go.
+    ///
+    /// A cluster whose API is down can still be repaired; its machines then only wait for a canary.
+    private func hold(_ machines: [RolloutPlan.Machine], where isHeld: (RolloutPlan.Machine) -> Bool) async throws {
+        _ = try await watch.asking { drain in
+            let nodes = try await drain.nodes()
+            for machine in machines {
+                let settings = isHeld(machine) ? launcher.target.configs[machine.group]?.kubeletSettings : nil
+                try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
+            }
+            return nil
+        }
+    }
+
     /// Puts machines back into service, and removes their successors.
     private func abandon() async throws -> RollingUpdate.Outcome {
         for machine in lease.record.turns.keys.sorted() { try await uncordon(machine) }
         let groups = try await update.plan().groups
+        try await hold(groups.flatMap(\.machines)) { _ in false }
         try await retire(groups.flatMap { $0.spares + $0.machines.compactMap(\.successor) })
         return .aborted
     }
