@@ -55,6 +55,22 @@ import Testing
         #expect(try await machine.status().failure?.code == "store-unreadable")
     }
 
+    @Test func aRepeatedHeadIsNotTakenForARestoredStore() async throws {
+        let fixture = Fixture()
+        try await fixture.seal()
+        let first = try await fixture.publish(addons: ["bootstrap"])
+        let idle = IdleStore(url: "memory://", layout: fixture.layout, now: { .zero }, open: { fixture.store })
+        let source = AddonSource(nodeState: fixture.nodeState, clusterState: ClusterState(boot: Bench.boot) { idle })
+        _ = await idle.isQuiet(since: .zero)
+        await idle.note("main", isIdle: true)
+        let before = try await source.current().set.followed
+        try await fixture.publish(addons: ["bootstrap"], previous: first)
+        #expect(try await source.current().set.followed == before, "the head is repeated")
+
+        let sealed = try await fixture.clusterState.generation(after: before).followed
+        #expect(try await source.clusterState.generation(after: sealed).number == 2)
+    }
+
     @Test func anIdleMemberReadsOnlyTheMarkerUntilSomethingHappens() async throws {
         let machine = RunTests()
         try await machine.provision()

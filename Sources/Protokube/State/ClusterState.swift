@@ -20,10 +20,20 @@ struct ClusterState: Sendable {
 
     /// The current generation, verified against the one that was followed last.
     func generation(after followed: FollowedGeneration) async throws -> Generation {
-        try await reaching {
-            try await GenerationReader(store: $0, layout: layout, trust: HeadTrust(boot.trust(after: followed.trust)))
-                .current(after: followed)
+        try await reaching { store in
+            do {
+                return try await generation(after: followed, in: store)
+            } catch GenerationError.older {
+                // nodeup may have followed a newer head than the one that an idle store repeats.
+                try await (store as? IdleStore)?.forget(layout.head())
+                return try await generation(after: followed, in: store)
+            }
         }
+    }
+
+    private func generation(after followed: FollowedGeneration, in store: any StateStore) async throws -> Generation {
+        try await GenerationReader(store: store, layout: layout, trust: HeadTrust(boot.trust(after: followed.trust)))
+            .current(after: followed)
     }
 
     /// A verified object of a generation.
