@@ -107,6 +107,19 @@ import Testing
         #expect(store.writes == ["failed"])
     }
 
+    @Test func aRunNamesTheLastGenerationUntilItHasReadTheStore() async throws {
+        let fixture = try await Fixture()
+        func reporter() -> StatusReporter {
+            StatusReporter(boot: fixture.inputs.boot, node: fixture.node, now: { Fixture.now }, publish: { _ in })
+        }
+        await reporter().enter(.converging, "planning", inputs: fixture.inputs)
+        let next = reporter()
+        await next.recall()
+        await next.enter(.acquiring, "reading")
+        let status = try AgentStatus(parsing: try await fixture.node.read(StatusReporter.journal))
+        #expect(status.phase == .acquiring && status.generation == fixture.inputs.followed.number)
+    }
+
     @Test func aStoreThatNeverAnswersPutsOffNoTaskAndTheEndByItsBound() async throws {
         let fixture = try await Fixture()
         let publisher = try publisher()

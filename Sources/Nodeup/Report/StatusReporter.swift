@@ -123,13 +123,16 @@ actor StatusReporter: ConvergeObserver {
     /// A failure that ends the run takes precedence over one that may pass.
     private func showFailure() { status.failure = root ?? waits.min { $0.key < $1.key }?.value ?? previous }
 
-    /// Takes over the failure of the previous run from the journal.
+    /// Takes over the failure and the generation of the previous run from the journal.
+    ///
+    /// Without a generation, a rolling update that is planned just now could not tell what a change costs this machine.
     func recall() async {
         guard let bytes = try? await node.read(Self.journal), let last = try? AgentStatus(parsing: bytes) else {
             return
         }
         previous = last.phase == .converged ? nil : last.failure
         status.failure = previous
+        status.generation = last.generation
     }
 
     private func progress() async {
