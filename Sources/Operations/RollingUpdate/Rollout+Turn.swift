@@ -92,7 +92,7 @@ extension Rollout {
     }
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {
-        try await lease.change { $0.turns[machine.name, default: .init()].isAnnounced = true }
+        try await lease.change { $0.turns[machine.name] = $0.turns[machine.name] ?? .init() }
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
         try await lease.change { _ in }
@@ -103,14 +103,11 @@ extension Rollout {
     }
 
     private func end(_ machine: RolloutPlan.Machine) async throws {
-        let turn = lease.record.turns[machine.name]
         if machine.successor == nil { try await uncordon(machine.name) }
-        if turn?.isAnnounced == true { try await observer.didUpdate(machine) }
-        if machine.successor != nil {
-            try await remove([machine.name])
-        } else if turn != nil {
-            try await lease.change { $0.turns[machine.name] = nil }
-        }
+        guard lease.record.turns[machine.name] != nil else { return }
+        try await observer.didUpdate(machine)
+        guard machine.successor == nil else { return try await remove([machine.name]) }
+        try await lease.change { $0.turns[machine.name] = nil }
     }
 
     /// The steps for a machine that keeps its name.

@@ -31,6 +31,22 @@ final class Rollout {
             try await recover()
             plan = try await update.plan()
         }
+        try await prepare(plan)
+        for group in plan.groups where lease.record.request == nil { try await roll(group) }
+        switch lease.record.request {
+        case .pause: return .paused
+        case .abort: return try await abandon()
+        case nil: return try await complete(plan)
+        }
+    }
+
+    func abort() async throws -> RollingUpdate.Outcome {
+        try await lease.change { $0.request = .abort }
+        try await recover()
+        return try await abandon()
+    }
+
+    private func prepare(_ plan: RolloutPlan) async throws {
         let machines = plan.groups.flatMap(\.machines)
         watch.doomed = Set(machines.filter { $0.cost == .replace }.map(\.name))
             .union(plan.groups.flatMap { $0.surplus + $0.spares })
@@ -39,21 +55,16 @@ final class Rollout {
             record.forced = Set(record.forced + machines.filter(\.isForced).map(\.name)).sorted()
         }
         try await hold(machines) { $0.cost == .restart }
-        for group in plan.groups where lease.record.request == nil { try await roll(group) }
-        if lease.record.request == .pause { return .paused }
-        if lease.record.request == .abort { return try await abandon() }
+    }
+
+    /// Leaves in the record only what concerns groups outside of the plan.
+    private func complete(_ plan: RolloutPlan) async throws -> RollingUpdate.Outcome {
         let covered = plan.groups.map(\.name)
         let others = update.cluster.machines.filter { !covered.contains($0.group) }.flatMap(\.names)
-        // Any turn that is left in these groups is that of a machine which was deleted meanwhile.
+        // Any other turn is that of a machine which was deleted meanwhile.
         for machine in lease.record.turns.keys.sorted() where !others.contains(machine) { try await uncordon(machine) }
         try await lease.change { $0.forget { !others.contains($0) } }
         return .completed
-    }
-
-    func abort() async throws -> RollingUpdate.Outcome {
-        try await lease.change { $0.request = .abort }
-        try await recover()
-        return try await abandon()
     }
 
     /// Keeps some of the machines from restarting kubelet by themselves, and lets the others go.
@@ -85,11 +96,11 @@ final class Rollout {
     private func recover() async throws {
         let existing = Set(try await launcher.machines().map(\.name))
         let superseded = update.cluster.absentTwins(beside: existing)
-        let (spared, gone) = (
-            lease.record.leaving.filter(existing.contains), lease.record.leaving.filter { !existing.contains($0) }
-        )
-        for machine in spared where lease.record.turns[machine] == nil { try await uncordon(machine) }
-        try await remove(gone)
+        let leaving = lease.record.leaving
+        for machine in leaving where existing.contains(machine) && lease.record.turns[machine] == nil {
+            try await uncordon(machine)
+        }
+        try await remove(leaving.filter { !existing.contains($0) })
         try await lease.change { record in
             record.leaving = []
             record.forget(superseded.contains)

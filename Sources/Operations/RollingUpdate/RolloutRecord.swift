@@ -36,8 +36,6 @@ struct RolloutRecord: Codable, Sendable, Equatable {
         var step = Step.started
         /// The boot ID of the machine that is replaced, by which its Node's old status is recognized.
         var formerBoot: String?
-        /// Whether the observer has been told of it, and so has to be told when it is ready.
-        var isAnnounced = false
     }
 
     var holder: Holder?
@@ -50,7 +48,7 @@ struct RolloutRecord: Codable, Sendable, Equatable {
     var forced: [String] = []
     /// By machine.
     var turns: [String: Turn] = [:]
-    /// The machines that are being drained to be deleted for good, sorted.
+    /// The machines that are being drained and deleted for good.
     var leaving: [String] = []
 
     /// How the update stands, in words that follow "it is not finished".
