@@ -99,11 +99,12 @@ struct NodeRun {
 
         let run = try run(outcome.inputs, on: node)
         await reporter.enter(.converging, "planning", inputs: outcome.inputs)
+        let restart = sealed.map { $0.config.kubeletSettings != config.kubeletSettings } == true ? Date() : nil
         let report = try await Baseline.keep(during: run.tasks, on: node) { try await converge(run) }
         if let root = report.rootFailures.first {
             await reporter.end(.failed, root.id.name, failure: root.failure)
         } else {
-            let warning = try await checkKubelet(outcome.inputs, acquisition.standing, node)
+            let warning = try await checkKubelet(outcome.inputs, acquisition.standing, restart: restart, node)
             try await Standing.noteConverged(on: node)
             await reporter.end(
                 .converged,
@@ -115,11 +116,17 @@ struct NodeRun {
     }
 
     /// Waits for a kubelet that is new or has new settings, and returns a warning if other machines cannot be told.
-    private func checkKubelet(_ inputs: NodeInputs, _ standing: Standing, _ node: LiveNode) async throws -> Failure? {
+    private func checkKubelet(
+        _ inputs: NodeInputs,
+        _ standing: Standing,
+        restart: Date?,
+        _ node: LiveNode
+    ) async throws -> Failure? {
         let canary = canary(inputs, node)
         let isOnTrial = try await canary.isOnTrial()
         guard isOnTrial || standing == .new else { return nil }
         try await KubeletHealth(node: node, http: CurlClient(), clock: ContinuousClock()).wait(on: inputs.boot)
+        if isOnTrial, let restart { try await canary.awaitReady(since: restart, clock: ContinuousClock()) }
         return isOnTrial ? try await canary.pass(inputs.config) : nil
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import FoundationEssentials
 import NodeBuilders
 import NodeOS
 import NodeTesting
@@ -17,6 +18,19 @@ import Testing
         var isDown = false
         var held = JSONValue.null
 
+        /// What this machine's Node says at each look.
+        private(set) var conditions: [(status: String, heartbeat: String)] = []
+
+        func report(_ conditions: [(String, String)]) { self.conditions = conditions }
+        func own() -> JSONValue? {
+            guard !conditions.isEmpty else { return .none }
+            let (status, time) = conditions.removeFirst()
+            return [
+                "status": [
+                    "conditions": [["type": "Ready", "status": .string(status), "lastHeartbeatTime": .string(time)]]
+                ]
+            ]
+        }
         func hold(_ settings: String) { held = .string(settings) }
         func set(unready: Set<String> = [], isDown: Bool = false) { (self.unready, self.isDown) = (unready, isDown) }
         func annotate(_ machine: String, _ value: String) throws {
@@ -45,6 +59,7 @@ import Testing
         var meanwhile: @Sendable () async throws -> Void = {}
 
         func nodes() async throws -> [JSONValue] { try await cluster.nodes() }
+        func own() async -> JSONValue? { await cluster.own() }
         func annotate(_ name: String, _ value: String) async throws {
             try await meanwhile()
             try await cluster.annotate(machine, value)
@@ -94,6 +109,14 @@ import Testing
         await cluster.hold(new.kubeletSettings)
         #expect(try await a.admit(from: old, to: new, isUrged: false)?.message.contains("its turn") == true)
         #expect(try await a.admit(from: old, to: config(maxPods: 60), isUrged: false) == nil)
+    }
+
+    @Test func theFormerKubeletsStatusDoesNotCount() async throws {
+        let (before, after) = ("1970-01-01T00:00:09Z", "1970-01-01T00:00:10Z")
+        await cluster.report([("True", before), ("False", after), ("True", after), ("True", after)])
+        let (a, clock) = (await machine("a"), SimulatedClock())
+        try await a.awaitReady(since: Date(timeIntervalSince1970: 10.5), clock: clock)
+        #expect(await cluster.conditions.count == 1)
     }
 
     @Test func aBrokenMachineBlocksAnySettingsAndHealsWithoutKubernetes() async throws {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import FoundationEssentials
 import KubeAPI
 import NodeBuilders
 import NodeOS
@@ -58,6 +59,18 @@ struct KubeletCanary: Sendable {
         }
         guard let reason, !isUrged, !isBroken else { return nil }
         return waiting("\(boot.instance) has not applied the new kubelet settings yet, because \(reason)")
+    }
+
+    /// Waits up to a minute for a restarted kubelet to say that its node is ready, if the API server answers.
+    ///
+    /// Until then the Node has the former kubelet's status, by which others would take the new settings for good.
+    func awaitReady(since restart: Date, clock: any Clock<Duration>) async throws {
+        for _ in 0..<120 {
+            guard let node = try? await registry.own() else { return }
+            let heartbeat = node.readyCondition?["lastHeartbeatTime"]?.string ?? ""
+            if node.isReady, heartbeat >= restart.formatted(.iso8601) { return }
+            try await clock.sleep(for: .milliseconds(500))
+        }
     }
 
     /// Tells other machines that kubelet works with these settings.

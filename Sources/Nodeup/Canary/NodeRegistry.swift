@@ -9,6 +9,8 @@ import NodeOS
 /// The cluster's Node objects, of which a machine can only change its own.
 protocol NodeRegistry: Sendable {
     func nodes() async throws -> [JSONValue]
+    /// This machine's Node; `nil` if it has not registered.
+    func own() async throws -> JSONValue?
     /// Sets an annotation of this machine's Node.
     func annotate(_ name: String, _ value: String) async throws
 }
@@ -21,10 +23,14 @@ struct LiveNodeRegistry: NodeRegistry {
 
     func nodes() async throws -> [JSONValue] { try await client().list("/api/v1/nodes") }
 
+    func own() async throws -> JSONValue? { try await client().get(path) }
+
     func annotate(_ name: String, _ value: String) async throws {
         let patch: JSONValue = ["metadata": ["annotations": .object([name: .string(value)])]]
-        try await client().merge(patch, into: "/api/v1/nodes/\(inputs.boot.instance)")
+        try await client().merge(patch, into: path)
     }
+
+    private var path: String { "/api/v1/nodes/\(inputs.boot.instance)" }
 
     /// Reads the certificate each time, since it is renewed.
     private func client() async throws -> KubeClient {
