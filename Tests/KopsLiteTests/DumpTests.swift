@@ -133,6 +133,7 @@ import Testing
         ("http://me:word@proxy:3128/", "http://X@proxy:3128/"), ("?X-Amz-Signature=ab12&b", "?X-Amz-Signature=X&b"),
         ("aws_secret_access_key = ab/c\nb", "aws_secret_access_key = X\nb"), ("é --password=ö b", "é --password=X b"),
         (#"+ "content" : "a \"b\" c","#, #"+ "content" : X,"#), (#"{\"auth\":\"a b\"}"#, #"{\"auth\":X}"#),
+        ("%20eyJhbGc.eyJzdWI.c2ln", "%20X"), ("https://h/x?sig=ab12&b", "https://h/x?sig=X&b"),
         ("--token-auth-file=/a secrets: 3 sha256:0a1b", "--token-auth-file=/a secrets: 3 sha256:0a1b"), ("", ""),
     ])
     func whatLooksLikeASecretIsRedacted(text: String, expected: String) throws {

@@ -108,7 +108,16 @@ import Testing
         let bob = try await checkout(by: "bob", of: bench)
         try await bob.succeed("delete ig more \(named) --yes")
         #expect(await alice.run(replace).notes.contains("instancegroup/more: they deleted it"))
+        var job = alice
+        job.author = "ci@new-host"
+        #expect(await job.run(replace).notes.contains("instancegroup/more: they deleted it"))
         #expect(try await bob.succeed(replace).contains("Created instancegroup/more"))
+    }
+
+    @Test func aGroupThatIsNotInTheFileIsNamed() async throws {
+        let alice = try await checkout(by: "alice", of: Bench.withCluster())
+        try await alice.succeed("create ig more \(named)")
+        #expect(await alice.run(replace).notes.contains("instancegroup/more is not in the file, and stays"))
     }
 
     @Test func aForgedBaseIsRefusedAndALostOneLetsTheFileWin() async throws {

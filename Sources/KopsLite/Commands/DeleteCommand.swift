@@ -97,7 +97,7 @@ struct DeleteClusterCommand: ContextCommand {
             rows += inventory.volumes.map { ["volume", $0, $0] } + inventory.networks.map { ["network", $0, $0] }
         }
         if !rows.isEmpty { context.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }
-        context.console.line("\(objects) object\(objects == 1 ? "" : "s") in the state store")
+        context.console.line("\(objects) object\(objects == 1 ? "" : "s") of the cluster \(name) in the state store")
         context.console.line()
         context.console.line("Must specify --yes to delete cluster")
     }

@@ -71,6 +71,9 @@ struct RollingUpdateClusterCommand: ContextCommand {
         let plan = try await update.plan()
         console.output(plan.table)
         console.line()
+        for group in plan.groups where group.machines.count < group.spec.spec.minSize ?? 0 {
+            console.note("warning: \(group.name) lacks machines; see kopslite validate cluster \(name)")
+        }
         guard !plan.isEmpty else { return console.line("No rolling-update required.") }
         console.line(plan.text)
         console.line()

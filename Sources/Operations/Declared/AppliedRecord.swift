@@ -35,23 +35,28 @@ struct AppliedRecord {
     var isDamaged: Bool { content == nil }
     private var files: [Entry] { content?.files ?? [] }
 
-    func hasFile(by author: String) -> Bool { files.contains { $0.author == author } }
+    /// Stands for the file of an author who has deleted the object.
+    static let deletion = JSONValue.object([:])
+
+    /// Whether anybody has applied the object.
+    var hasFiles: Bool { !files.isEmpty }
+
+    func isDeleted(by author: String) -> Bool { files.contains { $0.author == author && $0.document == Self.deletion } }
 
     /// What the author last applied, or else what anybody did.
-    func base(for author: String) -> JSONValue? { (files.first { $0.author == author } ?? files.first)?.document }
+    func base(for author: String) -> JSONValue? {
+        let applied = files.filter { $0.document != Self.deletion }
+        return (applied.first { $0.author == author } ?? applied.first)?.document
+    }
 
-    /// Notes what an author applies; `nil` forgets the author.
-    func change(to document: JSONValue?, by author: String) throws -> ObjectChanges.Change {
-        let own = document.map { [Entry(author: author, document: $0)] } ?? []
+    /// Notes what an author applies.
+    func change(to document: JSONValue, by author: String) throws -> ObjectChanges.Change {
+        let own = [Entry(author: author, document: document)]
         var next = Content(files: Array((own + files.filter { $0.author != author }).prefix(Self.authorLimit)))
         while next.files.count > 1, try encodeForStore(next).count > StoredObject.sizeLimit / 2 {
             next.files.removeLast()
         }
-        return ObjectChanges.Change(
-            key: key,
-            before: stored,
-            after: next.files.isEmpty ? nil : try encodeForStore(next)
-        )
+        return ObjectChanges.Change(key: key, before: stored, after: try encodeForStore(next))
     }
 }
 
@@ -63,7 +68,8 @@ extension ClusterRepository {
                 of: ClusterLayout(clusterName: cluster).instanceGroup(group),
                 in: store
             )
-            try await ObjectChanges([record.change(to: nil, by: author)]).apply(in: store)
+            guard record.hasFiles else { continue }
+            try await ObjectChanges([record.change(to: AppliedRecord.deletion, by: author)]).apply(in: store)
         }
     }
 }

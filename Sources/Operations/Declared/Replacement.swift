@@ -61,7 +61,9 @@ package struct Replacement {
                 if found == nil, case .cluster = object { throw files.missingCluster(in: repository.store) }
                 if record.isDamaged { throw unusable(record, remedy: "kopslite replace --force -f \(source)") }
             }
-            if found == nil, record.hasFile(by: author) { conflicts.append("\(object.reference): they deleted it") }
+            if found == nil, record.hasFiles, !record.isDeleted(by: author) {
+                conflicts.append("\(object.reference): they deleted it")
+            }
             let base = force == .everything ? nil : record.base(for: author)
             conflicts += try add(object, from: base, over: found, at: key)
             records.append(try record.change(to: object.document, by: author))
@@ -96,6 +98,13 @@ package struct Replacement {
         try await refuseOldCopies()
     }
 
+    /// The declared groups that files with a whole cluster lack; they stay.
+    package func unmentionedGroups() async throws -> [String] {
+        let named = merged.groups.map(\.metadata.name)
+        guard merged.cluster != nil, !named.isEmpty else { return [] }
+        return try await repository.groups(of: clusterName).map(\.metadata.name).filter { !named.contains($0) }
+    }
+
     /// Writes all objects or none, and only over the versions that were merged.
     ///
     /// Records come last: one that is behind causes a conflict at worst, but one that is ahead would drop the change.
@@ -119,7 +128,9 @@ package struct Replacement {
             Outcome(
                 reference: object.reference,
                 action: found == nil ? .create : found?.bytes == bytes ? .nothing : .replace,
-                difference: FieldChange.between(theirs ?? result.document, and: result.document).flatMap(\.lines),
+                difference: found != nil && theirs == nil
+                    ? ["! the stored spec is damaged or forged, so what others have changed in it is lost"]
+                    : FieldChange.between(theirs ?? result.document, and: result.document).flatMap(\.lines),
                 kept: FieldChange.between(ours, and: result.document).map {
                     "\($0.path): theirs is \(FieldChange.text($0.new)), yours is \(FieldChange.text($0.old))"
                 }

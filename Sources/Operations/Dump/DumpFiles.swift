@@ -9,7 +9,12 @@ struct DumpFiles: Sendable {
     /// What could not be gathered, and why.
     var omissions: [String] = []
 
-    mutating func add(lines: [String], as path: String) { contents[path] = lines.flatMap { Array(($0 + "\n").utf8) } }
+    /// Adds a text without control characters, which names in the store may have.
+    mutating func add(lines: [String], as path: String) {
+        let bytes = Array(lines.map { $0 + "\n" }.joined().utf8)
+        let controls = Set<UInt8>(0..<0x20).subtracting("\t\n".utf8)
+        contents[path] = bytes.map { controls.contains($0) ? UInt8(ascii: "?") : $0 }
+    }
 
     mutating func add(_ other: Self) {
         contents.merge(other.contents) { _, new in new }
@@ -29,7 +34,8 @@ struct DumpFiles: Sendable {
     func archive(named directory: String, modified: Date, _ redactor: Redactor) throws -> [UInt8] {
         var redactor = redactor
         let documents = contents.filter { $0.key.hasSuffix(".json") }.compactMapValues { try? JSONValue(parsing: $0) }
-        for document in documents.values { redactor.learn(fieldsOf: document) }
+        // Whoever can write to the store must not choose what is left out of other files.
+        for (path, document) in documents where !path.hasPrefix("unverified/") { redactor.learn(fieldsOf: document) }
         var archive = TarArchive(modified: modified)
         for (path, bytes) in contents.sorted(by: { $0.key < $1.key }) {
             let redacted =

@@ -10,7 +10,7 @@ struct Redactor {
 
     /// How the names of fields and settings with secret values end; `content` is that of files and user-data.
     private static let names =
-        #"(?:password|passwd|secret|token|signature|(?:access|api|private|report)[_-]?key|contents?|\bauth)"#
+        #"(?:password|passwd|secret|token|signature|(?:access|api|private|report)[_-]?key|contents?|\bauth|\bsig)"#
 
     /// The last group of each is the secret.
     private static let shapes = [
@@ -19,8 +19,8 @@ struct Redactor {
         #"LS0tLS1CRUdJTi[A-Za-z0-9+/=]+"#,
         // 32 bytes in Base64, as are all keys in a keyring and those derived from them.
         #"(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]="#,
-        // A JSON Web Token.
-        #"eyJ[\w-]+\.[\w-]+\.[\w-]*"#,
+        // A JSON Web Token; within a word its header is bounded, or the search would take quadratic time.
+        #"(?:(?<![\w-])eyJ[\w-]++|eyJ[\w-]{1,128}+)\.[\w-]++\.[\w-]*"#,
         #"://([^/\s@"]+)@"#,
         #"(?i)(?:bearer|basic) +([\w.~+/=-]{8,})"#,
         #"(?i)\#(names)\\?"?[ \t]*[:=][ \t]*(\\?".*"|'.*'|[^\s&]+)"#,

@@ -47,6 +47,12 @@ struct ReplaceCommand: ContextCommand {
                 try await replacement.apply()
             }
             replacement.print(to: context.console, isDryRun: dryRun)
+            for group in (try? await replacement.unmentionedGroups()) ?? [] {
+                context.console.note(
+                    "warning: instancegroup/\(group) is not in the file, and stays; to delete it: kopslite delete ig"
+                        + " \(group) --name \(replacement.merged.clusterName)"
+                )
+            }
         }
         guard replacements.flatMap(\.outcomes).contains(where: { !$0.kept.isEmpty }) else { return }
         context.console.note("warning: the specs differ from the file; copy those values into it, or pass --force")
