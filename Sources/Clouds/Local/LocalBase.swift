@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import Synchronization
 import SystemPackage
 
 /// The read-only base of all machines' root file systems, unpacked once.
@@ -10,6 +11,9 @@ struct LocalBase: Sendable {
     /// A tar archive, or a directory that is used in place.
     let source: FilePath
     let cache: FilePath
+
+    /// The digests of the archives that this process has read, which takes seconds for each.
+    private static let digests = Mutex<[String: String]>([:])
 
     /// Returns the base directory, after unpacking the archive if necessary.
     func prepare(waiting host: LocalHost) async throws -> FilePath {
@@ -22,8 +26,7 @@ struct LocalBase: Sendable {
             )
         }
         guard !LocalFiles.isDirectory(source) else { return source }
-        let digest = try await LocalCommand("sha256sum", "--", source.string).run().prefix(64)
-        let directory = cache.appending(String(digest))
+        let directory = cache.appending(try await digest())
         guard !LocalFiles.isDirectory(directory) else { return directory }
         try LocalFiles.makeDirectory(cache, mode: .ownerReadWriteExecute)
         // If a command for another cluster is unpacking it, wait for the result.
@@ -46,5 +49,14 @@ struct LocalBase: Sendable {
             try LocalFiles.rename(unfinished, to: directory)
         }
         return directory
+    }
+
+    private func digest() async throws -> String {
+        // Device, inode and time of the last change.
+        let version = try await LocalCommand("stat", "--dereference", "--format=%d %i %.9Z", "--", source.string).run()
+        if let known = Self.digests.withLock({ $0[version] }) { return known }
+        let digest = String(try await LocalCommand("sha256sum", "--", source.string).run().prefix(64))
+        Self.digests.withLock { $0[version] = digest }
+        return digest
     }
 }

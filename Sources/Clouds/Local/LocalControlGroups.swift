@@ -58,7 +58,8 @@ struct LocalControlGroups: Sendable {
 
     /// The host's process ID of the machine's init, once it runs.
     func leader(of name: String) -> pid_t? {
-        processes(of: name).first { process in
+        // It is in `payload/init.scope` at the deepest, and pods have hundreds of groups.
+        Set(directories(of: name).flatMap { Self.processes(below: $0, depth: 2) }).first { process in
             let status = (LocalFiles.text(FilePath("/proc/\(process)/status")) ?? "").split(separator: "\n")
             let numbers = status.first { $0.hasPrefix("NSpid:") }?.split(separator: "\t").dropFirst()
             // More levels belong to containers inside the machine.
@@ -100,11 +101,11 @@ struct LocalControlGroups: Sendable {
         LocalFiles.list(directory).map { directory.appending($0) }.filter(LocalFiles.isDirectory)
     }
 
-    private static func processes(below directory: FilePath) -> [pid_t] {
+    private static func processes(below directory: FilePath, depth: Int = .max) -> [pid_t] {
         let own = (LocalFiles.text(directory.appending("cgroup.procs")) ?? "").split(separator: "\n").compactMap {
             pid_t($0)
         }
-        return own + children(directory).flatMap { processes(below: $0) }
+        return depth == 0 ? own : own + children(directory).flatMap { processes(below: $0, depth: depth - 1) }
     }
 
     private static func removeTree(_ directory: FilePath) -> Bool {
