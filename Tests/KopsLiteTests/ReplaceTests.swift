@@ -154,6 +154,8 @@ import Testing
         #expect(await bench.run("delete ig more --name demo.example.com").output.contains("Must specify --yes"))
         let result = await bench.run("delete ig more --name demo.example.com --yes")
         #expect(result.text == "Deleted instancegroup/more\n[exit 0]\n")
-        #expect(await bench.store.keys.count == 3)
+        // The record of the deletion stays, so that nobody else's file brings the group back.
+        let left = await bench.store.keys.map { "\($0)" }.filter { $0.contains("more") }
+        #expect(left == ["demo.example.com/applied/instancegroups/more.json"])
     }
 }

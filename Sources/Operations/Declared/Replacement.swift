@@ -101,7 +101,8 @@ package struct Replacement {
     /// The declared groups that files with a whole cluster lack; they stay.
     package func unmentionedGroups() async throws -> [String] {
         let named = merged.groups.map(\.metadata.name)
-        guard merged.cluster != nil, !named.isEmpty else { return [] }
+        // Files that only add groups do not claim to be complete.
+        guard merged.cluster != nil, outcomes.count(where: { $0.action != .create }) > 1 else { return [] }
         return try await repository.groups(of: clusterName).map(\.metadata.name).filter { !named.contains($0) }
     }
 
