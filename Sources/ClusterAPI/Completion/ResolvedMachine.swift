@@ -4,8 +4,9 @@
 public struct ResolvedMachine: Sendable, Equatable {
     /// The name, unique in the cluster; a cloud uses the group's name and a number starting at 1.
     public private(set) var name: String
-    /// The name of the worker that takes this one's place in a surge, and the other way round: `nodes-1b` for
-    /// `nodes-1`. `nil` for a machine that cannot have one beside it.
+    /// The name of the worker that takes this one's place in a surge; `nil` for a machine that cannot have one.
+    ///
+    /// `nodes-1` and `nodes-1b` are each other's twins.
     public private(set) var twin: String?
     /// The instance group's name.
     public let group: String

@@ -30,6 +30,7 @@ struct RolloutStep {
     /// - Parameters:
     ///   - count: The number of lanes.
     ///   - next: The next step for a lane, if any; it is told whether another lane is busy.
+    /// - Returns: A step that waits for whatever its first busy lane does.
     static func lanes(
         _ count: Int,
         next: @escaping (_ lane: Int, _ hasCompany: Bool) async throws -> RolloutStep?
