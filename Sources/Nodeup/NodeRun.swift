@@ -126,8 +126,9 @@ struct NodeRun {
         let isOnTrial = try await canary.isOnTrial()
         guard isOnTrial || standing == .new else { return nil }
         try await KubeletHealth(node: node, http: CurlClient(), clock: ContinuousClock()).wait(on: inputs.boot)
-        if isOnTrial, let restart { try await canary.awaitReady(since: restart, clock: ContinuousClock()) }
-        return isOnTrial ? try await canary.pass(inputs.config) : nil
+        guard isOnTrial else { return nil }
+        if let restart { try await canary.awaitReady(since: restart, clock: ContinuousClock()) }
+        return try await canary.pass(inputs.config)
     }
 
     private func canary(_ inputs: NodeInputs, _ node: LiveNode) -> KubeletCanary {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
+import Operations
 
 /// A command's output.
 ///
@@ -13,11 +14,11 @@ struct Console: Sendable {
     var isTerminal: Bool
 
     /// Prints a result to standard output.
-    func output(_ text: String) { rawOutput(Self.printable(text)) }
+    func output(_ text: String) { rawOutput(text.withoutControls) }
     /// Prints a line to standard output.
     func line(_ text: String = "") { output(text + "\n") }
     /// Prints a line to standard error.
-    func note(_ text: String) { rawError(Self.printable(text) + "\n") }
+    func note(_ text: String) { rawError(text.withoutControls + "\n") }
 
     /// Passes on what a machine has printed; output to a file or a pipe may be data, so it keeps its control characters.
     func relay(_ output: [UInt8], errors: [UInt8] = []) {
@@ -28,18 +29,7 @@ struct Console: Sendable {
 
     /// Boot logs are full of colours and carriage returns, which would be unreadable as replacement characters.
     private static func plain(_ text: String) -> String {
-        printable(text.replacing("\r\n", with: "\n").replacing(/\e\[[0-9;]*m/, with: ""))
-    }
-
-    private static func printable(_ text: String) -> String {
-        let scalars = text.unicodeScalars.map { scalar -> Unicode.Scalar in
-            switch scalar {
-            case "\t", "\n": scalar
-            case ..<" ", "\u{7F}"..."\u{9F}": "\u{FFFD}"
-            default: scalar
-            }
-        }
-        return String(String.UnicodeScalarView(scalars))
+        text.replacing("\r\n", with: "\n").replacing(/\e\[[0-9;]*m/, with: "").withoutControls
     }
 
     /// The streams of the process.

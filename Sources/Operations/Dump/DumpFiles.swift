@@ -11,9 +11,7 @@ struct DumpFiles: Sendable {
 
     /// Adds a text without control characters, which names in the store may have.
     mutating func add(lines: [String], as path: String) {
-        let bytes = Array(lines.map { $0 + "\n" }.joined().utf8)
-        let controls = Set<UInt8>(0..<0x20).subtracting("\t\n".utf8)
-        contents[path] = bytes.map { controls.contains($0) ? UInt8(ascii: "?") : $0 }
+        contents[path] = lines.flatMap { Array(($0.withoutControls + "\n").utf8) }
     }
 
     mutating func add(_ other: Self) {

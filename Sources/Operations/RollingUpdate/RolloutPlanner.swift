@@ -69,10 +69,9 @@ struct RolloutPlanner {
         var group = RolloutPlan.Group(spec: spec)
         group.nodes = nodes.map { nodes in existing.count { nodes[$0.name] != nil } }
         for place in places {
-            add(existing.filter { place.names.contains($0.name) }.map { plan($0, in: place) }, to: &group)
-            if isResizing, !existing.contains(where: { place.names.contains($0.name) }) {
-                group.missing.append(place.name)
-            }
+            let twins = existing.filter { place.names.contains($0.name) }
+            add(twins.map { plan($0, in: place) }, to: &group)
+            if isResizing, twins.isEmpty { group.missing.append(place.name) }
         }
         if isResizing { group.surplus = Set(existing.map(\.name)).subtracting(places.flatMap(\.names)).sorted() }
         let isFirst = { (machine: RolloutPlan.Machine) in machine.successor != nil || isUrgent(machine) }

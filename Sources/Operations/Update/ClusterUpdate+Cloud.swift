@@ -21,20 +21,18 @@ extension ClusterUpdate {
         var first = desired
         first.retained.formUnion(removal.retained)
         try await apply(first)
-        if !removal.retained.isEmpty {
-            if !removal.departures.isEmpty {
-                try await MemberRemovalWait(
-                    clusterName: cluster.name,
-                    store: store,
-                    clock: clock,
-                    resume: commands.resume,
-                    progress: progress
-                )
-                .run(removal.departures)
-            }
-            if !removal.drained.isEmpty { try await drain(removal.drained, progress: progress) }
-            try await apply(desired)
+        if !removal.departures.isEmpty, !removal.retained.isEmpty {
+            try await MemberRemovalWait(
+                clusterName: cluster.name,
+                store: store,
+                clock: clock,
+                resume: commands.resume,
+                progress: progress
+            )
+            .run(removal.departures)
         }
+        if !removal.drained.isEmpty { try await drain(removal.drained, progress: progress) }
+        if !removal.retained.isEmpty { try await apply(desired) }
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }
         let remains = MachineLeftovers(

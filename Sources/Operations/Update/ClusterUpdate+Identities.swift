@@ -23,11 +23,10 @@ extension ClusterUpdate {
     func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [ResourceChange] {
         guard !cluster.cluster.isAWS else { return [] }
         let known = try await addresses.all()
+        let absent = cluster.absentTwins(beside: Set(launched.map(\.name)))
         let lines =
             launched.filter { known[$0.name] != $0.address }.map { "+ \($0.name) \($0.address)" }
-            + cluster.absentTwins(beside: Set(launched.map(\.name))).compactMap { name in
-                known[name].map { "- \(name) \($0)" }
-            }
+            + known.filter { absent.contains($0.key) }.map { "- \($0) \($1)" }
         return lines.isEmpty ? [] : [ResourceChange(.modify, Self.addressesKind, details: lines.sorted())]
     }
 
