@@ -40,6 +40,11 @@ actor AWSAccount {
     /// The name of a resource; its ID if it is not the cluster's.
     func name(of id: String) -> String { objectNames[id]?.name ?? id }
 
+    /// A link to the resource with an ID, whoever owns it.
+    func link<Target>(to id: String) -> Link<Target> { objectNames[id].map { .own(name: $0.name) } ?? .shared(id: id) }
+
+    func links<Target>(to ids: [String]) -> Links<Target> { Links(ids.map { link(to: $0) }) }
+
     func id(of kind: String, _ name: String) throws -> JSONValue {
         guard let id = objectNames.first(where: { $1 == (kind, name) })?.key else {
             throw Failure(.permanent, code: "aws-object-gone", "\(kind) \(name) has disappeared", hint: "try again")

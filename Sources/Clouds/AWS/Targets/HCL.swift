@@ -16,8 +16,13 @@ enum HCL: ExpressibleByStringInterpolation, ExpressibleByIntegerLiteral, Express
     static func number(_ number: Int) -> Self { Self(integerLiteral: number) }
     static func block(_ body: [String: HCL]) -> Self { .blocks([body]) }
 
+    static func list(_ values: [HCL]) -> Self {
+        let texts = values.compactMap { if case .expression(let text) = $0 { text } else { nil } }
+        return .expression("[\(texts.joined(separator: ", "))]")
+    }
+
     /// A list with one element.
-    var listed: Self { if case .expression(let text) = self { .expression("[\(text)]") } else { self } }
+    var listed: Self { .list([self]) }
 
     /// The lines of a block, as `terraform fmt` leaves them.
     static func lines(_ header: String, _ body: [String: HCL]) -> [String] {
