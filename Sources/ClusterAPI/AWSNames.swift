@@ -11,6 +11,8 @@ package struct AWSNames: Sendable {
     package static let groupTag = "kops.k8s.io/instancegroup"
     /// The tag that marks the control plane's resources.
     package static let controlPlaneTag = "k8s.io/role/master"
+    /// The tag that marks bastions.
+    package static let bastionTag = "k8s.io/role/bastion"
 
     package let cluster: String
 
@@ -34,6 +36,16 @@ package struct AWSNames: Sendable {
             Int(parts[2].dropLast()) != nil, zone.last?.isLetter == true
         else { return nil }
         return String(zone.dropLast())
+    }
+
+    /// Whether a text is an ID of EC2 with a prefix, such as `vpc`.
+    package static func isID(_ text: String, of kind: String) -> Bool {
+        text.hasPrefix("\(kind)-") && DNSName.isLabel(text)
+    }
+
+    /// Whether a hosted zone is given by its ID, and not by its name.
+    package static func isHostedZoneID(_ text: String) -> Bool {
+        !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isUppercase || $0.isNumber) }
     }
 
     /// Whether a machine is named after an EC2 instance, such as `i-0123456789abcdef0`.

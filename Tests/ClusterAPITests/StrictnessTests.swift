@@ -120,8 +120,8 @@ struct StrictnessTests {
     static let groupCases = [
         Case(
             path: ["spec", "role"],
-            value: "Bastion",
-            problem: "spec.role: the role Bastion is not supported; use ControlPlane or Node"
+            value: "APIServer",
+            problem: "spec.role: the role APIServer is not supported; use ControlPlane or Node"
         ),
         Case(
             path: ["spec", "role"],

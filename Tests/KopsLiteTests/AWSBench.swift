@@ -41,7 +41,7 @@ final class AWSWire: HTTPClient {
     /// The calls since this was last asked.
     func takeCalls() -> [String] { state.withLock { exchange(&$0.calls, with: []) } }
 
-    static func isWrite(_ action: String) -> Bool { !action.hasPrefix("Describe") && !action.hasPrefix("Get") }
+    static func isWrite(_ action: String) -> Bool { !["Describe", "Get", "List"].contains(where: action.hasPrefix) }
 
     func send(_ request: HTTPRequest) async throws -> HTTPResponse {
         guard request.url.hasPrefix("http://127.0.0.1") else {
@@ -51,7 +51,7 @@ final class AWSWire: HTTPClient {
         let field = String(decoding: request.body, as: UTF8.self).split(separator: "&").first {
             $0.hasPrefix("Action=")
         }
-        let action = String(target ?? field?.dropFirst("Action=".count) ?? "")
+        let action = String(target ?? field?.dropFirst("Action=".count) ?? Self.actionOfRoute53(request)[...])
         let faults = state.withLock { state in
             state.calls.append(action)
             return state.faults
@@ -63,14 +63,20 @@ final class AWSWire: HTTPClient {
         if Self.isWrite(action) {
             return faults.losesResponses && strikes("loss") ? HTTPResponse(status: 500) : response
         }
+        let listing = request.body + Array(request.url.utf8)
         return state.withLock { state in
-            if let last = state.listings[request.body], last.repeats < faults.lag {
-                state.listings[request.body]?.repeats += 1
+            if let last = state.listings[listing], last.repeats < faults.lag {
+                state.listings[listing]?.repeats += 1
                 return last.response
             }
-            state.listings[request.body] = (response, 0)
+            state.listings[listing] = (response, 0)
             return response
         }
+    }
+
+    private static func actionOfRoute53(_ request: HTTPRequest) -> String {
+        if request.url.contains("/rrset") { return "\(request.method == "GET" ? "List" : "Change")ResourceRecordSets" }
+        return request.url.contains("byname") ? "ListHostedZonesByName" : request.method == "GET" ? "GetHostedZone" : ""
     }
 
     private static func refusal(_ status: Int, _ code: String) -> HTTPResponse {
@@ -86,7 +92,7 @@ struct AWSBench: World {
 
     let endpoint: String
     let wire = AWSWire()
-    let store = MemoryStore(url: "s3://state/team")
+    var store = MemoryStore(url: "s3://state/team")
     let clock: any Clock<Duration> = TestClock()
     let shell: any RemoteShell = TestShell()
     let author = "test@host"

@@ -21,22 +21,14 @@ struct AWSTests {
 
     @Test("a cluster is created, changed and deleted with exact plans and few calls") func life() async throws {
         try await AWSBench.run { bench in
-            @Sendable func counted(_ line: String, atMost limit: Int) async throws -> String {
-                _ = bench.wire.takeCalls()
-                let output = try await bench.succeed(line)
-                let calls = bench.wire.takeCalls()
-                print("AWS: \(line): \(calls.count) calls, \(calls.count(where: AWSWire.isWrite)) of them writes")
-                #expect(calls.count <= limit, "\(calls)")
-                return output
-            }
             try await bench.succeed(Self.create)
             try await bench.succeed("set cluster spec.cloudLabels.team=a")
             try await refusals(bench)
             try await templates(bench)
             var plans = try await bench.succeed("update cluster")
-            _ = try await counted("update cluster --yes", atMost: 90)
+            try await bench.counted("update cluster --yes", atMost: 90)
             #expect(try await bench.left().count == Self.resourceCount)
-            #expect(try await counted("update cluster", atMost: 25) == Self.unchanged)
+            #expect(try await bench.counted("update cluster", atMost: 25) == Self.unchanged)
             for (object, old, new) in Self.changes {
                 try #require(await bench.edit(object, old, new).code == 0)
                 plans += "\n# \(new)\n" + (try await bench.succeed("update cluster"))
@@ -57,7 +49,7 @@ struct AWSTests {
             #expect(await bench.run("update cluster --yes").notes.contains("spec.networkCIDR"))
             let elsewhere = await bench.run("delete cluster --external --region eu-west-1 --yes")
             #expect(elsewhere.notes.contains("is not in eu-west-1"), "\(elsewhere.text)")
-            _ = try await counted("delete cluster --yes", atMost: 70)
+            try await bench.counted("delete cluster --yes", atMost: 50)
             #expect(try await bench.left() == [])
         }
     }
@@ -180,8 +172,8 @@ struct AWSTests {
         let bench = AWSBench(endpoint: "http://127.0.0.1:1")
         var text = ""
         for options in [
-            "--cloud aws", "--zones us-east-1c,us-west-2a", "--zones us-east-1c --control-plane-count 3",
-            "--zones us-east-1c --network-cidr 10.0.0.0/8", "--zones us-east-1c --admin-access ::/0",
+            "--cloud aws", "--zones us-east-1c,us-west-2a",
+            "--zones us-east-1c --network-cidr 10.0.0.0/8", "--zones us-east-1c --admin-access 2001:db8::/32",
             "--zones us-east-1c --image debian", "--cloud aws --zones cn-north-1a", "--node-size t3.large",
         ] {
             text += "$ kopslite create cluster \(options)\n" + (await bench.run("create cluster \(options)").text)
@@ -190,8 +182,7 @@ struct AWSTests {
         for (object, old, new) in [
             ("ig nodes", "role: Node", "role: Node\n  maxPrice: \"0.1\""),
             ("ig nodes", "role: Node", "role: Node\n  cloudLabels: {Name: a}"),
-            ("cluster", "cloudProvider: aws", "cloudProvider: aws\n  networkID: vpc-1"),
-            ("cluster", "    dns: {}", "    loadBalancer: {type: Public}"),
+            ("cluster", "    dns: {}", "    loadBalancer: {class: Classic}"),
             ("cluster", "nodes: public", "nodes: private"),
         ] {
             text += "# \(new)\n" + (try await bench.edit(object, old, new).text)

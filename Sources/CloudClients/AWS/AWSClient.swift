@@ -52,9 +52,9 @@ package struct AWSClient: Sendable {
         while true {
             let page = try await call(service, action, parameters)
             members += page.list(name)
-            let token = page[service == .ec2 ? "nextToken" : "NextToken"]
+            let token = page[service.paging.result]
             if token.isEmpty { return members }
-            parameters["NextToken"] = .string(token)
+            parameters[service.paging.parameter] = .string(token)
         }
     }
 
@@ -70,6 +70,32 @@ package struct AWSClient: Sendable {
         return (try? JSONValue(parsing: response.body)) ?? [:]
     }
 
+    /// Makes a call to Route 53, which takes a query, or a document in XML; the path comes after the API's version.
+    @discardableResult
+    package func route53(
+        _ action: String,
+        _ path: String,
+        query: [String: String] = [:],
+        document: JSONValue? = nil
+    ) async throws -> AWSAnswer {
+        let (service, namespace) = (
+            AWSService.route53, "https://route53.amazonaws.com/doc/\(AWSService.route53.version)/"
+        )
+        let xml = document.map { #"<\#(action)Request xmlns="\#(namespace)">\#($0.xml)</\#(action)Request>"# }
+        let body = Array((xml ?? "").utf8)
+        let route = AWSSession.Route(
+            method: xml == nil ? "GET" : "POST",
+            path: "/\(service.version)/\(path)",
+            query: query
+        )
+        let response = try await send(service, action, body, by: route) {
+            try await signed([("content-type", "application/xml")], body, for: service, by: route)
+        }
+        let answer = AWSAnswer(parsing: response.body)
+        guard answer.exists else { throw AWSError(response, to: action, of: service).failure }
+        return answer
+    }
+
     /// The result of some calls; `nil` if they are about something that does not exist.
     @discardableResult
     package func unlessAbsent<Value>(_ calls: (Self) async throws -> Value) async throws -> Value? {
@@ -78,11 +104,17 @@ package struct AWSClient: Sendable {
         }
     }
 
-    func signed(_ headers: Headers, _ body: [UInt8], for service: AWSService) async throws -> Headers {
+    func signed(
+        _ headers: Headers,
+        _ body: [UInt8],
+        for service: AWSService,
+        by route: AWSSession.Route = .root
+    ) async throws -> Headers {
         try await session.signed(
             headers,
             body: body,
             to: service.endpoint(in: region, environment: context.environment),
+            by: route,
             service: service.name,
             region: service.signingRegion(for: region)
         )
@@ -92,15 +124,16 @@ package struct AWSClient: Sendable {
         _ service: AWSService,
         _ action: String,
         _ body: [UInt8],
+        by route: AWSSession.Route = .root,
         headers: () async throws -> Headers
     ) async throws -> HTTPResponse {
         var request = HTTPRequest(
-            method: "POST",
-            url: service.endpoint(in: region, environment: context.environment) + "/",
+            method: route.method,
+            url: service.endpoint(in: region, environment: context.environment) + route.target,
             body: body,
             timeouts: Timeouts(total: .seconds(20))
         )
-        let isRepeatable = ["Describe", "Get", "Modify", "Put", "Update"].contains(where: action.hasPrefix)
+        let isRepeatable = ["Describe", "Get", "List", "Modify", "Put", "Update"].contains(where: action.hasPrefix)
         var (attempt, random) = (0, SystemRandomNumberGenerator())
         while true {
             attempt += 1
@@ -143,5 +176,20 @@ package struct AWSClient: Sendable {
         }
         let call: Headers = [("Action", action), ("Version", service.version)]
         return AWSSession.form(call + flattened(parameters, at: []))
+    }
+}
+
+extension JSONValue {
+    /// The content of an element: members become elements, and the members of a list follow each other in order.
+    fileprivate var xml: String {
+        switch self {
+        case .object(let members): members.sorted { $0.key < $1.key }.map { "<\($0)>\($1.xml)</\($0)>" }.joined()
+        case .array(let members): members.map(\.xml).joined()
+        case .string(let text): text.map { $0 == "&" ? "&amp;" : $0 == "<" ? "&lt;" : String($0) }.joined()
+        case .int(let number): "\(number)"
+        case .double(let number): "\(number)"
+        case .bool(let flag): "\(flag)"
+        case .null: ""
+        }
     }
 }

@@ -19,7 +19,10 @@ struct AWSError: Error {
         } else {
             let answer = AWSAnswer(parsing: response.body)
             let error = answer.list("Errors").first ?? answer.part("Error")
-            (code, message) = (error["Code"], error["Message"])
+            (code, message) =
+                answer.list("Messages").first.map { ("InvalidChangeBatch", $0.text) } ?? (
+                    error["Code"], error["Message"]
+                )
         }
     }
 
@@ -30,7 +33,7 @@ struct AWSError: Error {
     /// Whether the call has had no effect, and will succeed later: it came too fast, or before AWS had spread the news
     /// of something that it needs.
     var isPremature: Bool {
-        ["Throttling", "ThrottlingException", "RequestLimitExceeded"].contains(code)
+        ["Throttling", "ThrottlingException", "RequestLimitExceeded", "PriorRequestNotComplete"].contains(code)
             || message.contains("Invalid IAM Instance Profile")
             || isAbsence
                 && ["Create", "Attach", "Associate", "Authorize", "Modify", "Put", "Add"].contains(
@@ -43,7 +46,7 @@ struct AWSError: Error {
 
     /// Auto Scaling has no code for this.
     var isAbsence: Bool {
-        code.contains("NotFound") || ["NoSuchEntity", "Gateway.NotAttached"].contains(code)
+        code.contains("NotFound") || ["NoSuchEntity", "NoSuchHostedZone", "Gateway.NotAttached"].contains(code)
             || message.hasPrefix("AutoScalingGroup name not found")
     }
 
@@ -54,7 +57,8 @@ struct AWSError: Error {
         if isPremature || isUncertain { return Failure(.transient, code: "aws-unavailable", text, hint: "try again") }
         if isAbsence { return Failure(.permanent, code: Failure.awsAbsence, text) }
         switch code {
-        case "DependencyViolation", "VolumeInUse", "ResourceInUse", "ScalingActivityInProgress", "IncorrectState":
+        case "DependencyViolation", "VolumeInUse", "ResourceInUse", "ScalingActivityInProgress", "IncorrectState",
+            "InvalidIPAddress.InUse":
             return Failure(.waiting, code: "aws-in-use", text, hint: "delete what still uses it, and try again")
         case "UnauthorizedOperation", "AccessDenied", "AccessDeniedException":
             let statement = #"{"Effect": "Allow", "Action": "\#(service.name):\#(action)", "Resource": "*"}"#

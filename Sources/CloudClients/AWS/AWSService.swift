@@ -13,15 +13,27 @@ package struct AWSService: Sendable, Equatable {
     package static let ec2 = Self(name: "ec2", version: "2016-11-15", identifier: "EC2")
     package static let autoscaling = Self(name: "autoscaling", version: "2011-01-01", identifier: "AUTO_SCALING")
     package static let iam = Self(name: "iam", version: "2010-05-08", identifier: "IAM")
+    package static let balancing = Self(
+        name: "elasticloadbalancing",
+        version: "2015-12-01",
+        identifier: "ELASTIC_LOAD_BALANCING_V2"
+    )
+    static let route53 = Self(name: "route53", version: "2013-04-01", identifier: "ROUTE_53")
     static let sts = Self(name: "sts", version: "2011-06-15", identifier: "STS")
     static let secrets = Self(name: "secretsmanager", version: "2017-10-17", identifier: "SECRETS_MANAGER")
 
     func endpoint(in region: String, environment: [String: String]) -> String {
         let chosen = ["AWS_ENDPOINT_URL_\(identifier)", "AWS_ENDPOINT_URL"].compactMap { environment[$0] }
         if let url = chosen.first(where: { !$0.isEmpty }) { return url.hasSuffix("/") ? String(url.dropLast()) : url }
-        return self == .iam ? "https://iam.amazonaws.com" : "https://\(name).\(region).amazonaws.com"
+        return isGlobal ? "https://\(name).amazonaws.com" : "https://\(name).\(region).amazonaws.com"
     }
 
-    /// IAM is global.
-    func signingRegion(for region: String) -> String { self == .iam ? "us-east-1" : region }
+    func signingRegion(for region: String) -> String { isGlobal ? "us-east-1" : region }
+
+    /// The member of a result that says where the next page starts, and the parameter that takes it.
+    var paging: (result: String, parameter: String) {
+        self == .balancing ? ("NextMarker", "Marker") : (self == .ec2 ? "nextToken" : "NextToken", "NextToken")
+    }
+
+    private var isGlobal: Bool { self == .iam || self == .route53 }
 }

@@ -16,9 +16,9 @@ package struct EC2Instance: Sendable, Equatable {
     /// Whether EC2 drops packets from and to other addresses, such as those of pods.
     package let checksAddresses: Bool
 
-    /// Returns `nil` for an instance of no group.
+    /// Returns `nil` for a bastion, and for an instance of no group.
     init?(_ answer: AWSAnswer, account: String) {
-        guard let group = answer.tags[AWSNames.groupTag] else { return nil }
+        guard let group = answer.tags[AWSNames.groupTag], answer.tags[AWSNames.bastionTag] == nil else { return nil }
         id = answer["instanceId"]
         self.account = account
         self.group = group

@@ -22,17 +22,24 @@ actor AWSAccount {
         _ kind: String,
         _ set: String,
         _ action: String,
-        id: String
+        id: String,
+        where isThere: @Sendable (AWSAnswer) -> Bool = { _ in true }
     ) async throws -> [(name: String, id: String, found: AWSAnswer)] {
         var all: [(name: String, id: String, found: AWSAnswer)] = []
         for found in try await client.tagged(names.cluster, set, action).sorted(by: { $0[id] < $1[id] }) {
+            // kops has given its tags to what it only borrows.
+            guard isThere(found), found.tags["kubernetes.io/cluster/\(names.cluster)"] != "shared" else { continue }
             var name = found.tags["Name"] ?? found[id]
             if all.contains(where: { $0.name == name }) { name += "\(Self.duplicateMark)\(found[id])" }
-            objectNames = objectNames.filter { $1 != (kind, name) }
-            objectNames[found[id]] = (kind, name)
+            remember(found[id], as: kind, name)
             all.append((name, found[id], found))
         }
         return all
+    }
+
+    func remember(_ id: String, as kind: String, _ name: String) {
+        objectNames = objectNames.filter { $1 != (kind, name) }
+        objectNames[id] = (kind, name)
     }
 
     static let duplicateMark: Character = "#"

@@ -9,6 +9,8 @@ package struct AWSCloud: Cloud {
     package let name = "aws"
     /// Who creates the resources.
     package var target = AWSTarget.direct
+    /// The URL of the state store whose clusters these are; `nil` for any.
+    package var store: String?
     let offers = AWSOffers()
     private let client: @Sendable (String) async throws -> AWSClient
 
@@ -36,7 +38,7 @@ package struct AWSCloud: Cloud {
     /// Machines go first, since they hold on to most other things.
     package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
         let found = try await look(at: clusterName)
-        try found.refuseOtherTool()
+        try found.ownership.check(store: store, target: nil)
         for isMachines in [true, false] {
             let objects = found.objects.filter { ($0 is AutoscalingGroup) == isMachines }
             let target = try AWSSnapshot.Target(declared: [], found: objects)
@@ -47,6 +49,13 @@ package struct AWSCloud: Cloud {
     /// The machines, with a single call.
     package func machines(of clusterName: String) async throws -> [CloudInventory.Machine] {
         try await client(clusterName).instances(of: clusterName).map { CloudInventory.Machine($0) }
+    }
+
+    /// The DNS name of the API servers' load balancer; `nil` before it exists.
+    package func apiBalancer(of clusterName: String) async throws -> String? {
+        let account = AWSAccount(client: try await client(clusterName), cluster: clusterName)
+        return try await LoadBalancer.all(in: account).first { $0.name == Entrance.api.balancer(of: clusterName) }?
+            .address.name
     }
 
     private func look(at cluster: String) async throws -> AWSSnapshot {

@@ -56,7 +56,7 @@ extension AWSModel {
                 minSize: group.spec.minSize ?? 0,
                 maxSize: group.spec.maxSize ?? 0,
                 template: name,
-                subnet: subnetName,
+                subnet: "",
                 tags: tags
             ),
         ]

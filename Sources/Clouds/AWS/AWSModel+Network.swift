@@ -3,70 +3,90 @@ import ClusterAPI
 import Core
 
 extension AWSModel {
-    var network: [any AWSResource] {
-        let (name, subnet) = (cluster.name, spec.subnets[0])
-        return [
-            VPC(name: name, cidr: "\(cluster.networkCIDR)", tags: tags(name).adding([VPC.targetTag: target.name])),
-            Subnet(
-                name: subnetName,
-                vpc: name,
-                zone: subnet.zone,
-                cidr: "\(subnet.cidr ?? cluster.networkCIDR)",
-                tags: tags(subnetName).adding(["SubnetType": "Public"])
-            ),
-            InternetGateway(name: name, vpc: name, tags: tags(name)),
-            RouteTable(
-                name: name,
-                vpc: name,
-                gateway: name,
-                subnet: subnetName,
-                tags: tags(name).adding(["kubernetes.io/kops/role": "public"])
-            ),
-        ]
-    }
-
-    var firewall: [any AWSResource] {
-        [InstanceRole.controlPlane, .node].flatMap { role -> [any AWSResource] in
-            let name = names.role(role)
-            return [
-                SecurityGroup(name: name, vpc: cluster.name, tags: tags(name)),
-                Ingress(name: name, rules: rules(for: role)),
-            ]
-        }
-    }
-
-    /// Workers and pods reach everything but etcd; pods keep their own addresses, which belong to no security group.
-    private func rules(for role: InstanceRole) -> Set<Ingress.Rule> {
-        func tcp(_ from: Int, _ to: Int, _ source: Ingress.Rule.Source) -> Ingress.Rule {
-            Ingress.Rule(transport: "tcp", from: from, to: to, source: source)
-        }
-        let workloads: [Ingress.Rule.Source] = [.group(names.role(.node)), .network(cluster.network.podCIDR)]
-        var rules = spec.sshAccess.map { tcp(22, 22, .network($0)) }
-        rules.append(Ingress.Rule(transport: "-1", source: .group(names.role(.controlPlane))))
-        guard role == .controlPlane else {
-            return Set(rules + workloads.map { Ingress.Rule(transport: "-1", source: $0) })
-        }
-        rules += spec.kubernetesApiAccess.map { tcp(cluster.network.apiPort, cluster.network.apiPort, .network($0)) }
-        for source in workloads {
-            rules += [tcp(1, 2378, source), tcp(2384, 65535, source)]
-            rules.append(Ingress.Rule(transport: "udp", from: 1, to: 65535, source: source))
-        }
-        return Set(rules)
-    }
-
     /// Where a group's machines are in the network.
     struct Placement {
         let subnets: Links<Subnet>
         /// Whether the subnets are reachable from the internet.
         let isPublic: Bool
         let securityGroups: Links<SecurityGroup>
+        let targetGroups: Links<TargetGroup>
+    }
+
+    var vpc: Link<VPC> { spec.networkID.map { .shared(id: $0) } ?? .own(name: cluster.name) }
+
+    /// The name of the internet gateway, if it is the cluster's own.
+    var ownGateway: String? { spec.networkID == nil ? cluster.name : nil }
+
+    var network: [any AWSResource] {
+        var all: [any AWSResource] = []
+        if let name = ownGateway {
+            all.append(VPC(name: name, cidr: "\(cluster.networkCIDR)", tags: tags(name).adding(claim)))
+            all.append(InternetGateway(name: name, vpc: name, tags: tags(name)))
+        }
+        let zones = Set(spec.subnets.map(\.zone)).sorted()
+        return all + spec.subnets.compactMap(subnet) + publicRoutes + zones.flatMap(privateRoutes)
+    }
+
+    func link(to subnet: SubnetSpec) -> Link<Subnet> {
+        subnet.id.map { .shared(id: $0) } ?? .own(name: name(of: subnet))
     }
 
     func placement(of group: InstanceGroup) -> Placement {
-        Placement(
-            subnets: [.own(name: subnetName)],
-            isPublic: true,
-            securityGroups: [.own(name: names.role(group.spec.role.role))]
+        let subnets = spec.subnets(of: group)
+        let entrances = entrances.filter { $0.groups.contains(group) }
+        return Placement(
+            subnets: Links(subnets.map(link)),
+            isPublic: subnets.allSatisfy { $0.type != .private },
+            securityGroups: [
+                .own(name: group.spec.role.isBastion ? bastionFirewall : names.role(group.spec.role.role))
+            ],
+            targetGroups: Links(entrances.map { .own(name: $0.entrance.targetGroup(of: cluster.name)) })
         )
+    }
+
+    private func name(of subnet: SubnetSpec) -> String { "\(subnet.name).\(cluster.name)" }
+
+    private func subnet(_ subnet: SubnetSpec) -> (any AWSResource)? {
+        guard subnet.id == nil, let cidr = subnet.cidr else { return nil }
+        // By these, controllers choose the subnets for the load balancers of Services.
+        let role = "kubernetes.io/role/\(subnet.type == .private ? "internal-elb" : "elb")"
+        let tags = tags(name(of: subnet)).adding([Subnet.typeTag: subnet.type.rawValue, role: "1"])
+        return Subnet(name: name(of: subnet), vpc: vpc, zone: subnet.zone, cidr: "\(cidr)", tags: tags)
+    }
+
+    private var publicRoutes: [any AWSResource] {
+        guard !spec.publiclyRoutedSubnets.isEmpty else { return [] }
+        let gateway: Link<InternetGateway> = surroundings.gateway.map { .shared(id: $0) } ?? .own(name: cluster.name)
+        return [routes(cluster.name, role: "public", of: spec.publiclyRoutedSubnets, to: .internet(gateway))]
+    }
+
+    /// Each zone has its own way out, so that the loss of one does not cut off the others.
+    private func privateRoutes(in zone: String) -> [any AWSResource] {
+        let subnets = spec.subnets.filter { $0.zone == zone && $0.type == .private && $0.id == nil }
+        guard let first = subnets.first, first.egress != SubnetSpec.externalEgress else { return [] }
+        func table(to exit: RouteTable.Exit) -> any AWSResource {
+            routes("private-\(zone).\(cluster.name)", role: "private-\(zone)", of: subnets, to: exit)
+        }
+        guard first.needsNATGateway, let place = spec.subnet(in: zone, facing: .public) else {
+            let id = first.egress ?? ""
+            return [table(to: id.hasPrefix("nat-") ? .nat(.shared(id: id)) : .transit(id: id))]
+        }
+        let name = "\(zone).\(cluster.name)"
+        let address: Link<ElasticIP> = first.egress.map { .shared(id: $0) } ?? .own(name: name)
+        let gateway = NATGateway(
+            name: name,
+            subnet: link(to: place),
+            address: address,
+            gateway: ownGateway,
+            tags: tags(name)
+        )
+        let own: [any AWSResource] = first.egress == nil ? [ElasticIP(name: name, tags: tags(name))] : []
+        return own + [gateway, table(to: .nat(.own(name: name)))]
+    }
+
+    private func routes(_ table: String, role: String, of subnets: [SubnetSpec], to exit: RouteTable.Exit) -> RouteTable
+    {
+        let tags = tags(table).adding([RouteTable.roleTag: role])
+        return RouteTable(name: table, vpc: vpc, exit: exit, subnets: Set(subnets.map(name)), tags: tags)
     }
 }

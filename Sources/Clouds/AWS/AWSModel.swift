@@ -11,15 +11,20 @@ struct AWSModel {
     let images: [String: AWSOffers.Image]
     let region: String
     let target: AWSTarget
+    /// The URL of the state store.
+    let store: String?
+    let surroundings: Surroundings
 
     var cluster: ResolvedCluster { declaration.cluster }
     var spec: ClusterSpec { cluster.cluster.spec }
     var names: AWSNames { AWSNames(cluster.name) }
-    var subnetName: String { "\(spec.subnets[0].name).\(cluster.name)" }
+    /// The tags of the resource that tells its ``Ownership``.
+    var claim: [String: String] { Ownership.tags(target: target, store: store) }
 
     /// Everything but the ``secret``, which must stay out of templates.
     func resources() throws -> [any AWSResource] {
-        try network + firewall + roles + volumes + cluster.groups.flatMap(machines)
+        let groups = try (cluster.groups + cluster.bastions).flatMap(machines)
+        return try [network, firewall, balancing(), roles, volumes, groups].flatMap(\.self)
     }
 
     var secret: KeySecret {

@@ -7,6 +7,8 @@ import Core
 protocol AWSObject: CloudObject where Reader == AWSAccount, Writer == AWSAccount {
     /// The cluster's objects of this kind; those that they refer to have been listed before.
     static func all(in account: AWSAccount) async throws -> [Self]
+    /// Whether AWS takes its time after it has accepted a deletion, during which the object still holds on to others.
+    static var lingers: Bool { get }
     /// This one object as it is now.
     func current(in account: AWSAccount) async throws -> Self?
     /// Creates the object, or sets the changed attributes.
@@ -16,6 +18,8 @@ protocol AWSObject: CloudObject where Reader == AWSAccount, Writer == AWSAccount
 }
 
 extension AWSObject {
+    static var lingers: Bool { false }
+
     var erased: any CloudObject<AWSAccount, AWSAccount> { self }
 
     func current(in account: AWSAccount) async throws -> Self? {
@@ -24,11 +28,11 @@ extension AWSObject {
 
     /// Gives a write some time to show, even if its response was lost, so that no object is created twice.
     func find(in account: AWSAccount) async throws -> Self? {
-        var found = try await current(in: account)
         if await account.deleted.contains(reference) {
-            guard found != nil else { return nil }
+            guard Self.lingers, try await current(in: account) != nil else { return nil }
             throw Failure(.waiting, code: "aws-deleting", "\(reference) is still being deleted", hint: "try again")
         }
+        var found = try await current(in: account)
         let backoff = Backoff(first: .milliseconds(250), longest: .seconds(8))
         for attempt in 1...7 where !attributes.allSatisfy({ found?.attributes[$0] == $1 }) {
             try await account.client.clock.sleep(for: backoff.wait(after: attempt))

@@ -21,17 +21,25 @@ struct AWSSnapshot: CloudSnapshot {
         async let secrets = KeySecret.all(in: account)
         async let volumes = EBSVolume.all(in: account)
         // Each step needs the names of what the one before has found.
+        async let addresses = ElasticIP.all(in: account)
         let networks = try await VPC.all(in: account)
         async let subnets = Subnet.all(in: account)
         async let gateways = InternetGateway.all(in: account)
+        async let targets = TargetGroup.all(in: account)
         let groups = try await SecurityGroup.all(in: account)
         var objects: [Target.Object] = networks
         objects += groups as [Target.Object]
         objects += try await subnets as [Target.Object]
         objects += try await gateways as [Target.Object]
-        async let tables = RouteTable.all(in: account)
+        objects += try await addresses as [Target.Object]
+        objects += try await targets as [Target.Object]
         async let templates = LaunchTemplate.all(in: account)
-        objects += try await AutoscalingGroup.all(in: account) as [Target.Object]
+        async let scaling = AutoscalingGroup.all(in: account)
+        async let balancing = Self.balancing(in: account)
+        objects += try await NATGateway.all(in: account) as [Target.Object]
+        async let tables = RouteTable.all(in: account)
+        objects += try await scaling as [Target.Object]
+        objects += try await balancing
         objects += await Ingress.all(of: groups, in: account) as [Target.Object]
         objects += try await tables as [Target.Object]
         objects += try await templates as [Target.Object]
@@ -47,6 +55,19 @@ struct AWSSnapshot: CloudSnapshot {
         )
     }
 
+    private static func balancing(in account: AWSAccount) async throws -> [Target.Object] {
+        let balancers = try await LoadBalancer.all(in: account)
+        async let records = DNSRecord.all(of: balancers, in: account)
+        var objects: [Target.Object] = balancers
+        objects += try await Listener.all(of: balancers.map(\.name), in: account) as [Target.Object]
+        objects += try await records as [Target.Object]
+        return objects
+    }
+
+    var ownership: Ownership {
+        Ownership(of: account.names.cluster, among: objects, firewall: account.names.role(.controlPlane))
+    }
+
     func plan(_ desired: DesiredCloud) async throws -> [ResourceChange] {
         let (target, files) = try await work(for: desired)
         return try (target.changes + (files?.changes() ?? [])).sorted()
@@ -57,67 +78,57 @@ struct AWSSnapshot: CloudSnapshot {
         guard let declaration = desired.aws else {
             throw Failure(.permanent, code: "cloud-mismatch", "\(desired.clusterName) is not declared for AWS")
         }
-        try refuseOtherOwner()
+        try ownership.check(store: cloud.store, target: cloud.target)
         let images = try await cloud.offers.images(of: declaration.cluster, account.client)
         let model = AWSModel(
             declaration: declaration,
             images: images,
             region: account.client.region,
-            target: cloud.target
+            target: cloud.target,
+            store: cloud.store,
+            surroundings: try await Surroundings(of: declaration.cluster, account.client)
         )
         let resources = try model.resources()
+        try await refuseTakenNames(of: resources.compactMap { $0 as? DNSRecord })
         let declared = resources.map { $0.erased } + [model.secret.erased]
         // Also for a template, since this refuses what must not be changed.
-        let direct = try Target(declared: declared, found: try managed(besides: Set(declared.map { $0.reference })))
+        let direct = try Target(declared: declared, found: try managed(besides: declared))
         guard let files = try cloud.target.files(for: resources, of: account) else { return (direct, nil) }
         return (try Target(declared: [model.secret], found: objects.filter { $0 is KeySecret }), files)
     }
 
-    /// What an update may change or delete: never a volume that has left the spec, or the network.
-    private func managed(besides declared: Set<ObjectReference>) throws -> [Target.Object] {
-        let surplus = objects.map { $0.reference }.filter { !declared.contains($0) }
-        let stranger = surplus.first {
-            [VPC.kind, Subnet.kind].contains($0.kind) || $0.name.contains(AWSAccount.duplicateMark)
-        }
-        if let stranger {
+    /// What an update may change or delete: never the VPC, or a volume that has left the spec.
+    private func managed(besides declared: [Target.Object]) throws -> [Target.Object] {
+        let references = Set(declared.map { $0.reference })
+        let surplus = objects.filter { !references.contains($0.reference) }
+        if let stranger = surplus.first(where: { $0 is VPC || $0.name.contains(AWSAccount.duplicateMark) })?.reference {
             throw Failure(
                 .permanent,
                 code: "aws-unexpected-object",
                 "\(stranger) has the tag of \(account.names.cluster), but its spec has no such \(stranger.kind), or has another",
-                hint:
-                    "undo the change to spec.subnets or to the tag Name, or remove the tag \(AWSNames.clusterTag) from it"
+                hint: "undo the change to the spec or to the tag Name, or remove the tag \(AWSNames.clusterTag) from it"
             )
         }
-        return objects.filter { !($0 is EBSVolume) || declared.contains($0.reference) }
-    }
-
-    /// Throws if the resources are not kopslite's; kops gives a cluster in a shared VPC the same tags, but not that VPC.
-    func refuseOtherTool() throws {
-        let networks = objects.compactMap { $0 as? VPC }
-        let group = networks.isEmpty ? objects.first { $0 is AutoscalingGroup }?.reference.name : nil
-        guard let stranger = networks.first(where: { $0.tags.values[VPC.targetTag] == nil })?.id ?? group else {
-            return
+        let wanted = declared.compactMap { ($0 as? Subnet).flatMap { IPv4CIDR($0.cidr) } }
+        for case let subnet as Subnet in surplus {
+            guard let cidr = IPv4CIDR(subnet.cidr) else { continue }
+            if let machine = inventory.machines.first(where: { IPv4Address($0.address).map(cidr.contains) == true }) {
+                let hint = "put it back, move the groups to other subnets, and replace their machines first"
+                throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but \(machine.name) runs in it", hint)
+            }
+            guard wanted.contains(where: cidr.overlaps) else { continue }
+            let hint = "a subnet cannot be renamed; remove it in one update, and add the new one in the next"
+            throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but still has \(cidr)", hint)
         }
-        throw Failure(
-            .permanent,
-            code: "aws-other-target",
-            "\(stranger) has the tag of \(account.names.cluster), but another tool has created it",
-            hint: "manage that cluster with its own tool"
-        )
+        return objects.filter { !($0 is EBSVolume) || references.contains($0.reference) }
     }
 
-    private func refuseOtherOwner() throws {
-        guard let network = objects.lazy.compactMap({ $0 as? VPC }).first else { return }
-        let owner = network.tags.values[VPC.targetTag]
-        guard owner != cloud.target.name else { return }
-        throw Failure(
-            .permanent,
-            code: "aws-other-target",
-            "the resources of \(account.names.cluster) are managed by \(owner.map { "the target \($0)" } ?? "another tool")",
-            hint: owner.map {
-                "use --target \($0); to change that, set the tag \(VPC.targetTag) of \(network.id) to \(cloud.target.name)"
-            } ?? "choose another name for the cluster"
-        )
+    private func refuseTakenNames(of records: [DNSRecord]) async throws {
+        for record in records where !objects.contains(where: { $0.reference == record.reference }) {
+            guard try await record.namesake(in: account) != nil else { continue }
+            let hint = "delete that record, or choose another name"
+            throw Surroundings.refusal("dnsZone", "\(record.host) already leads to something else", hint)
+        }
     }
 }
 

@@ -80,3 +80,28 @@ extension SecurityGroup: Linkable {
     static let terraformType = "aws_security_group"
     static let cloudFormationType = "EC2::SecurityGroup"
 }
+
+extension InternetGateway: Linkable {
+    static let terraformType = "aws_internet_gateway"
+    static let cloudFormationType = "EC2::InternetGateway"
+}
+
+extension NATGateway: Linkable {
+    static let terraformType = "aws_nat_gateway"
+    static let cloudFormationType = "EC2::NatGateway"
+}
+
+extension ElasticIP: Linkable {
+    static let terraformType = "aws_eip"
+    static let cloudFormationType = "EC2::EIP"
+}
+
+extension LoadBalancer: Linkable {
+    static let terraformType = "aws_lb"
+    static let cloudFormationType = "ElasticLoadBalancingV2::LoadBalancer"
+}
+
+extension TargetGroup: Linkable {
+    static let terraformType = "aws_lb_target_group"
+    static let cloudFormationType = "ElasticLoadBalancingV2::TargetGroup"
+}

@@ -1,22 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import Core
 
-/// How clients find the API server.
-public struct APIAccess: Sendable, Equatable {
-    /// By its DNS name, the only supported way.
-    public var dns: EmptyObject? = EmptyObject()
-
-    /// Creates access by DNS name.
-    public init() {}
-}
-
-extension APIAccess: SpecObject {
-    mutating func walk(_ fields: inout FieldWalker) {
-        fields.field("dns", &dns)
-        fields.remedy = "the local cloud has no load balancers, use dns: {}"
-    }
-}
-
 /// An object without fields; only its presence matters.
 public struct EmptyObject: Sendable, Equatable {
     /// Creates the object.
@@ -109,62 +93,5 @@ extension NetworkingSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("kubenet", &kubenet)
         fields.remedy = "supported: kubenet"
-    }
-}
-
-/// What is reachable from outside the cluster.
-public struct TopologySpec: Sendable, Equatable {
-    /// How DNS names are published.
-    public var dns: DNSTopology?
-
-    /// Creates the topology without any field set.
-    public init() {}
-
-    /// How DNS names are published; the local cloud writes them to every machine's hosts file.
-    public struct DNSTopology: Sendable, Equatable {
-        /// Creates the setting.
-        public init() {}
-    }
-}
-
-extension TopologySpec: SpecObject {
-    mutating func walk(_ fields: inout FieldWalker) {
-        fields.field("dns", &dns)
-        fields.fixed("masters", "public", written: true)
-        fields.fixed("nodes", "public", written: true)
-        fields.remedy = "remove it, machines of the local cloud are directly reachable"
-    }
-}
-
-extension TopologySpec.DNSTopology: SpecObject {
-    mutating func walk(_ fields: inout FieldWalker) { fields.fixed("type", "Public", written: true) }
-}
-
-/// A subnet for machines.
-public struct SubnetSpec: Sendable, Equatable {
-    /// The name that instance groups refer to, usually the zone's name.
-    public var name: String = ""
-    /// The zone of the subnet.
-    public var zone: String = ""
-    /// Its part of the machines' network; `nil` for the whole network.
-    public var cidr: IPv4CIDR?
-
-    /// Creates a subnet without any field set.
-    public init() {}
-
-    /// Creates a subnet named after its zone.
-    public init(zone: String) {
-        self.name = zone
-        self.zone = zone
-    }
-}
-
-extension SubnetSpec: SpecObject {
-    mutating func walk(_ fields: inout FieldWalker) {
-        fields.field("cidr", &cidr)
-        fields.required("name", &name)
-        fields.fixed("type", "Public", written: true)
-        fields.required("zone", &zone)
-        fields.remedy = "remove it, the local cloud has no equivalent"
     }
 }

@@ -27,6 +27,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var containerRuntime: RuntimeName?
     /// Kubelet flags for the control plane only, which override `kubelet`; kops calls them `masterKubelet`.
     public var controlPlaneKubelet: [String: FlagValue] = [:]
+    /// The name or ID of the hosted zone of Route 53 that gets the names of the load balancers.
+    public var dnsZone: String?
     /// Whether Kubernetes Secrets are encrypted in etcd.
     public var encryptionConfig: Bool?
     /// The etcd clusters: `main`, and `events` if events are stored separately.
@@ -55,8 +57,12 @@ public struct ClusterSpec: Sendable, Equatable {
     public var masterPublicName: String?
     /// The machines' network.
     public var networkCIDR: IPv4CIDR?
+    /// The ID of an existing VPC, which is never changed.
+    public var networkID: String?
     /// The network between pods.
     public var networking: NetworkingSpec?
+    /// The networks from which the workers' node ports are reachable.
+    public var nodePortAccess: [String] = []
     /// The network that contains those of pods and Services.
     public var nonMasqueradeCIDR: IPv4CIDR?
     /// Operating system packages for every machine.
@@ -99,6 +105,7 @@ extension ClusterSpec: SpecObject {
         fields.field("configBase", &configBase)
         fields.field("containerRuntime", &containerRuntime)
         walkComponents(&fields)
+        fields.field("dnsZone", &dnsZone)
         fields.field("encryptionConfig", &encryptionConfig)
         fields.field("etcdClusters", &etcdClusters)
         fields.field("fileAssets", &fileAssets)
@@ -109,7 +116,9 @@ extension ClusterSpec: SpecObject {
         fields.field("masterInternalName", &masterInternalName)
         fields.field("masterPublicName", &masterPublicName)
         fields.field("networkCIDR", &networkCIDR)
+        fields.field("networkID", &networkID)
         fields.field("networking", &networking)
+        fields.field("nodePortAccess", &nodePortAccess)
         fields.field("nonMasqueradeCIDR", &nonMasqueradeCIDR)
         fields.field("packages", &packages)
         fields.field("podCIDR", &podCIDR)

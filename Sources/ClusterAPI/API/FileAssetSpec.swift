@@ -35,6 +35,11 @@ public struct FileAssetSpec: Sendable, Equatable {
         if !place.hasPrefix("/") || place.hasSuffix("/") || place.contains("/../") {
             problems.append(SpecProblem(path.key("path"), "\"\(place)\" is not the absolute path of a file"))
         }
+        if roles.contains(.bastion) {
+            problems.append(
+                SpecProblem(path.key("roles"), "a bastion is not a node", remedy: "use its additionalUserData")
+            )
+        }
         if bytes == nil { problems.append(SpecProblem(path.key("content"), "is not valid Base64")) }
         if permissions == nil {
             problems.append(

@@ -5,21 +5,31 @@ import Core
 public struct SpecRole: Sendable, Equatable, CustomStringConvertible {
     /// The role.
     public var role: InstanceRole
+    /// Whether the machines only pass on SSH; they are no nodes, whatever ``role`` says.
+    public private(set) var isBastion = false
+
+    /// The role of machines that only pass on SSH.
+    public static var bastion: Self {
+        var role = Self(.node)
+        role.isBastion = true
+        return role
+    }
 
     /// Creates the written form of a role.
     public init(_ role: InstanceRole) { self.role = role }
 
-    /// Parses `ControlPlane`, `Master` or `Node`; `nil` for anything else.
+    /// Parses `ControlPlane`, `Master`, `Node` or `Bastion`; `nil` for anything else.
     public init?(_ text: String) {
         switch text {
         case "ControlPlane", "Master": role = .controlPlane
         case "Node": role = .node
+        case "Bastion": self = .bastion
         default: return nil
         }
     }
 
-    /// `ControlPlane` or `Node`.
-    public var description: String { role == .controlPlane ? "ControlPlane" : "Node" }
+    /// `ControlPlane`, `Node` or `Bastion`.
+    public var description: String { isBastion ? "Bastion" : role == .controlPlane ? "ControlPlane" : "Node" }
 }
 
 extension SpecRole: SpecText {
@@ -28,7 +38,7 @@ extension SpecRole: SpecText {
     static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard let text = String.decoded(from: value, at: path, into: &problems) else { return nil }
         if let role = Self(text) { return role }
-        let isKnown = ["APIServer", "Bastion"].contains(text)
+        let isKnown = text == "APIServer"
         problems.append(
             SpecProblem(
                 path,

@@ -18,7 +18,7 @@ extension Cluster {
         result.spec.completeAccess(name: metadata.name)
         result.spec.completeNetwork()
         result.spec.completeEtcd(groups, volumeSize: isAWS ? 20 : Self.standardVolumeSize)
-        if isAWS { result.spec.completeAWSSubnet() }
+        if isAWS { result.spec.completeAWSNetwork(hasAccess: spec.api != nil) }
         return result
     }
 }
@@ -32,6 +32,7 @@ extension ClusterSpec {
         masterPublicName = masterPublicName ?? "api.\(name)"
         var reach = topology ?? TopologySpec()
         reach.dns = reach.dns ?? TopologySpec.DNSTopology()
+        reach.dns?.type = topology?.dns?.type ?? .public
         topology = reach
     }
 
@@ -91,15 +92,15 @@ extension ClusterSpec {
 extension InstanceGroup {
     /// The group with all defaults filled in; declared values are kept.
     ///
-    /// - Source: kops: one machine in a control-plane group, two in a group of nodes; all subnets.
+    /// - Source: kops: one machine in a control-plane group, two in a group of nodes; all subnets but those for utilities.
     public func completed(in cluster: Cluster) -> Self {
         var result = self
-        let standard = spec.role.role == .controlPlane ? 1 : 2
+        let standard = spec.role == SpecRole(.node) ? 2 : 1
         result.spec.minSize = spec.minSize ?? spec.maxSize.map { min($0, standard) } ?? standard
         result.spec.maxSize = spec.maxSize ?? max(result.spec.minSize ?? standard, standard)
         if spec.subnets.isEmpty {
             let subnets = cluster.spec.subnets.filter { spec.zones.isEmpty || spec.zones.contains($0.zone) }
-            result.spec.subnets = subnets.map(\.name)
+            result.spec.subnets = subnets.filter { $0.type != .utility }.map(\.name)
         }
         if cluster.isAWS { result.spec.completeForAWS() }
         return result

@@ -50,22 +50,14 @@ extension SpecProblem {
     )
 }
 
-extension ClusterSpec {
-    /// As in kops, the subnet is the second eighth of the network.
-    mutating func completeAWSSubnet() {
-        guard !subnets.isEmpty else { return }
-        subnets[0].cidr = subnets[0].cidr ?? networkCIDR?.subnet(addingBits: 3, number: 1)
-    }
-}
-
 extension InstanceGroupSpec {
     /// The newest Debian 12, from the account of Debian's cloud team.
     private static let standardAWSImage = "136693071363/debian-12-amd64-*"
 
     mutating func completeForAWS() {
         image = image ?? Self.standardAWSImage
-        machineType = machineType ?? "t3.medium"
-        rootVolumeSize = rootVolumeSize ?? (role.role == .controlPlane ? 64 : 128)
+        machineType = machineType ?? (role.isBastion ? "t3.micro" : "t3.medium")
+        rootVolumeSize = rootVolumeSize ?? (role.isBastion ? 32 : role.role == .controlPlane ? 64 : 128)
     }
 }
 
@@ -83,26 +75,12 @@ extension ClusterCheck {
         if let network = full.networkCIDR, !(16...25).contains(network.prefix) {
             refuse(SpecPath("spec", "networkCIDR"), "\(network) cannot be a VPC", "use a prefix length from 16 to 25")
         }
-        let subnets = SpecPath("spec", "subnets")
-        if let cidr = cluster.spec.subnets.first?.cidr, cidr.prefix > 28 {
-            refuse(subnets.index(0).key("cidr"), "\(cidr) is too small", "use a prefix length of 28 or less")
-        }
         if cluster.spec.rollingUpdate != nil { problems.append(.rollingUpdateOnAWS) }
-        if cluster.spec.subnets.count > 1 {
-            refuse(subnets.index(1), "pods cannot reach another subnet on AWS yet", "use one zone with one subnet")
-        }
-        if full.etcdClusters.contains(where: { $0.etcdMembers.count > 1 }) {
-            refuse(
-                SpecPath("spec", "etcdClusters"),
-                "several control planes need a load balancer, which is not supported on AWS yet",
-                "use one control-plane machine"
-            )
-        }
-        return problems
+        return problems + awsSubnetProblems() + awsAccessProblems()
     }
 
     static func awsProblem(ofSource source: String, at path: SpecPath) -> SpecProblem? {
-        guard IPv4CIDR(source) == nil else { return nil }
+        guard IPv4CIDR(source) == nil, source != "::/0" else { return nil }
         return SpecProblem(path, "\"\(source)\" is not an IPv4 network", remedy: "use one such as 192.0.2.0/24")
     }
 }

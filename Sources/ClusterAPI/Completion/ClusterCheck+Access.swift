@@ -3,7 +3,10 @@
 extension ClusterCheck {
     /// Access restrictions, which only AWS has a firewall to enforce.
     func accessProblems() -> [SpecProblem] {
-        let stated = [("kubernetesApiAccess", cluster.spec.kubernetesApiAccess), ("sshAccess", cluster.spec.sshAccess)]
+        let stated = [
+            ("kubernetesApiAccess", cluster.spec.kubernetesApiAccess), ("sshAccess", cluster.spec.sshAccess),
+            ("nodePortAccess", cluster.spec.nodePortAccess),
+        ]
         return stated.flatMap { name, sources in
             sources.enumerated().compactMap { number, source in
                 if cluster.isAWS { return Self.awsProblem(ofSource: source, at: SpecPath("spec", name).index(number)) }

@@ -21,11 +21,11 @@ extension ClusterCheck {
         } else if cluster.spec.etcdClusters.isEmpty, !EtcdQuorum.sizes.contains(size) {
             problems.append(SpecProblem(top, "has \(size) control-plane machines", remedy: EtcdQuorum.remedy))
         }
-        if !groups.contains(where: { $0.spec.role.role == .node }) {
+        if !groups.contains(where: { $0.spec.role == SpecRole(.node) }) {
             problems.append(
                 SpecProblem(top, "has no instance group for nodes", remedy: "declare an InstanceGroup with role Node")
             )
         }
-        return problems
+        return problems + bastionProblems()
     }
 }

@@ -12,7 +12,7 @@ struct GroupCheck {
             identityProblems(), sizeProblems(), placeProblems(), taintProblems(), labelProblems(),
             cluster.problems(ofCloudLabels: group.spec.cloudLabels), launchProblems(), rollingUpdateProblems(),
             group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) },
-            FlagRule.problems(of: group.spec.kubelet, in: "kubelet"),
+            FlagRule.problems(of: group.spec.kubelet, in: "kubelet"), topologyProblems(), bastionProblems(),
         ]
         return all.flatMap { $0 }
     }

@@ -5,8 +5,10 @@ public import Core
 public struct ResolvedCluster: Sendable, Equatable {
     /// The cluster with all defaults filled in.
     public let cluster: Cluster
-    /// The instance groups with all defaults filled in, sorted by name.
+    /// The instance groups with all defaults filled in, sorted by name, without the ``bastions``.
     public let groups: [InstanceGroup]
+    /// The groups whose machines only pass on SSH, sorted by name.
+    public let bastions: [InstanceGroup]
     /// The addresses and names in machines' configurations; API servers listen on port 443.
     public private(set) var network: NetworkConfig
     /// The network of the machines.
@@ -51,7 +53,9 @@ public struct ResolvedCluster: Sendable, Equatable {
             throw InvalidCluster(errors: [SpecError(subject: "Cluster \(full.metadata.name)", problems: [problem])])
         }
         self.cluster = full
-        self.groups = groups.map { $0.completed(in: full) }.sorted { $0.metadata.name < $1.metadata.name }
+        let all = groups.map { $0.completed(in: full) }.sorted { $0.metadata.name < $1.metadata.name }
+        self.groups = all.filter { !$0.spec.role.isBastion }
+        bastions = all.filter(\.spec.role.isBastion)
         self.networkCIDR = networkCIDR
         self.etcd = etcd
         self.network = network

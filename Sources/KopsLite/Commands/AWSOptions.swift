@@ -23,15 +23,20 @@ struct AWSOptions: ParsableArguments {
         let given = [
             "--node-size": nodeSize, "--control-plane-size": controlPlaneSize, "--image": image,
             "--admin-access": adminAccess, "--ssh-access": sshAccess,
-        ].compactMapValues(\.self)
-        guard template.cloud == .aws else {
-            guard let option = given.keys.min() else { return }
-            throw CommandFailure("\(option) is only for AWS", remedy: "remove it, or add --cloud aws")
-        }
+        ]
+        guard try template.isAWS(given) else { return }
         template.machineTypes[.node] = nodeSize
         template.machineTypes[.controlPlane] = controlPlaneSize
         template.image = image
         template.adminAccess = (adminAccess ?? "0.0.0.0/0").split(separator: ",").map(String.init)
         template.sshAccess = (sshAccess ?? "").split(separator: ",").map(String.init)
+    }
+}
+
+extension ClusterTemplate {
+    /// Whether the cluster is for AWS; throws if it is not, and one of the options has a value.
+    func isAWS(_ options: [String: String?]) throws -> Bool {
+        guard cloud != .aws, let option = options.compactMapValues(\.self).keys.min() else { return cloud == .aws }
+        throw CommandFailure("\(option) is only for AWS", remedy: "remove it, or add --cloud aws")
     }
 }

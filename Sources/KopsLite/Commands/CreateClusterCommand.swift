@@ -26,9 +26,9 @@ struct CreateClusterCommand: ContextCommand {
     var nodeCount = 2
     @Option(
         name: [.customLong("control-plane-count"), .customLong("master-count")],
-        help: "The number of control-plane machines, each with an etcd member: 1, 3 or 5."
+        help: "The number of control-plane machines, each with an etcd member: 1, 3 or 5; defaults to 1."
     )
-    var controlPlaneCount = 1
+    var controlPlaneCount: Int?
     @Option(help: "The Kubernetes release, such as \(KubernetesVersion.standard.description).")
     var kubernetesVersion: String?
     @Option(help: "The etcd release, such as 3.5.26.")
@@ -50,6 +50,7 @@ struct CreateClusterCommand: ContextCommand {
     @Option(help: "On bare metal: an unused address in that network, which several control planes share.")
     var apiAddress: String?
     @OptionGroup var aws: AWSOptions
+    @OptionGroup var topology: TopologyOptions
     @Option(help: "The pod network.")
     var networking = "kubenet"
     @Option(
@@ -136,6 +137,7 @@ struct CreateClusterCommand: ContextCommand {
         template.preloadImages = preloadImages
         template.chosenNetwork = try chosenNetwork()
         template.apiAddress = apiAddress
+        try topology.apply(to: &template)
         try aws.apply(to: &template)
         return template
     }
@@ -181,6 +183,7 @@ struct CreateClusterCommand: ContextCommand {
     }
 
     private func checkedControlPlaneCount() throws -> Int {
+        let controlPlaneCount = controlPlaneCount ?? topology.chosenZones?.count ?? 1
         guard EtcdQuorum.sizes.contains(controlPlaneCount) else {
             throw CommandFailure(
                 "--control-plane-count: an etcd cluster cannot have \(controlPlaneCount) members",

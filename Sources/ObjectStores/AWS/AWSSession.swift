@@ -4,6 +4,22 @@ import FoundationEssentials
 
 /// Signs requests to other services of AWS, with the credentials that S3 would use.
 package struct AWSSession: Sendable {
+    /// Where at an endpoint a request goes.
+    package struct Route: Sendable {
+        package static let root = Self(method: "POST", path: "/", query: [:])
+
+        package let method: String
+        let path: String
+        let query: [(name: String, value: String)]
+
+        package init(method: String, path: String, query: [String: String]) {
+            (self.method, self.path, self.query) = (method, path, query.map { ($0, $1) })
+        }
+
+        /// The path with its query.
+        package var target: String { query.isEmpty ? path : "\(path)?\(SigV4Signer.canonicalQuery(query))" }
+    }
+
     private let context: StoreContext
     private let credentials: CredentialChain
 
@@ -12,11 +28,12 @@ package struct AWSSession: Sendable {
         credentials = CredentialChain(context)
     }
 
-    /// The headers of a `POST` to the root of an endpoint, including its signature.
+    /// The headers of a request, including its signature.
     package func signed(
         _ headers: [(name: String, value: String)],
         body: [UInt8],
         to endpoint: String,
+        by route: Route,
         service: String,
         region: String
     ) async throws -> [(name: String, value: String)] {
@@ -28,7 +45,14 @@ package struct AWSSession: Sendable {
             addsPayloadHeader: false
         )
         let host = String(endpoint.split(separator: "/").last ?? "")
-        let request = SigV4Signer.Request(method: "POST", host: host, path: "/", headers: headers, payload: body.sha256)
+        let request = SigV4Signer.Request(
+            method: route.method,
+            host: host,
+            path: route.path,
+            query: route.query,
+            headers: headers,
+            payload: body.sha256
+        )
         return headers + signer.headers(for: request, at: context.now())
     }
 

@@ -29,6 +29,7 @@ package struct ClusterTemplate {
     /// The networks that reach the API server on AWS.
     package var adminAccess: [String] = []
     package var sshAccess: [String] = []
+    package var topology = TopologyTemplate()
 
     package init(name: String, cloud: CloudCatalog) {
         self.name = name
@@ -46,7 +47,6 @@ package struct ClusterTemplate {
 
     package var cluster: Cluster {
         var spec = ClusterSpec()
-        spec.api = APIAccess()
         spec.authorization = Authorization()
         spec.assets = fileRepository.map { AssetSource(fileRepository: $0) }
         spec.cloudProvider = cloud.name
@@ -61,9 +61,7 @@ package struct ClusterTemplate {
         spec.networkCIDR = chosenNetwork ?? network
         spec.networking = NetworkingSpec()
         spec.nonMasqueradeCIDR = IPv4CIDR("100.64.0.0/10")
-        spec.subnets = zones.map(SubnetSpec.init(zone:))
-        spec.topology = TopologySpec()
-        spec.topology?.dns = TopologySpec.DNSTopology()
+        topology.apply(to: &spec, of: name, zones: zones)
         var metadata = ObjectMeta(name: name)
         metadata.annotations[Cluster.apiAddressAnnotation] = apiAddress
         if !preloadImages.isEmpty {
@@ -73,14 +71,15 @@ package struct ClusterTemplate {
     }
 
     package var groups: [InstanceGroup] {
-        controlPlanes.map { group($0.name, .controlPlane, size: 1, subnets: [$0.zone]) }
-            + [group("nodes", .node, size: nodeCount, subnets: zones)]
+        controlPlanes.map { group($0.name, SpecRole(.controlPlane), size: 1, subnets: [$0.zone]) }
+            + [group("nodes", SpecRole(.node), size: nodeCount, subnets: zones)]
+            + (topology.hasBastion ? [group("bastions", .bastion, size: 1, subnets: zones)] : [])
     }
 
     /// One group per control-plane machine, because etcd members refer to groups; they are spread over the zones in
     /// turn, and numbered if there are more groups than zones.
     private var controlPlanes: [(name: String, zone: String)] {
-        let zones = zones.isEmpty ? ["a"] : zones
+        let zones = topology.controlPlaneZones ?? (zones.isEmpty ? ["a"] : zones)
         return (0..<controlPlaneCount).map { index in
             let zone = zones[index % zones.count]
             let number = controlPlaneCount > zones.count ? "-\(index / zones.count + 1)" : ""
@@ -106,7 +105,7 @@ package struct ClusterTemplate {
     /// A new group for a cluster, with the default size; by default in all subnets, or a control plane in the first.
     package static func group(
         _ name: String,
-        _ role: InstanceRole,
+        _ role: SpecRole,
         subnets: [String]?,
         in cluster: Cluster
     )
@@ -114,18 +113,20 @@ package struct ClusterTemplate {
     {
         let cloud = CloudCatalog.named(cluster.spec.cloudProvider) ?? .local
         let template = Self(name: cluster.metadata.name, cloud: cloud)
-        let all = cluster.spec.subnets.map(\.name)
-        return role == .node
+        let all = cluster.spec.subnets.filter { $0.type != .utility }.map(\.name)
+        return role == SpecRole(.node)
             ? template.group(name, role, size: template.nodeCount, subnets: subnets ?? all)
             : template.group(name, role, size: 1, subnets: subnets ?? Array(all.prefix(1)))
     }
 
-    private func group(_ group: String, _ role: InstanceRole, size: Int, subnets: [String]) -> InstanceGroup {
+    private func group(_ group: String, _ written: SpecRole, size: Int, subnets: [String]) -> InstanceGroup {
+        let role = written.role
         var spec = InstanceGroupSpec(role: role, size: size, subnets: subnets)
+        (spec.role, spec.image) = (written, image)
+        guard !written.isBastion else { return InstanceGroup(name: group, cluster: name, spec: spec) }
         // Adding a host should not take an edit of its group.
         if cloud == .metal, role == .node { spec.maxSize = 1000 }
         spec.machineType = machineTypes[role]
-        spec.image = image
         spec.nodeLabels = ["kops.k8s.io/instancegroup": group]
         return InstanceGroup(name: group, cluster: name, spec: spec)
     }

@@ -48,7 +48,7 @@ struct GroupRemoval {
     private func refuseLast(of rest: [InstanceGroup]) throws {
         func isGone(_ role: InstanceRole) -> Bool {
             !rest.contains {
-                $0.spec.role.role == role && (role == .node || $0.completed(in: cluster).spec.maxSize != 0)
+                $0.spec.role == SpecRole(role) && (role == .node || $0.completed(in: cluster).spec.maxSize != 0)
             }
         }
         let gone = names.joined(separator: ", ")

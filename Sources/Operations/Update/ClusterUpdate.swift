@@ -176,7 +176,8 @@ public struct ClusterUpdate: Sendable {
         guard request.past == nil, request.edit == nil else { return nil }
         let specs = try await repository.authenticSpecs(cluster.name)
         let again = try await PastGeneration.resolved(specs.mapValues(\.bytes), cluster.name, store: store.url)
-        guard again.cluster == cluster.cluster, again.groups == cluster.groups else {
+        guard again.cluster == cluster.cluster, again.groups == cluster.groups, again.bastions == cluster.bastions
+        else {
             throw CommandFailure(
                 "the specs of \(cluster.name) changed while they were being read",
                 remedy: "review the changes with kopslite update cluster \(cluster.name)"

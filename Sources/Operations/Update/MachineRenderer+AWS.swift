@@ -39,6 +39,9 @@ extension MachineRenderer {
                 with: group.spec.additionalUserData
             )
         }
+        for group in cluster.bastions where !group.spec.additionalUserData.isEmpty {
+            userData[group.metadata.name] = UserData.combining("#!/bin/sh\n", with: group.spec.additionalUserData)
+        }
         let layout = ClusterLayout(clusterName: cluster.name)
         return AWSDeclaration(
             cluster: cluster,

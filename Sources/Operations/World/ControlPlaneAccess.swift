@@ -15,6 +15,8 @@ struct ControlPlaneAccess {
     let now: Date
     /// The addresses at which operators reach machines, by those that the machines know.
     var publicAddresses: [String: String] = [:]
+    /// The DNS name of the load balancer through which operators reach them instead.
+    var balancer: String?
 
     /// A client whose certificate is valid for an hour.
     func client(_ http: any HTTPClient) async throws -> any KubernetesAPI {
@@ -42,7 +44,11 @@ struct ControlPlaneAccess {
     ///   has published its address.
     func credentials(lifetime: Duration) async throws -> AdminCredentials {
         let keyset = try await repository.secrets(of: cluster.name).keyset(KeysetName.kubernetes).keyset
-        let address = try await endpoints()[0]
+        var address = try await endpoints()[0]
+        // That name stays when the load balancer is replaced.
+        if cluster.cluster.spec.dnsZone != nil {
+            address.address = cluster.cluster.spec.masterPublicName ?? address.address
+        }
         let issued = try CertificateIssuer(keyset: keyset).issue(
             CertificateProfile(
                 commonName: "kopslite-admin",
@@ -65,6 +71,7 @@ struct ControlPlaneAccess {
     ///
     /// Only an address in the current generation counts, since machines do not know of unpublished ones.
     private func endpoints() async throws -> [EndpointRecord] {
+        if let balancer { return [EndpointRecord(address: balancer, port: cluster.network.apiPort, updated: now)] }
         let layout = ClusterLayout(clusterName: cluster.name)
         var records = try await APIEndpoints(store: repository.store, layout: layout).records()
             .sorted { $0.key < $1.key }.map(\.value)
@@ -130,8 +137,14 @@ extension World {
     ) async throws -> ControlPlaneAccess {
         var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
         guard cluster.cluster.isAWS else { return access }
-        for machine in try await aws(for: repository).machines(of: cluster.name) where machine.role == .controlPlane {
-            access.publicAddresses[machine.address] = machine.publicAddress
+        let cloud = aws(for: repository)
+        if cluster.cluster.spec.api?.loadBalancer != nil {
+            access.balancer = try await cloud.apiBalancer(of: cluster.name)
+        }
+        guard access.balancer == nil else { return access }
+        for machine in try await cloud.machines(of: cluster.name) where machine.role == .controlPlane {
+            // Without a public address, the operator has to be in the VPC.
+            access.publicAddresses[machine.address] = machine.publicAddress ?? machine.address
         }
         return access
     }

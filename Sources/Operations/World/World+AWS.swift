@@ -3,19 +3,23 @@ import CloudClients
 package import Clouds
 import ClusterAPI
 import ObjectStores
+import StateStore
 
 extension World {
     /// AWS, in the region of each cluster's spec, unless one is given.
     package func aws(for repository: ClusterRepository, region: String? = nil) -> AWSCloud {
         var context = StoreContext(http: http, environment: environment, now: { self.now }, clock: clock)
         context.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
-        return AWSCloud { [context] name in
+        var cloud = AWSCloud { [context] name in
             if let region { return AWSClient(region: region, context: context) }
             guard let region = try await repository.existing(name).awsRegion else {
                 throw CommandFailure("spec.subnets of \(name) names no zone of AWS", remedy: "correct the spec")
             }
             return AWSClient(region: region, context: context)
         }
+        // A region is only given for a cluster whose store is lost.
+        if region == nil { cloud.store = repository.store.url }
+        return cloud
     }
 
     /// The cloud for an update.

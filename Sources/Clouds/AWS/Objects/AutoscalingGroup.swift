@@ -7,6 +7,7 @@ import Core
 /// Keeps an instance group's machines running; their number may vary between its limits.
 struct AutoscalingGroup: AWSObject {
     static let kind = "autoscaling-group"
+    static let lingers = true
 
     let name: String
     let minSize: Int

@@ -3,25 +3,43 @@ import CloudClients
 import CloudObjects
 import Core
 
-/// The routes of the subnet, with a default route to the internet gateway.
+/// The routes of some subnets, with a default route; other routes are left alone.
 struct RouteTable: AWSObject {
+    /// Where the default route leads.
+    enum Exit: Sendable {
+        case internet(Link<InternetGateway>)
+        case nat(Link<NATGateway>)
+        case transit(id: String)
+
+        var attribute: AttributeValue {
+            switch self {
+            case .internet(let gateway): gateway.attribute
+            case .nat(let gateway): gateway.attribute
+            case .transit(let id): .text(id)
+            }
+        }
+    }
+
     static let kind = "route-table"
+    /// The tag with `public`, or with `private-` and the zone.
+    static let roleTag = "kubernetes.io/kops/role"
     static let everywhere = "0.0.0.0/0"
 
     let name: String
-    let vpc: String
+    let vpc: Link<VPC>
     /// `nil` without a default route.
-    let gateway: String?
-    /// `nil` until it is associated.
-    let subnet: String?
+    let exit: Exit?
+    /// The names of the cluster's own subnets that use it.
+    let subnets: Set<String>
     let tags: Tags
     var id = ""
-    var associations: [String] = []
+    /// The IDs of the associations, by the name of the subnet, or by its ID if it is somebody else's.
+    var associations: [String: String] = [:]
 
     var attributes: [String: AttributeValue] {
         [
-            "vpc": VPC.reference(vpc), "gateway": gateway.map(InternetGateway.reference),
-            "subnet": subnet.map(Subnet.reference), "tags": tags.attribute,
+            "vpc": vpc.attribute, "gateway": exit?.attribute, "subnets": .list(subnets.sorted().map(Subnet.reference)),
+            "tags": tags.attribute,
         ].compactMapValues(\.self)
     }
 
@@ -29,47 +47,71 @@ struct RouteTable: AWSObject {
         var all: [Self] = []
         let listed = try await account.tagged(kind, "routeTableSet", "DescribeRouteTables", id: "routeTableId")
         for (name, id, found) in listed {
-            let associations = found.list("associationSet").filter { !$0["subnetId"].isEmpty }
-            var gateway = found.list("routeSet").first { $0["destinationCidrBlock"] == everywhere }?["gatewayId"]
-            if let id = gateway { gateway = await account.name(of: id) }
-            var subnet = associations.first?["subnetId"]
-            if let id = subnet { subnet = await account.name(of: id) }
-            let vpc = await account.name(of: found["vpcId"])
-            var table = Self(name: name, vpc: vpc, gateway: gateway, subnet: subnet, tags: Tags(found.tags), id: id)
-            table.associations = associations.map { $0["routeTableAssociationId"] }
-            all.append(table)
+            var (subnets, associations) = (Set<String>(), [String: String]())
+            for association in found.list("associationSet") where !association["subnetId"].isEmpty {
+                let subnet = await account.name(of: association["subnetId"])
+                associations[subnet] = association["routeTableAssociationId"]
+                if subnet != association["subnetId"] { subnets.insert(subnet) }
+            }
+            all.append(
+                Self(
+                    name: name,
+                    vpc: await account.link(to: found["vpcId"]),
+                    exit: await exit(of: found, in: account),
+                    subnets: subnets,
+                    tags: Tags(found.tags),
+                    id: id,
+                    associations: associations
+                )
+            )
         }
         return all
+    }
+
+    private static func exit(of table: AWSAnswer, in account: AWSAccount) async -> Exit? {
+        guard let route = table.list("routeSet").first(where: { $0["destinationCidrBlock"] == everywhere }) else {
+            return nil
+        }
+        if !route["natGatewayId"].isEmpty { return .nat(await account.link(to: route["natGatewayId"])) }
+        if !route["transitGatewayId"].isEmpty { return .transit(id: route["transitGatewayId"]) }
+        return .internet(await account.link(to: route["gatewayId"]))
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
         var id = JSONValue.string(found?.id ?? "")
         if let found {
             try await account.retag(found.id, from: found.tags, to: tags)
+            try await found.disassociate(found.subnets.subtracting(subnets), in: account)
         } else {
-            let vpc = try await account.id(of: VPC.kind, vpc)
+            let vpc = try await vpc.id(in: account)
             let made = try await account.create("route-table", "CreateRouteTable", ["VpcId": vpc], tags: tags)
             id = .string(made["routeTable", "routeTableId"])
         }
-        if changed.contains("gateway"), let gateway {
-            let gateway = try await account.id(of: InternetGateway.kind, gateway)
-            try await account.ec2(
-                found?.gateway == nil ? "CreateRoute" : "ReplaceRoute",
-                ["RouteTableId": id, "DestinationCidrBlock": .string(Self.everywhere), "GatewayId": gateway]
-            )
+        if changed.contains("gateway"), let exit {
+            var route: JSONValue = ["RouteTableId": id, "DestinationCidrBlock": .string(Self.everywhere)]
+            switch exit {
+            case .internet(let gateway): route["GatewayId"] = try await gateway.id(in: account)
+            case .nat(let gateway): route["NatGatewayId"] = try await gateway.id(in: account)
+            case .transit(let gateway): route["TransitGatewayId"] = .string(gateway)
+            }
+            try await account.ec2(found?.exit == nil ? "CreateRoute" : "ReplaceRoute", route)
         }
-        if changed.contains("subnet"), let subnet {
+        for subnet in subnets.subtracting(found?.subnets ?? []).sorted() {
             let subnet = try await account.id(of: Subnet.kind, subnet)
             try await account.ec2("AssociateRouteTable", ["RouteTableId": id, "SubnetId": subnet])
         }
     }
 
     func remove(in account: AWSAccount) async throws {
-        for association in associations {
+        try await disassociate(Set(associations.keys), in: account)
+        try await account.ec2("DeleteRouteTable", ["RouteTableId": .string(id)])
+    }
+
+    private func disassociate(_ subnets: Set<String>, in account: AWSAccount) async throws {
+        for association in subnets.sorted().compactMap({ associations[$0] }) {
             try await account.client.unlessAbsent {
                 try await $0.call(.ec2, "DisassociateRouteTable", ["AssociationId": .string(association)])
             }
         }
-        try await account.ec2("DeleteRouteTable", ["RouteTableId": .string(id)])
     }
 }

@@ -6,35 +6,38 @@ import Core
 /// The part of the network in one zone.
 struct Subnet: AWSObject {
     static let kind = "subnet"
+    static let typeTag = "SubnetType"
 
     let name: String
-    let vpc: String
+    let vpc: Link<VPC>
     let zone: String
     let cidr: String
     let tags: Tags
     var id = ""
 
     var attributes: [String: AttributeValue] {
-        ["vpc": VPC.reference(vpc), "zone": .text(zone), "cidr": .text(cidr), "tags": tags.attribute]
+        ["vpc": vpc.attribute, "zone": .text(zone), "cidr": .text(cidr), "tags": tags.attribute]
     }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
         var all: [Self] = []
         for (name, id, found) in try await account.tagged(kind, "subnetSet", "DescribeSubnets", id: "subnetId") {
-            let (vpc, zone) = (await account.name(of: found["vpcId"]), found["availabilityZone"])
+            let (vpc, zone): (Link<VPC>, String) = (await account.link(to: found["vpcId"]), found["availabilityZone"])
             all.append(Self(name: name, vpc: vpc, zone: zone, cidr: found["cidrBlock"], tags: Tags(found.tags), id: id))
         }
         return all
     }
 
     func check(against found: Self) throws {
-        try refuseChange(of: "spec.subnets[0].zone", from: found.zone, to: zone)
-        try refuseChange(of: "spec.subnets[0].cidr", from: found.cidr, to: cidr)
+        try refuseChange(of: "zone in spec.subnets", from: found.zone, to: zone)
+        try refuseChange(of: "cidr in spec.subnets", from: found.cidr, to: cidr)
+        guard let old = found.tags.values[Self.typeTag], let new = tags.values[Self.typeTag] else { return }
+        try refuseChange(of: "type in spec.subnets", from: old, to: new)
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
         if let found { return try await account.retag(found.id, from: found.tags, to: tags) }
-        let vpc = try await account.id(of: VPC.kind, vpc)
+        let vpc = try await vpc.id(in: account)
         let parameters: JSONValue = ["VpcId": vpc, "AvailabilityZone": .string(zone), "CidrBlock": .string(cidr)]
         try await account.create("subnet", "CreateSubnet", parameters, tags: tags)
     }

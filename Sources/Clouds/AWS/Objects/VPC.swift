@@ -6,8 +6,6 @@ import Core
 /// The cluster's own network.
 struct VPC: AWSObject {
     static let kind = "vpc"
-    /// The tag with the ``AWSTarget`` that manages the cluster.
-    static let targetTag = "kopslite.io/target"
 
     let name: String
     let cidr: String

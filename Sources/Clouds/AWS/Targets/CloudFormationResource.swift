@@ -26,5 +26,14 @@ struct CloudFormationResource {
         "AWS\(type)\(name)".filter { $0.isASCII && ($0.isLetter || $0.isNumber) }
     }
 
+    static func attribute(_ type: String, _ name: String, _ attribute: String) -> JSONValue {
+        ["Fn::GetAtt": [.string(logicalID(type, name)), .string(attribute)]]
+    }
+
+    /// What has to exist before an internet gateway can be used; nothing if there is none.
+    static func attachment(of gateway: String?) -> [String] {
+        gateway.map { [logicalID("EC2::VPCGatewayAttachment", $0)] } ?? []
+    }
+
     static func reference(_ type: String, _ name: String) -> JSONValue { ["Ref": .string(logicalID(type, name))] }
 }

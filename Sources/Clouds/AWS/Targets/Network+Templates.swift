@@ -18,7 +18,7 @@ extension VPC: AWSResource {
 extension Subnet: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
         let body: [String: HCL] = [
-            "vpc_id": TF.reference("aws_vpc", vpc), "availability_zone": .text(zone), "cidr_block": .text(cidr),
+            "vpc_id": vpc.terraform, "availability_zone": .text(zone), "cidr_block": .text(cidr),
             "tags": .map(tags.values),
         ]
         return [TF("aws_subnet", name, body)]
@@ -26,7 +26,7 @@ extension Subnet: AWSResource {
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
         let properties: JSONValue = [
-            "VpcId": CF.reference("EC2::VPC", vpc), "AvailabilityZone": .string(zone), "CidrBlock": .string(cidr),
+            "VpcId": vpc.cloudFormation, "AvailabilityZone": .string(zone), "CidrBlock": .string(cidr),
             "Tags": tags.list(),
         ]
         return [CF("EC2::Subnet", name, properties)]
@@ -49,87 +49,85 @@ extension InternetGateway: AWSResource {
     }
 }
 
+extension ElasticIP: AWSResource {
+    func terraform(in region: String) -> [TerraformResource] {
+        [TF("aws_eip", name, ["domain": "vpc", "tags": .map(tags.values)])]
+    }
+
+    func cloudFormation(in region: String) -> [CloudFormationResource] {
+        [CF("EC2::EIP", name, ["Domain": "vpc", "Tags": tags.list()])]
+    }
+}
+
+extension NATGateway: AWSResource {
+    func terraform(in region: String) -> [TerraformResource] {
+        let body = ["subnet_id": subnet.terraform, "allocation_id": address.terraform, "tags": .map(tags.values)]
+        return [TF("aws_nat_gateway", name, body).after("aws_internet_gateway", gateway)]
+    }
+
+    func cloudFormation(in region: String) -> [CloudFormationResource] {
+        let allocation =
+            switch address {
+            case .own(let name): CF.attribute("EC2::EIP", name, "AllocationId")
+            case .shared(let id): JSONValue.string(id)
+            }
+        let properties: JSONValue = [
+            "SubnetId": subnet.cloudFormation, "AllocationId": allocation, "Tags": tags.list(),
+        ]
+        return [CF("EC2::NatGateway", name, after: CF.attachment(of: gateway), properties)]
+    }
+}
+
 extension RouteTable: AWSResource {
+    /// As in kops, only a private table has its role in the name of its route.
+    private var routeName: String {
+        tags.values[Self.roleTag].flatMap { $0 == "public" ? nil : "\($0)-\(Self.everywhere)" } ?? Self.everywhere
+    }
+
     func terraform(in region: String) -> [TerraformResource] {
         let table = TF.reference("aws_route_table", name)
-        var all = [TF("aws_route_table", name, ["vpc_id": TF.reference("aws_vpc", vpc), "tags": .map(tags.values)])]
-        guard let gateway, let subnet else { return all }
-        let route: [String: HCL] = [
-            "route_table_id": table, "destination_cidr_block": .text(Self.everywhere),
-            "gateway_id": TF.reference("aws_internet_gateway", gateway),
+        var route: [String: HCL] = ["route_table_id": table, "destination_cidr_block": .text(Self.everywhere)]
+        switch exit {
+        case .internet(let gateway): route["gateway_id"] = gateway.terraform
+        case .nat(let gateway): route["nat_gateway_id"] = gateway.terraform
+        case .transit(let id): route["transit_gateway_id"] = .text(id)
+        case nil: break
+        }
+        let associations = subnets.map {
+            TF(
+                "aws_route_table_association",
+                $0,
+                ["route_table_id": table, "subnet_id": TF.reference("aws_subnet", $0)]
+            )
+        }
+        return associations + [
+            TF("aws_route_table", name, ["vpc_id": vpc.terraform, "tags": .map(tags.values)]),
+            TF("aws_route", "route-\(routeName)", route),
         ]
-        all.append(TF("aws_route", "route-\(Self.everywhere)", route))
-        let association = ["route_table_id": table, "subnet_id": TF.reference("aws_subnet", subnet)]
-        return all + [TF("aws_route_table_association", subnet, association)]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
         let table = CF.reference("EC2::RouteTable", name)
-        var all = [CF("EC2::RouteTable", name, ["VpcId": CF.reference("EC2::VPC", vpc), "Tags": tags.list()])]
-        guard let gateway, let subnet else { return all }
-        let route: JSONValue = [
-            "RouteTableId": table, "DestinationCidrBlock": .string(Self.everywhere),
-            "GatewayId": CF.reference("EC2::InternetGateway", gateway),
-        ]
-        all.append(
-            CF("EC2::Route", Self.everywhere, after: [CF.logicalID("EC2::VPCGatewayAttachment", gateway)], route)
-        )
-        let association: JSONValue = ["RouteTableId": table, "SubnetId": CF.reference("EC2::Subnet", subnet)]
-        return all + [CF("EC2::SubnetRouteTableAssociation", subnet, association)]
-    }
-}
-
-extension SecurityGroup: AWSResource {
-    /// Terraform removes the rule for outgoing traffic with which every group starts.
-    func terraform(in region: String) -> [TerraformResource] {
-        let group: [String: HCL] = [
-            "name": .text(name), "description": .text(summary), "vpc_id": TF.reference("aws_vpc", vpc),
-            "tags": .map(tags.values),
-        ]
-        let egress: [String: HCL] = [
-            "type": "egress", "security_group_id": TF.reference("aws_security_group", name), "protocol": "-1",
-            "from_port": 0, "to_port": 0, "cidr_blocks": HCL.text(RouteTable.everywhere).listed,
-        ]
-        return [TF("aws_security_group", name, group), TF("aws_security_group_rule", "\(name)-egress", egress)]
-    }
-
-    func cloudFormation(in region: String) -> [CloudFormationResource] {
-        let properties: JSONValue = [
-            "GroupName": .string(name), "GroupDescription": .string(summary), "VpcId": CF.reference("EC2::VPC", vpc),
-            "Tags": tags.list(),
-        ]
-        return [CF("EC2::SecurityGroup", name, properties)]
-    }
-}
-
-extension Ingress: AWSResource {
-    func terraform(in region: String) -> [TerraformResource] {
-        sortedRules.map { rule in
-            var body: [String: HCL] = [
-                "type": "ingress", "security_group_id": TF.reference("aws_security_group", name),
-                "protocol": .text(rule.transport), "from_port": .number(max(rule.from, 0)),
-                "to_port": .number(max(rule.to, 0)),
-            ]
-            switch rule.source {
-            case .network(let network): body["cidr_blocks"] = HCL.text(network).listed
-            case .group(let other): body["source_security_group_id"] = TF.reference("aws_security_group", other)
-            }
-            return TF("aws_security_group_rule", "\(name)-\(rule.attribute)", body)
+        var route: JSONValue = ["RouteTableId": table, "DestinationCidrBlock": .string(Self.everywhere)]
+        var attached: String?
+        switch exit {
+        case .internet(let gateway):
+            route["GatewayId"] = gateway.cloudFormation
+            if case .own(let name) = gateway { attached = name }
+        case .nat(let gateway): route["NatGatewayId"] = gateway.cloudFormation
+        case .transit(let id): route["TransitGatewayId"] = .string(id)
+        case nil: break
         }
-    }
-
-    func cloudFormation(in region: String) -> [CloudFormationResource] {
-        sortedRules.map { rule in
-            var body: JSONValue = [
-                "GroupId": CF.reference("EC2::SecurityGroup", name), "IpProtocol": .string(rule.transport),
-            ]
-            if rule.transport != "-1" { (body["FromPort"], body["ToPort"]) = (.int(rule.from), .int(rule.to)) }
-            switch rule.source {
-            case .network(let network): body["CidrIp"] = .string(network)
-            case .group(let other): body["SourceSecurityGroupId"] = CF.reference("EC2::SecurityGroup", other)
-            }
-            // Without its dots, one network could be taken for another.
-            return CF("EC2::SecurityGroupIngress", name + rule.attribute.description.utf8.sha256.prefix(8), body)
+        let associations = subnets.map {
+            CF(
+                "EC2::SubnetRouteTableAssociation",
+                $0,
+                ["RouteTableId": table, "SubnetId": CF.reference("EC2::Subnet", $0)]
+            )
         }
+        return associations + [
+            CF("EC2::RouteTable", name, ["VpcId": vpc.cloudFormation, "Tags": tags.list()]),
+            CF("EC2::Route", routeName, after: CF.attachment(of: attached), route),
+        ]
     }
 }

@@ -29,6 +29,13 @@ struct TerraformResource {
         return resource
     }
 
+    /// The resource, created after another that none of its arguments refers to, if there is one.
+    func after(_ type: String, _ name: String?) -> Self {
+        var resource = self
+        resource.body["depends_on"] = name.map { .expression("[\(type).\(Self.identifier($0))]") }
+        return resource
+    }
+
     /// A module with these resources, sorted, by path.
     static func files(of resources: [Self], in region: String, mark: String) throws -> [String: [UInt8]] {
         let provider = HCL.map(["source": "hashicorp/aws", "version": ">= 5.0.0"])

@@ -50,11 +50,14 @@ struct CreateInstanceGroupCommand: ContextCommand {
     }
 
     private func proposal(for name: String, in repository: ClusterRepository) async throws -> APIObject {
-        let roles: [String: InstanceRole] = [
-            "node": .node, "controlplane": .controlPlane, "control-plane": .controlPlane, "master": .controlPlane,
+        let controlPlane = SpecRole(.controlPlane)
+        let roles = [
+            "node": SpecRole(.node), "controlplane": controlPlane, "control-plane": controlPlane,
+            "master": controlPlane,
+            "bastion": .bastion,
         ]
         guard let chosen = roles[role.lowercased()] else {
-            throw CommandFailure("--role: \"\(role)\" is not supported", remedy: "use Node or ControlPlane")
+            throw CommandFailure("--role: \"\(role)\" is not supported", remedy: "use Node, ControlPlane or Bastion")
         }
         guard DNSName.isLabel(group) else {
             throw CommandFailure("\"\(group)\" is not a valid instance group name", remedy: "use a-z, 0-9 and dashes")

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+
+extension AWSModel {
+    private typealias Rule = Ingress.Rule
+
+    var bastionFirewall: String { "bastion.\(cluster.name)" }
+
+    var firewall: [any AWSResource] {
+        var rules = [names.role(.controlPlane): controlPlaneRules, names.role(.node): workerRules]
+        if !cluster.bastions.isEmpty {
+            rules[bastionFirewall] = [.tcp(22, from: .group(Entrance.bastion.securityGroup(of: cluster.name)))]
+        }
+        for each in entrances {
+            // "Fragmentation needed", without which large responses never reach some clients.
+            let discovery = each.clients.filter { !$0.contains(":") }.map {
+                Rule(transport: "icmp", from: 3, to: 4, source: .network($0))
+            }
+            rules[each.entrance.securityGroup(of: cluster.name)] =
+                each.clients.map { Rule.tcp(each.port, from: .network($0)) } + discovery
+        }
+        return rules.sorted { $0.key < $1.key }.flatMap { name, rules -> [any AWSResource] in
+            let isClaimed = spec.networkID != nil && name == names.role(.controlPlane)
+            let group = SecurityGroup(name: name, vpc: vpc, tags: tags(name).adding(isClaimed ? claim : [:]))
+            return rules.isEmpty ? [group] : [group, Ingress(name: name, rules: Set(rules))]
+        }
+    }
+
+    /// With bastions, SSH only comes from them.
+    private var commonRules: [Rule] {
+        let admins: [Rule.Source] =
+            cluster.bastions.isEmpty ? spec.sshAccess.map { .network($0) } : [.group(bastionFirewall)]
+        return admins.map { .tcp(22, from: $0) } + [Rule(transport: "-1", source: .group(names.role(.controlPlane)))]
+    }
+
+    /// Workers reach everything but etcd; with a load balancer, other clients only come through it.
+    private var controlPlaneRules: [Rule] {
+        let workers = Rule.Source.group(names.role(.node))
+        let clients: [Rule.Source] =
+            spec.api?.loadBalancer == nil
+            ? spec.kubernetesApiAccess.map { .network($0) } : [.group(Entrance.api.securityGroup(of: cluster.name))]
+        let ranges = [("tcp", 1, 2378), ("tcp", 2384, 65535), ("udp", 1, 65535)]
+        return commonRules + clients.map { .tcp(cluster.network.apiPort, from: $0) }
+            + ranges.map { Rule(transport: $0, from: $1, to: $2, source: workers) }
+    }
+
+    private var workerRules: [Rule] {
+        let stated = spec.kubeAPIServer["serviceNodePortRange"]?.argument.split(separator: "-").compactMap { Int($0) }
+        let ports = stated.flatMap { $0.count == 2 ? $0 : nil } ?? [30000, 32767]
+        let services = spec.nodePortAccess.flatMap { network in
+            ["tcp", "udp"].map { Rule(transport: $0, from: ports[0], to: ports[1], source: .network(network)) }
+        }
+        return commonRules + services + [Rule(transport: "-1", source: .group(names.role(.node)))]
+    }
+}
+
+extension Ingress.Rule {
+    fileprivate static func tcp(_ port: Int, from source: Source) -> Self {
+        Self(transport: "tcp", from: port, to: port, source: source)
+    }
+}

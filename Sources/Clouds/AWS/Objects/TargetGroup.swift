@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import ClusterAPI
+import Core
+
+/// The machines behind a load balancer, which their autoscaling groups register.
+struct TargetGroup: AWSObject {
+    static let kind = "target-group"
+    /// Two checks, ten seconds apart, decide whether a machine gets connections.
+    static let healthCheck = (interval: 10, timeout: 5, threshold: 2)
+    /// In seconds; by default, a terminated control plane would hold on to etcd's volumes for five minutes.
+    static let drainTime = 30
+    static let standardSettings = [
+        "deregistration_delay.timeout_seconds": "\(drainTime)",
+        "deregistration_delay.connection_termination.enabled": "true",
+    ]
+
+    let name: String
+    let vpc: Link<VPC>
+    let port: Int
+    let tags: Tags
+    var settings = Self.standardSettings
+    var id = ""
+
+    var attributes: [String: AttributeValue] {
+        [
+            "vpc": vpc.attribute, "port": .text("\(port)"), "settings": .map(settings.mapValues(AttributeValue.text)),
+            "tags": tags.attribute,
+        ]
+    }
+
+    static func all(in account: AWSAccount) async throws -> [Self] {
+        let names = Entrance.allCases.map { $0.targetGroup(of: account.names.cluster) }
+        var all: [Self] = []
+        for (name, id, found, tags) in try await account.balancing(kind, "TargetGroup", named: names) {
+            let settings = try await account.details("DescribeTargetGroupAttributes", ["TargetGroupArn": .string(id)])
+                .list("Attributes").map { ($0["Key"], $0["Value"]) }.filter { standardSettings[$0.0] != nil }
+            all.append(
+                Self(
+                    name: name,
+                    vpc: await account.link(to: found["VpcId"]),
+                    port: Int(found["Port"]) ?? 0,
+                    tags: tags,
+                    settings: Dictionary(settings) { $1 },
+                    id: id
+                )
+            )
+        }
+        return all
+    }
+
+    func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
+        var id = found?.id ?? ""
+        if let found {
+            try await account.retag(balancing: id, from: found.tags, to: tags)
+        } else {
+            var parameters = definition
+            parameters["VpcId"] = try await vpc.id(in: account)
+            id =
+                try await account.balancing("CreateTargetGroup", parameters).list("TargetGroups").first?[
+                    "TargetGroupArn"
+                ] ?? ""
+        }
+        guard changed.contains("settings") else { return }
+        let parameters: JSONValue = ["TargetGroupArn": .string(id), "Attributes": Tags(settings).list()]
+        try await account.balancing("ModifyTargetGroupAttributes", parameters)
+    }
+
+    /// What the call and CloudFormation spell alike.
+    var definition: JSONValue {
+        let threshold = JSONValue.int(Self.healthCheck.threshold)
+        return [
+            "Name": .string(name), "Protocol": "TCP", "Port": .int(port), "HealthCheckProtocol": "TCP",
+            "HealthCheckIntervalSeconds": .int(Self.healthCheck.interval),
+            "HealthCheckTimeoutSeconds": .int(Self.healthCheck.timeout),
+            "HealthyThresholdCount": threshold, "UnhealthyThresholdCount": threshold, "Tags": tags.list(),
+        ]
+    }
+
+    func remove(in account: AWSAccount) async throws {
+        try await account.balancing("DeleteTargetGroup", ["TargetGroupArn": .string(id)])
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import ClusterAPI
+import Core
+
+/// What a cluster uses in its account without owning it, checked against the spec before anything is created.
+struct Surroundings: Sendable {
+    /// The internet gateway of an existing VPC.
+    private(set) var gateway: String?
+    /// The hosted zone for the cluster's names.
+    private(set) var zone: (id: String, name: String)?
+
+    /// Looks at them, without any call for a cluster that uses none.
+    ///
+    /// - Throws: `Failure` `aws-unfit` with the path of the field.
+    init(of cluster: ResolvedCluster, _ client: AWSClient) async throws {
+        let spec = cluster.cluster.spec
+        if let name = spec.dnsZone {
+            zone = try await Self.zone(name, isPrivate: spec.topology?.dns?.type == .private, client)
+        }
+        guard let id = spec.networkID else { return }
+        func list(_ set: String, _ action: String, by filter: String = "vpc-id") async throws -> [AWSAnswer] {
+            try await client.list(set, .ec2, action, ["Filter": [["Name": .string(filter), "Value": [.string(id)]]]])
+        }
+        try Self.check(await list("vpcSet", "DescribeVpcs").first, is: id, of: cluster, in: client.region)
+        try Self.check(await list("subnetSet", "DescribeSubnets"), in: id, of: cluster)
+        if spec.subnets.contains(where: { $0.egress?.hasPrefix("nat-") == true }) {
+            let gateways = try await list("natGatewaySet", "DescribeNatGateways").filter { $0["state"] == "available" }
+            for (number, subnet) in spec.subnets.enumerated() {
+                guard let egress = subnet.egress, egress.hasPrefix("nat-"),
+                    !gateways.contains(where: { $0["natGatewayId"] == egress })
+                else { continue }
+                throw Self.refusal("subnets[\(number)].egress", "\(id) has no available NAT gateway \(egress)")
+            }
+        }
+        guard !spec.publiclyRoutedSubnets.isEmpty else { return }
+        let gateways = try await list("internetGatewaySet", "DescribeInternetGateways", by: "attachment.vpc-id")
+        guard let attached = gateways.first else {
+            throw Self.refusal("networkID", "\(id) has no internet gateway", "attach one, or use existing subnets")
+        }
+        gateway = attached["internetGatewayId"]
+    }
+
+    private static func check(_ vpc: AWSAnswer?, is id: String, of cluster: ResolvedCluster, in region: String) throws {
+        guard let vpc else { throw refusal("networkID", "\(region) has no VPC \(id)") }
+        if vpc.tags[AWSNames.clusterTag] == cluster.name, vpc.tags["kubernetes.io/cluster/\(cluster.name)"] != "shared"
+        {
+            throw refusal(
+                "networkID",
+                "\(id) has the cluster's own tag",
+                "remove the field, or the tag \(AWSNames.clusterTag)"
+            )
+        }
+        let blocks = [vpc["cidrBlock"]] + vpc.list("cidrBlockAssociationSet").map { $0["cidrBlock"] }
+        guard blocks.contains("\(cluster.networkCIDR)") else {
+            throw refusal("networkCIDR", "\(cluster.networkCIDR) is not a network of \(id)", "use \(blocks[0])")
+        }
+    }
+
+    private static func check(_ existing: [AWSAnswer], in vpc: String, of cluster: ResolvedCluster) throws {
+        let foreign = existing.filter {
+            $0.tags[AWSNames.clusterTag] != cluster.name || $0.tags["kubernetes.io/cluster/\(cluster.name)"] == "shared"
+        }
+        for (number, subnet) in cluster.cluster.spec.subnets.enumerated() {
+            let path = "subnets[\(number)]"
+            guard let id = subnet.id else {
+                let rival = foreign.first { other in
+                    IPv4CIDR(other["cidrBlock"]).flatMap { subnet.cidr?.overlaps($0) } == true
+                }
+                guard let rival else { continue }
+                let reason = "the subnet would overlap \(rival["subnetId"]), which has \(rival["cidrBlock"])"
+                throw refusal("\(path).cidr", reason, "choose a free network, or name that subnet in id")
+            }
+            guard let found = foreign.first(where: { $0["subnetId"] == id }) else {
+                throw refusal("\(path).id", "\(vpc) has no subnet \(id), apart from the cluster's own")
+            }
+            let (zone, cidr) = (found["availabilityZone"], found["cidrBlock"])
+            if zone != subnet.zone { throw refusal("\(path).zone", "\(id) is in \(zone)") }
+            if let stated = subnet.cidr, "\(stated)" != cidr { throw refusal("\(path).cidr", "\(id) has \(cidr)") }
+        }
+    }
+
+    private static func zone(_ name: String, isPrivate: Bool, _ client: AWSClient) async throws -> (String, String) {
+        var zones: [AWSAnswer]
+        if AWSNames.isHostedZoneID(name) {
+            let found = try await client.unlessAbsent { try await $0.route53("GetHostedZone", "hostedzone/\(name)") }
+            zones = found.map { [$0.part("HostedZone")] } ?? []
+        } else {
+            zones = try await client.route53("ListHostedZonesByName", "hostedzonesbyname", query: ["dnsname": name])
+                .list("HostedZones").filter { $0["Name"] == "\(name)." }
+        }
+        zones.removeAll { ($0["Config", "PrivateZone"] == "true") != isPrivate }
+        guard zones.count == 1, let id = zones[0]["Id"].split(separator: "/").last else {
+            let reason = "the account has \(zones.count) \(isPrivate ? "private" : "public") hosted zones \(name)"
+            throw refusal(
+                "dnsZone",
+                reason,
+                zones.isEmpty ? "create one, or change spec.topology.dns.type" : "use the ID"
+            )
+        }
+        return (String(id), String(zones[0]["Name"].dropLast()))
+    }
+
+    static func refusal(_ field: String, _ reason: String, _ hint: String = "correct the spec") -> Failure {
+        Failure(.permanent, code: "aws-unfit", "spec.\(field): \(reason)", hint: hint)
+    }
+}
+
+extension ClusterSpec {
+    /// The subnets that the cluster creates with a route to the internet gateway.
+    var publiclyRoutedSubnets: [SubnetSpec] {
+        subnets.filter { $0.id == nil && $0.type != .private && $0.egress == nil }
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Core
+
+/// A subnet for machines.
+public struct SubnetSpec: Sendable, Equatable {
+    /// What a subnet is for.
+    public enum Kind: String, Sendable, CaseIterable {
+        /// Machines that the internet can reach.
+        case `public` = "Public"
+        /// Machines that only reach out.
+        case `private` = "Private"
+        /// The NAT gateways and load balancers of private subnets.
+        case utility = "Utility"
+    }
+
+    /// The ``egress`` of a subnet whose routes are left to the operator.
+    package static let externalEgress = "External"
+
+    /// The name that instance groups refer to, usually the zone's name.
+    public var name: String = ""
+    /// The zone of the subnet.
+    public var zone: String = ""
+    /// Its part of the machines' network; `nil` for the cloud's default.
+    public var cidr: IPv4CIDR?
+    /// A private subnet's way out: the ID of a NAT gateway, a transit gateway or an elastic IP, or `External`.
+    public var egress: String?
+    /// The ID of an existing subnet, which is never changed.
+    public var id: String?
+    /// What it is for.
+    public var type = Kind.public
+
+    /// Creates a subnet without any field set.
+    public init() {}
+
+    /// Creates a public subnet named after its zone.
+    public init(zone: String) {
+        self.name = zone
+        self.zone = zone
+    }
+
+    /// Whether the cluster has its own NAT gateway for this subnet.
+    package var needsNATGateway: Bool { type == .private && id == nil && egress?.hasPrefix("eipalloc-") != false }
+}
+
+extension SubnetSpec.Kind: SpecChoice {}
+
+extension SubnetSpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("cidr", &cidr)
+        fields.field("egress", &egress)
+        fields.field("id", &id)
+        fields.required("name", &name)
+        var stated: Kind? = type
+        fields.field("type", &stated)
+        type = stated ?? type
+        fields.required("zone", &zone)
+        fields.remedy = "remove it, the local cloud has no equivalent"
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What is reachable from outside the cluster.
+public struct TopologySpec: Sendable, Equatable {
+    /// The subnets that a role's machines have to be in.
+    public enum Exposure: String, Sendable, CaseIterable {
+        /// Those with a route from the internet.
+        case `public`
+        /// Those without one.
+        case `private`
+    }
+
+    /// How machines are reached by SSH, through the groups with the role `Bastion`.
+    public var bastion: Bastion?
+    /// How DNS names are published.
+    public var dns: DNSTopology?
+    /// Where the control plane is; `nil` for any subnet.
+    public var masters: Exposure?
+    /// Where workers are; `nil` for any subnet.
+    public var nodes: Exposure?
+
+    /// Creates the topology without any field set.
+    public init() {}
+
+    /// How DNS names are published for operators; machines find them in their hosts files.
+    public struct DNSTopology: Sendable, Equatable {
+        /// A kind of hosted zone.
+        public enum Kind: String, Sendable, CaseIterable {
+            /// A zone that the internet can resolve.
+            case `public` = "Public"
+            /// A zone for the VPCs that are associated with it.
+            case `private` = "Private"
+            /// No zone.
+            case unpublished = "None"
+        }
+
+        /// The kind of ``ClusterSpec/dnsZone``; `nil` for a public one.
+        public var type: Kind? = .public
+
+        /// Creates the setting for a public zone.
+        public init() {}
+    }
+
+    /// The way to the bastions.
+    public struct Bastion: Sendable, Equatable {
+        /// The name of their load balancer in ``ClusterSpec/dnsZone``.
+        public var bastionPublicName: String?
+        /// Their load balancer; `nil` for a public one.
+        public var loadBalancer: LoadBalancerSpec?
+
+        /// Creates settings without any field set.
+        public init() {}
+    }
+}
+
+extension TopologySpec.Exposure: SpecChoice {}
+extension TopologySpec.DNSTopology.Kind: SpecChoice {}
+
+extension TopologySpec: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("bastion", &bastion)
+        fields.field("dns", &dns)
+        fields.field("masters", &masters)
+        fields.field("nodes", &nodes)
+    }
+}
+
+extension TopologySpec.DNSTopology: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) { fields.field("type", &type) }
+}
+
+extension TopologySpec.Bastion: SpecObject {
+    mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("bastionPublicName", &bastionPublicName)
+        fields.field("loadBalancer", &loadBalancer)
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+extension ClusterSpec {
+    /// Whether any subnet is without a route from the internet.
+    package var hasPrivateSubnets: Bool { subnets.contains { $0.type == .private } }
+
+    /// The subnets of a completed group.
+    package func subnets(of group: InstanceGroup) -> [SubnetSpec] {
+        subnets.filter { group.spec.subnets.contains($0.name) }
+    }
+
+    /// The subnet of a zone for what faces the internet, or for an internal load balancer.
+    package func subnet(in zone: String, facing scope: LoadBalancerSpec.Scope) -> SubnetSpec? {
+        let kinds: [SubnetSpec.Kind] = scope == .public ? [.utility, .public] : [.private, .public, .utility]
+        return kinds.lazy.compactMap { kind in subnets.first { $0.zone == zone && $0.type == kind } }.first
+    }
+
+    /// Gives each subnet that is to be created a free eighth of the network, or a free eighth of its first eighth if
+    /// it is for utilities.
+    ///
+    /// - Differs: kops sorts the subnets by zone; here, one that is appended does not move the others.
+    package mutating func assignSubnetCIDRs() {
+        for index in subnets.indices where subnets[index].cidr == nil && subnets[index].id == nil {
+            let (bits, numbers) = subnets[index].type == .utility ? (6, 0...7) : (3, 1...7)
+            let blocks = numbers.compactMap { networkCIDR?.subnet(addingBits: bits, number: $0) }
+            subnets[index].cidr = blocks.first { block in !subnets.contains { $0.cidr?.overlaps(block) == true } }
+        }
+    }
+
+    /// As in kops, a cluster with private subnets has a public load balancer unless it says otherwise.
+    mutating func completeAWSNetwork(hasAccess: Bool) {
+        assignSubnetCIDRs()
+        if !hasAccess, hasPrivateSubnets { api = APIAccess(loadBalancer: LoadBalancerSpec()) }
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+extension GroupCheck {
+    /// Whether the group's subnets suit its role on AWS.
+    func topologyProblems() -> [SpecProblem] {
+        guard cluster.isAWS else { return [] }
+        let (path, role) = (SpecPath("spec", "subnets"), group.spec.role)
+        let (full, completed) = (cluster.completed(with: []).spec, group.completed(in: cluster))
+        guard !completed.spec.subnets.isEmpty else { return [SpecProblem(path, "is empty", remedy: "name a subnet")] }
+        let subnets = full.subnets(of: completed)
+        var problems: [SpecProblem] = []
+        if role.role == .controlPlane, Set(subnets.map(\.zone)).count > 1 {
+            let message = "are in several zones, but etcd's volumes are in one"
+            problems.append(SpecProblem(path, message, remedy: "name the subnets of one zone"))
+        }
+        if Set(subnets.map { $0.type == .private }).count > 1 {
+            problems.append(SpecProblem(path, "are both public and private", remedy: "use a group for each kind"))
+        }
+        let (field, wanted) =
+            role.role == .controlPlane ? ("masters", full.topology?.masters) : ("nodes", full.topology?.nodes)
+        if !role.isBastion, let wanted,
+            let other = subnets.first(where: { ($0.type == .private) != (wanted == .private) })
+        {
+            let message = "\(other.name) is not \(wanted.rawValue), as the cluster's spec.topology.\(field) demands"
+            problems.append(SpecProblem(path, message, remedy: "use another subnet, or remove that field"))
+        }
+        let balancer =
+            role.isBastion
+            ? full.topology?.bastion?.loadBalancer ?? LoadBalancerSpec()
+            : role.role == .controlPlane ? full.api?.loadBalancer : nil
+        if let balancer, let far = subnets.first(where: { full.subnet(in: $0.zone, facing: balancer.scope) == nil }) {
+            let message = "zone \(far.zone) has no subnet for a public load balancer"
+            problems.append(SpecProblem(path, message, remedy: "add a subnet of the type Utility there"))
+        }
+        return problems
+    }
+
+    /// What only nodes can have.
+    func bastionProblems() -> [SpecProblem] {
+        let spec = group.spec
+        guard spec.role.isBastion else { return [] }
+        guard cluster.isAWS else {
+            let message = "the role Bastion is only supported on AWS"
+            return [SpecProblem(SpecPath("spec", "role"), message, remedy: "use ControlPlane or Node")]
+        }
+        let unused = [
+            ("fileAssets", spec.fileAssets.isEmpty), ("kubelet", spec.kubelet.isEmpty),
+            // kops gives every group this one.
+            ("nodeLabels", spec.nodeLabels.keys.allSatisfy { $0 == AWSNames.groupTag }),
+            ("packages", spec.packages.isEmpty), ("rollingUpdate", spec.rollingUpdate == nil),
+            ("sysctlParameters", spec.sysctlParameters.isEmpty), ("taints", spec.taints.isEmpty),
+        ]
+        return unused.filter { !$0.1 }.map {
+            SpecProblem(SpecPath("spec", $0.0), "a bastion is not a node", remedy: "remove it")
+        }
+    }
+}

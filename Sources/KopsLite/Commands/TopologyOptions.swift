@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Operations
+
+/// The options of `create cluster` that shape a network on AWS.
+struct TopologyOptions: ParsableArguments {
+    @Option(name: [.short, .long], help: "On AWS: public, or private for machines behind NAT gateways.")
+    var topology: String?
+    @Flag(help: "On AWS: add a machine through which the private ones are reached by SSH.")
+    var bastion = false
+    @Option(
+        name: .customLong("api-loadbalancer-type"),
+        help: "On AWS: public or internal; a private topology or several control planes get a public one by default."
+    )
+    var balancer: String?
+    @Option(help: "On AWS: the kind of --dns-zone: public, private or none.")
+    var dns: String?
+    @Option(help: "On AWS: the name or ID of a hosted zone for the names of the load balancers.")
+    var dnsZone: String?
+    @Option(
+        name: [.customLong("control-plane-zones"), .customLong("master-zones")],
+        help: "Those of --zones that get a control-plane machine, comma-separated."
+    )
+    var controlPlaneZones: String?
+    @Option(
+        name: [.customLong("network-id"), .customLong("vpc")],
+        help: "On AWS: an existing VPC; requires --network-cidr."
+    )
+    var networkID: String?
+    @Option(help: "On AWS: existing subnets for the machines, comma-separated in the order of --zones.")
+    var subnets: String?
+    @Option(help: "On AWS: existing public subnets of a private topology, likewise.")
+    var utilitySubnets: String?
+
+    /// The zones that were chosen for the control plane.
+    var chosenZones: [String]? { controlPlaneZones?.split(separator: ",").map(String.init) }
+
+    func apply(to template: inout ClusterTemplate) throws {
+        if let zones = chosenZones {
+            guard !zones.isEmpty, zones.allSatisfy(template.zones.contains), Set(zones).count == zones.count else {
+                throw CommandFailure("--control-plane-zones must be some of --zones", remedy: "list each of them once")
+            }
+            template.topology.controlPlaneZones = zones
+        }
+        let given = [
+            "--topology": topology, "--bastion": bastion ? "" : nil, "--api-loadbalancer-type": balancer, "--dns": dns,
+            "--dns-zone": dnsZone, "--network-id": networkID, "--subnets": subnets, "--utility-subnets": utilitySubnets,
+        ]
+        guard try template.isAWS(given) else { return }
+        let isPrivate = try choice("--topology", topology) == TopologySpec.Exposure.private
+        if !isPrivate, let option = bastion ? "--bastion" : utilitySubnets.map({ _ in "--utility-subnets" }) {
+            throw CommandFailure("\(option) is only for a private topology", remedy: "add --topology private")
+        }
+        if networkID != nil, template.chosenNetwork == nil {
+            throw CommandFailure("--network-id requires --network-cidr", remedy: "name the network of that VPC")
+        }
+        let needsBalancer = isPrivate || template.controlPlaneCount > 1 || dnsZone != nil
+        template.topology.isPrivate = isPrivate
+        template.topology.hasBastion = bastion
+        template.topology.balancer = try choice("--api-loadbalancer-type", balancer) ?? (needsBalancer ? .public : nil)
+        template.topology.dns = try choice("--dns", dns) ?? .public
+        (template.topology.dnsZone, template.topology.networkID) = (dnsZone, networkID)
+        template.topology.subnetIDs = [
+            isPrivate ? .private : .public: try ids("--subnets", subnets, for: template.zones),
+            .utility: try ids("--utility-subnets", utilitySubnets, for: template.zones),
+        ]
+    }
+
+    private func choice<Value: CaseIterable & RawRepresentable<String>>(
+        _ option: String,
+        _ text: String?
+    ) throws -> Value? {
+        guard let text else { return nil }
+        if let value = Value.allCases.first(where: { $0.rawValue.lowercased() == text.lowercased() }) { return value }
+        let known = Value.allCases.map { $0.rawValue.lowercased() }.joined(separator: " or ")
+        throw CommandFailure("\(option): \"\(text)\" is not supported", remedy: "use \(known)")
+    }
+
+    private func ids(_ option: String, _ text: String?, for zones: [String]) throws -> [String] {
+        guard let ids = text?.split(separator: ",").map(String.init) else { return [] }
+        guard ids.count == zones.count else {
+            throw CommandFailure(
+                "\(option) does not have one subnet for each zone",
+                remedy: "list them in the order of --zones"
+            )
+        }
+        return ids
+    }
+}
