@@ -24,6 +24,12 @@ package struct AWSNames: Sendable {
         role == .controlPlane ? "\(name).masters.\(cluster)" : "\(name).\(cluster)"
     }
 
+    /// What the name of the cluster's key pair starts with; the key's fingerprint follows.
+    package var keyPairPrefix: String { "kubernetes.\(cluster)-" }
+
+    /// The device as which the volume of an etcd cluster is attached.
+    package static func device(ofEtcd name: String) -> String { name == "main" ? "/dev/xvdu" : "/dev/xvdv" }
+
     /// The name of the secret with the roles' reader keys.
     package var keys: String { "keys.\(cluster)" }
 

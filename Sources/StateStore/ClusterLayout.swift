@@ -52,6 +52,8 @@ public struct ClusterLayout: Sendable, Equatable {
     public func instanceGroup(_ name: String) throws(StoreError) -> StoreKey {
         try key("spec", "instancegroups", name + ".json")
     }
+    /// All declared SSH keys.
+    public func sshCredentials() throws(StoreError) -> StoreKey { try key("spec", "sshcredentials") }
     /// A declared SSH key.
     public func sshCredential(_ name: String) throws(StoreError) -> StoreKey {
         try key("spec", "sshcredentials", name + ".json")

@@ -13,6 +13,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var assets: AssetSource?
     /// How requests to the API are authorized.
     public var authorization: Authorization?
+    /// The fields that only AWS has.
+    package var awsSettings = AWSSettings()
     /// What recommends releases to an upgrade: `stable`, `none`, or the name, URL or path of a channel file.
     public var channel = "stable"
     /// Labels for all of the cluster's cloud resources.
@@ -90,6 +92,7 @@ extension ClusterSpec: SpecObject {
         fields.field("api", &api)
         fields.field("assets", &assets)
         fields.field("authorization", &authorization)
+        awsSettings.walk(&fields, rules: SettingRule.cluster)
         var named: String? = channel
         fields.field("channel", &named)
         channel = named ?? channel

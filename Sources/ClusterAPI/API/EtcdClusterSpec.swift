@@ -72,6 +72,8 @@ public struct EtcdMemberSpec: Sendable, Equatable {
     public var instanceGroup: String = ""
     /// The volume's size in GiB.
     public var volumeSize: Int?
+    /// The fields that only AWS has.
+    package var awsSettings = AWSSettings()
 
     /// Creates a member without any field set.
     public init() {}
@@ -89,6 +91,6 @@ extension EtcdMemberSpec: SpecObject {
         fields.required("instanceGroup", &instanceGroup)
         fields.required("name", &name)
         fields.field("volumeSize", &volumeSize)
-        fields.remedy = "remove it, volumes of the local cloud have no such setting"
+        awsSettings.walk(&fields, rules: SettingRule.etcdMember)
     }
 }

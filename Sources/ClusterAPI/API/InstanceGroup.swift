@@ -53,6 +53,8 @@ extension InstanceGroup: TopLevelObject {
 public struct InstanceGroupSpec: Sendable, Equatable {
     /// What cloud-init also does on the machines that are launched from now on.
     public var additionalUserData: [UserDataPart] = []
+    /// The fields that only AWS has.
+    package var awsSettings = AWSSettings()
     /// Labels for the machines in the cloud.
     public var cloudLabels: [String: String] = [:]
     /// Files for the group's machines, in addition to the cluster's.
@@ -101,6 +103,7 @@ public struct InstanceGroupSpec: Sendable, Equatable {
 extension InstanceGroupSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("additionalUserData", &additionalUserData)
+        awsSettings.walk(&fields, rules: SettingRule.group)
         fields.field("cloudLabels", &cloudLabels)
         fields.field("fileAssets", &fileAssets)
         fields.field("image", &image)

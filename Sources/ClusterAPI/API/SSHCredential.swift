@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import Core
+import FoundationEssentials
 
 /// A public key for SSH logins; `kind: SSHCredential` in kops' API.
 public struct SSHCredential: Sendable, Equatable {
@@ -15,8 +16,27 @@ public struct SSHCredential: Sendable, Equatable {
         self.spec = spec
     }
 
+    /// Creates the credential of a cluster, with the name that kops gives it.
+    public init(publicKey: String, cluster: String) {
+        self.init(metadata: ObjectMeta(name: "admin", labels: [ObjectMeta.clusterLabel: cluster]), spec: .init())
+        spec.publicKey = publicKey
+    }
+
     /// The object as it is stored and shown.
     public var document: JSONValue { encoded }
+
+    /// The key's line, without its line break.
+    package var line: String { spec.publicKey.split(whereSeparator: \.isNewline).joined(separator: " ") }
+
+    /// The key in the encoding of RFC 4253; `nil` unless it is a single public key of a type that EC2 takes.
+    package var keyBytes: [UInt8]? {
+        let words = line.split(separator: " ").map(String.init)
+        guard spec.publicKey.split(whereSeparator: \.isNewline).count == 1, words.count > 1,
+            ["ssh-ed25519", "ssh-rsa"].contains(words[0]), let bytes = Data(base64Encoded: words[1]), bytes.count > 50,
+            bytes.dropFirst(4).starts(with: words[0].utf8)
+        else { return nil }
+        return Array(bytes)
+    }
 }
 
 extension SSHCredential: TopLevelObject {

@@ -11,12 +11,10 @@ extension Cluster {
     /// The fields of a group that have no effect in this cluster's cloud.
     func unsupportedFields(of group: InstanceGroup) -> [SpecProblem] {
         guard !isAWS else { return reworded(group.written.problems) }
-        let stated = [
-            ("machineType", group.spec.machineType != nil), ("rootVolumeSize", group.spec.rootVolumeSize != nil),
-        ]
-        let remedy = "remove it, the local cloud has no equivalent"
-        let refused = stated.filter(\.1).map { SpecProblem(SpecPath("spec", $0.0), "is not supported", remedy: remedy) }
-        return reworded(group.written.problems + refused)
+        var stated = group.spec.awsSettings
+        stated.values["machineType"] = group.spec.machineType.map(JSONValue.string)
+        stated.values["rootVolumeSize"] = group.spec.rootVolumeSize.map(JSONValue.int)
+        return reworded(group.written.problems + stated.refusals(at: SpecPath("spec")))
     }
 
     /// Fields are decoded before the cloud is known, so their remedies speak of the local one.

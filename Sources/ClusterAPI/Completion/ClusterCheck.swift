@@ -43,7 +43,7 @@ public struct ClusterCheck: Sendable {
         // The other fields can only be checked for a supported cloud.
         if let problem = cloudProblem { return [SpecError(subject: subject, problems: [problem])] }
         var errors: [SpecError] = []
-        let unsupported = cluster.reworded(cluster.written.problems)
+        let unsupported = cluster.unsupportedFields
         let problems = unsupported.isEmpty ? clusterProblems() : unsupported
         if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
         for group in groups {
@@ -58,13 +58,13 @@ public struct ClusterCheck: Sendable {
         let all: [[SpecProblem]] = [
             identityProblems(), storeProblems(), networkProblems(), subnetProblems(), settingProblems(),
             accessProblems(), fileProblems(), etcdProblems(), metalProblems(), awsProblems(), emulationProblems(),
-            full.rollingUpdate?.problems() ?? [], flagProblems(),
+            full.rollingUpdate?.problems() ?? [], flagProblems(), awsSettingProblems(),
         ]
         return all.flatMap { $0 }
     }
 
     private var isUnderstood: Bool {
-        cloudProblem == nil && cluster.written.problems.isEmpty
+        cloudProblem == nil && cluster.unsupportedFields.isEmpty
             && groups.allSatisfy { cluster.unsupportedFields(of: $0).isEmpty }
     }
 

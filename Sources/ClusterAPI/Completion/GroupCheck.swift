@@ -50,7 +50,7 @@ struct GroupCheck {
         var problems = parts.enumerated().flatMap {
             $1.problems(after: parts[..<$0], at: spec.key("additionalUserData").index($0))
         }
-        if cluster.isAWS { return problems + awsProblems() }
+        if cluster.isAWS { return problems + awsProblems() + awsSettingProblems() }
         if let image = group.spec.image, !images.contains(image) {
             let remedy = "remove it, or use \(images.joined(separator: " or "))"
             problems.append(SpecProblem(spec.key("image"), "the local cloud has no image \"\(image)\"", remedy: remedy))

@@ -20,6 +20,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public var addressed: Set<String> = []
     /// On AWS, the instance group of each machine that the control plane has seen, by the machine's name.
     public var instances: [String: String] = [:]
+    /// On AWS, the public key with which machines are launched.
+    public var sshCredential: SSHCredential?
     /// All etcd clusters as in machines' configurations, `main` first.
     public var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in

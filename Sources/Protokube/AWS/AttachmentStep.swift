@@ -41,7 +41,7 @@ struct AttachmentStep: Step {
                 )
             }
             // The names that kops uses; Linux ignores them for NVMe.
-            volumes.append(try await attach(own[0], as: etcd == "main" ? "/dev/xvdu" : "/dev/xvdv"))
+            volumes.append(try await attach(own[0], as: AWSNames.device(ofEtcd: etcd)))
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]

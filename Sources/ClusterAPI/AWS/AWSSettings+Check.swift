@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+extension Cluster {
+    /// The fields of the cluster that have no effect in its cloud.
+    var unsupportedFields: [SpecProblem] {
+        guard !isAWS else { return reworded(written.problems) }
+        let ofMembers = spec.membersWithPaths.flatMap { $0.awsSettings.refusals(at: $1) }
+        return reworded(written.problems + ofMembers + spec.awsSettings.refusals(at: SpecPath("spec")))
+    }
+}
+
+extension ClusterSpec {
+    fileprivate var membersWithPaths: [(EtcdMemberSpec, SpecPath)] {
+        etcdClusters.enumerated().flatMap { number, etcd in
+            let path = SpecPath("spec", "etcdClusters").index(number).key("etcdMembers")
+            return etcd.etcdMembers.enumerated().map { ($1, path.index($0)) }
+        }
+    }
+}
+
+extension AWSSettings {
+    fileprivate func problems(by rules: [String: SettingRule], at path: SpecPath) -> [SpecProblem] {
+        SettingRule.fields(rules).problems(of: .object(values), at: path)
+    }
+}
+
+extension ClusterCheck {
+    func awsSettingProblems() -> [SpecProblem] {
+        let (settings, path) = (full.awsSettings, SpecPath("spec"))
+        var problems = settings.problems(by: SettingRule.cluster, at: path)
+        for (member, path) in full.membersWithPaths where !member.awsSettings.values.isEmpty {
+            problems += member.awsSettings.problems(by: SettingRule.etcdMember, at: path)
+            problems += EBSSettings.problems(of: member.awsSettings, .etcd, size: member.volumeSize ?? 0, at: path)
+        }
+        if settings.text("sshKeyName")?.hasPrefix(AWSNames(cluster.metadata.name).keyPairPrefix) == true {
+            let remedy = "use another key pair, or declare the key as an SSHCredential"
+            problems.append(SpecProblem(path.key("sshKeyName"), "names one of the cluster's own", remedy: remedy))
+        }
+        for role in InstanceRole.allCases where !role.needsIAMRole(among: groups) {
+            for field in ["additionalPolicies", "externalPolicies"] {
+                guard settings.part(field)?.values[role.policyKey] != nil else { continue }
+                problems.append(
+                    SpecProblem(
+                        path.key(field).key(role.policyKey),
+                        "has no effect, since all groups of that role have an iam.profile",
+                        remedy: "add the policy to the role of that profile"
+                    )
+                )
+            }
+        }
+        return problems
+    }
+}
+
+extension GroupCheck {
+    private var settings: AWSSettings { group.spec.awsSettings }
+
+    func awsSettingProblems() -> [SpecProblem] {
+        let (path, full) = (SpecPath("spec"), group.completed(in: cluster).spec)
+        var problems = settings.problems(by: SettingRule.group, at: path)
+        problems += EBSSettings.problems(of: settings, .root, size: full.rootVolumeSize ?? 0, at: path)
+        for (number, balancer) in settings.parts("externalLoadBalancers").enumerated() where balancer.values.count != 1
+        {
+            let message = "must have either loadBalancerName or targetGroupArn"
+            problems.append(SpecProblem(path.key("externalLoadBalancers").index(number), message))
+        }
+        if full.role.role == .controlPlane, cluster.spec.zones(of: full).count > 1 {
+            let message = "are in several zones, but the volumes of an etcd member stay in one"
+            problems.append(SpecProblem(path.key("subnets"), message, remedy: "name one subnet"))
+        }
+        return problems + volumeProblems() + mixProblems()
+    }
+
+    private func volumeProblems() -> [SpecProblem] {
+        var taken = group.spec.role.role == .controlPlane ? EtcdClusterConfig.names.map(AWSNames.device(ofEtcd:)) : []
+        return settings.parts("volumes").enumerated().flatMap { number, volume -> [SpecProblem] in
+            let path = SpecPath("spec", "volumes").index(number)
+            guard let device = volume.text("device"), let size = volume.number("size") else {
+                return [SpecProblem(path, "must have a device and a size")]
+            }
+            defer { taken.append(device) }
+            return EBSSettings.problems(of: volume, .additional, size: size, at: path)
+                + (taken.contains(device) ? [SpecProblem(path.key("device"), "\(device) has another volume")] : [])
+        }
+    }
+
+    private func mixProblems() -> [SpecProblem] {
+        guard let mix = settings.part("mixedInstancesPolicy") else { return [] }
+        let (path, types) = (SpecPath("spec", "mixedInstancesPolicy"), group.spec.mixedInstanceTypes)
+        var problems: [SpecProblem] = []
+        if Set(types).count < types.count { problems.append(SpecProblem(path.key("instances"), "has a type twice")) }
+        if let strategy = mix.text("spotAllocationStrategy"), strategy != "lowest-price",
+            mix.number("spotInstancePools") != nil
+        {
+            problems.append(
+                SpecProblem(path.key("spotInstancePools"), "has no effect with \(strategy)", remedy: "remove it")
+            )
+        }
+        return problems
+    }
+}
+
+extension ClusterSpec {
+    /// The zones of a completed group's subnets, sorted.
+    package func zones(of group: InstanceGroupSpec) -> [String] {
+        Set(subnets.filter { group.subnets.contains($0.name) }.map(\.zone)).sorted()
+    }
+}

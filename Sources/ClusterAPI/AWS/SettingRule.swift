@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// What a field of ``AWSSettings`` may be, beyond the kind that ``Schema`` has checked.
+indirect enum SettingRule: Sendable {
+    case any
+    case number(ClosedRange<Int>)
+    case oneOf([String])
+    /// Text of a form, which is described by a noun and an example.
+    case form(String, example: String, @Sendable (String) -> Bool)
+    case each(SettingRule)
+    /// An object, whose other fields are refused.
+    case fields([String: SettingRule])
+
+    static let cluster: [String: Self] = [
+        "additionalPolicies": byRole(statements), "externalPolicies": byRole(.each(policy)), "sshKeyName": .any,
+        "iam": .fields(["allowContainerRegistry": .any, "legacy": .oneOf(["false"]), "permissionsBoundary": policy]),
+    ]
+
+    static let etcdMember: [String: Self] = [
+        "encryptedVolume": .any, "kmsKeyId": key, "volumeIops": .any, "volumeThroughput": .any,
+        "volumeType": .oneOf(solidStateTypes),
+    ]
+
+    static let group: [String: Self] = [
+        "additionalSecurityGroups": .each(
+            .form("a security group", example: "sg-0123456789abcdef0") { $0.hasPrefix("sg-") }
+        ),
+        "associatePublicIp": .any, "capacityRebalance": .any, "cpuCredits": .oneOf(["standard", "unlimited"]),
+        "detailedInstanceMonitoring": .any, "externalLoadBalancers": .each(loadBalancer),
+        "iam": .fields(["profile": arn("an instance profile", "iam::123456789012", "instance-profile/")]),
+        // Auto Scaling neither stops nor hibernates a spot instance.
+        "instanceInterruptionBehavior": .oneOf(["terminate"]),
+        "instanceMetadata": .fields([
+            "httpPutResponseHopLimit": .number(1...64), "httpTokens": .oneOf(["required", "optional"]),
+        ]),
+        "instanceProtection": .any, "maxInstanceLifetime": lifetime, "maxPrice": price, "mixedInstancesPolicy": mix,
+        "rootVolumeEncryption": .any, "rootVolumeEncryptionKey": key, "rootVolumeIops": .any,
+        "rootVolumeOptimization": .any, "rootVolumeThroughput": .any,
+        "rootVolumeType": .oneOf(solidStateTypes + ["standard"]), "suspendProcesses": .each(process),
+        "tenancy": .oneOf(["default", "dedicated"]), "volumes": .each(volume),
+    ]
+
+    private static let solidStateTypes = ["gp3", "gp2", "io1", "io2"]
+    private static let policy = arn("a policy", "iam::123456789012", "policy/")
+    private static let key = arn("a key", "kms:us-east-1:123456789012", "key/")
+    private static let loadBalancer = fields([
+        "loadBalancerName": .any,
+        "targetGroupArn": arn("a target group", "elasticloadbalancing:us-east-1:123456789012", "targetgroup/"),
+    ])
+    private static let lifetime = form("0 or from 1 to 365 days", example: "168h") { text in
+        text == "0" || AWSSettings.seconds(in: text).map { $0 == 0 || (86_400...31_536_000).contains($0) } == true
+    }
+    private static let price = form("a price of more than 0.001 dollars an hour", example: "0.1") { text in
+        text.allSatisfy { $0.isNumber || $0 == "." } && (Double(text) ?? 0) > 0.001
+    }
+    private static let mix = fields([
+        "instances": .any, "onDemandAboveBase": .number(0...100), "onDemandBase": .number(0...1000),
+        "onDemandAllocationStrategy": .oneOf(["prioritized", "lowest-price"]), "spotInstancePools": .number(1...20),
+        "spotAllocationStrategy": .oneOf([
+            "lowest-price", "capacity-optimized", "capacity-optimized-prioritized", "price-capacity-optimized",
+        ]),
+    ])
+    private static let process = oneOf([
+        "AZRebalance", "AddToLoadBalancer", "AlarmNotification", "HealthCheck", "InstanceRefresh", "Launch",
+        "ReplaceUnhealthy", "ScheduledActions", "Terminate",
+    ])
+    private static let volume = fields([
+        "deleteOnTermination": .any, "device": .form("a device", example: "/dev/xvdd") { $0.hasPrefix("/dev/") },
+        "encrypted": .any, "iops": .any, "key": key, "size": .number(1...16_384), "throughput": .any,
+        "type": .oneOf(solidStateTypes + ["st1", "sc1", "standard"]),
+    ])
+    private static let statements = form(
+        "a list of policy statements in JSON",
+        example: #"[{"Effect": "Allow", "Action": ["s3:GetObject"], "Resource": ["*"]}]"#
+    ) { text in
+        (try? JSONValue(parsing: Array(text.utf8)))?.array?.allSatisfy {
+            ["Allow", "Deny"].contains($0["Effect"]?.string ?? "") && ($0["Action"] ?? $0["NotAction"]) != nil
+                && ($0["Resource"] ?? $0["NotResource"]) != nil
+        } == true
+    }
+
+    private static func byRole(_ rule: Self) -> Self { .fields(["master": rule, "node": rule]) }
+
+    private static func arn(_ noun: String, _ owner: String, _ type: String) -> Self {
+        .form("the ARN of \(noun)", example: "arn:aws:\(owner):\(type)…") { text in
+            text.hasPrefix("arn:") && text.split(separator: ":").last?.hasPrefix(type) == true
+        }
+    }
+
+    func problems(of value: JSONValue, at path: SpecPath) -> [SpecProblem] {
+        let text = value.scalarText ?? ""
+        switch self {
+        case .number(let range) where Int(text).map(range.contains) != true:
+            return [SpecProblem(path, "must be between \(range.lowerBound) and \(range.upperBound), found \(text)")]
+        case .oneOf(let words) where !words.contains(text):
+            return [SpecProblem(path, "must be \(words.joined(separator: " or ")), found \(value.shape)")]
+        case .form(let noun, let example, let isValid) where !isValid(text):
+            return [SpecProblem(path, "must be \(noun), found \(value.shape)", remedy: "use one such as \(example)")]
+        case .each(let rule):
+            return (value.array ?? []).enumerated().flatMap { rule.problems(of: $1, at: path.index($0)) }
+        case .fields(let rules):
+            return AWSSettings(value.object ?? [:]).values.sorted { $0.key < $1.key }.flatMap { name, member in
+                rules[name]?.problems(of: member, at: path.key(name))
+                    ?? [SpecProblem(path.key(name), "is not supported", remedy: "remove it")]
+            }
+        default: return []
+        }
+    }
+}
