@@ -91,7 +91,7 @@ let package = Package(
             "Clouds",
             [
                 "CloudClients", "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", "StateStore",
-                subprocess, system,
+                crypto, subprocess, system,
             ]
         ),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),

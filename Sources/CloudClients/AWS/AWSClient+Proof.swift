@@ -25,7 +25,7 @@ extension AWSClient {
         return proof
     }
 
-    /// Whether STS confirms that a proof for a text is from a worker, with its cluster's role for workers.
+    /// Whether STS confirms that a proof for a text is from a worker, with the role of its instance profile.
     package func verify(
         _ proof: [String: String],
         of subject: String,
@@ -49,11 +49,19 @@ extension AWSClient {
         ]
         do {
             let response = try await send(.sts, Self.action, Self.body) { headers }
-            let expected =
-                "arn:aws:sts::\(instance.account):assumed-role/\(AWSNames(cluster).role(.node))/\(instance.id)"
+            guard let role = try await role(of: instance, in: cluster) else { return false }
+            let expected = "arn:aws:sts::\(instance.account):assumed-role/\(role)/\(instance.id)"
             return try Self.result(of: Self.action, .sts, in: response)["Arn"] == expected
         } catch let failure as Failure where failure.kind == .permanent {
             return false
         }
+    }
+
+    /// The cluster's own profile has a role of the same name; of the others, IAM only tells about those in the spec.
+    private func role(of worker: EC2Instance, in cluster: String) async throws -> String? {
+        let own = AWSNames(cluster).role(.node)
+        guard let profile = worker.profile, profile != own else { return own }
+        let found = try await call(.iam, "GetInstanceProfile", ["InstanceProfileName": .string(profile)])
+        return found.list("InstanceProfile", "Roles").first?["RoleName"]
     }
 }

@@ -52,9 +52,10 @@ package struct AWSClient: Sendable {
         while true {
             let page = try await call(service, action, parameters)
             members += page.list(name)
-            let token = page[service == .ec2 ? "nextToken" : "NextToken"]
+            let field = service == .iam ? "Marker" : "NextToken"
+            let token = page[service == .ec2 ? "nextToken" : field]
             if token.isEmpty { return members }
-            parameters["NextToken"] = .string(token)
+            parameters[field] = .string(token)
         }
     }
 
@@ -100,7 +101,7 @@ package struct AWSClient: Sendable {
             body: body,
             timeouts: Timeouts(total: .seconds(20))
         )
-        let isRepeatable = ["Describe", "Get", "Modify", "Put", "Update"].contains(where: action.hasPrefix)
+        let isRepeatable = ["Describe", "Get", "List", "Modify", "Put", "Update"].contains(where: action.hasPrefix)
         var (attempt, random) = (0, SystemRandomNumberGenerator())
         while true {
             attempt += 1

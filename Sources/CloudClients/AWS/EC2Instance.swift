@@ -15,6 +15,8 @@ package struct EC2Instance: Sendable, Equatable {
     package let launched: String
     /// Whether EC2 drops packets from and to other addresses, such as those of pods.
     package let checksAddresses: Bool
+    /// The name of its instance profile.
+    let profile: String?
 
     /// Returns `nil` for an instance of no group.
     init?(_ answer: AWSAnswer, account: String) {
@@ -28,6 +30,7 @@ package struct EC2Instance: Sendable, Equatable {
         publicAddress = answer["ipAddress"].isEmpty ? nil : answer["ipAddress"]
         isRunning = ["pending", "running"].contains(answer["instanceState", "name"])
         launched = answer["launchTime"]
+        profile = answer["iamInstanceProfile", "arn"].split(separator: "/").last.map(String.init)
         checksAddresses = answer["sourceDestCheck"] != "false"
     }
 }

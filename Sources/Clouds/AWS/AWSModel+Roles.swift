@@ -3,40 +3,97 @@ import ClusterAPI
 import Core
 
 extension AWSModel {
+    /// How many characters IAM allows for the inline policies of a role.
+    private static let policyLimit = 10240
+
+    /// Who gets into the machines, and what the machines get into.
     var roles: [any AWSResource] {
-        [InstanceRole.controlPlane, .node].flatMap { role -> [any AWSResource] in
-            let name = names.role(role)
-            return [
-                IAMRole(name: name, policy: policy(of: role), tags: tags(name).adding([AWSAccount.regionTag: region])),
-                InstanceProfile(name: name, role: name),
-            ]
+        get throws {
+            let needed = InstanceRole.allCases.filter { $0.needsIAMRole(among: cluster.groups) }
+            let roles = try needed.flatMap { role -> [any AWSResource] in
+                [try iamRole(role), InstanceProfile(name: names.role(role), role: names.role(role))]
+            }
+            return keyPair.map { roles + [$0] } ?? roles
         }
     }
 
-    /// Workers may use the state store, and nothing else.
-    private func policy(of role: InstanceRole) -> JSONValue {
-        var policy = declaration.storePolicies[role] ?? [:]
-        guard role == .controlPlane else { return policy }
-        let own: JSONValue = ["StringEquals": ["aws:ResourceTag/\(AWSNames.clusterTag)": .string(cluster.name)]]
-        let statements: [JSONValue] = [
-            ["Effect": "Allow", "Action": ["ec2:DescribeInstances", "ec2:DescribeVolumes"], "Resource": ["*"]],
-            [
-                "Effect": "Allow", "Action": ["ec2:AttachVolume", "ec2:ModifyInstanceAttribute"], "Resource": ["*"],
-                "Condition": own,
-            ],
-            [
-                "Effect": "Allow", "Action": ["secretsmanager:GetSecretValue"],
-                "Resource": ["arn:aws:secretsmanager:\(region):*:secret:\(names.keys)-??????"],
-            ],
+    private func iamRole(_ role: InstanceRole) throws -> IAMRole {
+        let (name, settings) = (names.role(role), spec.awsSettings)
+        let additional = try settings.part("additionalPolicies")?.text(role.policyKey).flatMap {
+            try JSONValue(parsing: Array($0.utf8)).array
+        }
+        var statements = storeStatements(of: role) + (role == .controlPlane ? controlPlaneStatements : [])
+        if settings.part("iam")?.flag("allowContainerRegistry") == true { statements.append(Self.registryStatement) }
+        let policy: JSONValue = ["Version": "2012-10-17", "Statement": .array(statements + (additional ?? []))]
+        guard policy.line.count <= Self.policyLimit else {
+            throw Failure(
+                .permanent,
+                code: "policy-too-large",
+                "Cluster \(cluster.name): spec.additionalPolicies.\(role.policyKey): the policy would have"
+                    + " \(policy.line.count) characters, but AWS allows \(Self.policyLimit)",
+                hint: "create a managed policy, and name it in spec.externalPolicies"
+            )
+        }
+        return IAMRole(
+            name: name,
+            policy: policy,
+            attached: Set(settings.part("externalPolicies")?.texts(role.policyKey) ?? []),
+            boundary: settings.part("iam")?.text("permissionsBoundary"),
+            tags: tags(name).adding([AWSAccount.regionTag: region])
+        )
+    }
+
+    private static let registryStatement = allowing(
+        [
+            "ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:DescribeRepositories",
+            "ecr:GetAuthorizationToken", "ecr:GetDownloadUrlForLayer", "ecr:GetRepositoryPolicy", "ecr:ListImages",
+        ],
+        on: ["*"]
+    )
+
+    /// What the control plane needs besides the state store, which is all that workers need.
+    private var controlPlaneStatements: [JSONValue] {
+        let own: JSONValue = ["aws:ResourceTag/\(AWSNames.clusterTag)": .string(cluster.name)]
+        let secret = "arn:aws:secretsmanager:\(region):*:secret:\(names.keys)-??????"
+        let profiles = cluster.groups.filter { $0.spec.role.role == .node }.compactMap(\.spec.instanceProfile)
+        let keys = spec.etcdClusters.flatMap(\.etcdMembers).compactMap { EBSSettings($0.awsSettings, .etcd).key }
+        let statements = [
+            Self.allowing(["ec2:DescribeInstances", "ec2:DescribeVolumes"], on: ["*"]),
+            Self.allowing(["ec2:AttachVolume", "ec2:ModifyInstanceAttribute"], on: ["*"], where: own),
+            Self.allowing(["secretsmanager:GetSecretValue"], on: [secret]),
+            // To learn which role a worker must have to be admitted.
+            Self.allowing(["iam:GetInstanceProfile"], on: profiles),
+            // EC2 uses a volume's key in the name of whoever attaches it.
+            Self.allowing(
+                ["kms:CreateGrant", "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKeyWithoutPlaintext"],
+                on: keys,
+                where: ["kms:ViaService": "ec2.\(region).amazonaws.com"]
+            ),
         ]
+        return statements.filter { $0["Resource"] != .array([]) }
+    }
+
+    private static func allowing(
+        _ actions: JSONValue,
+        on resources: [String],
+        where equal: JSONValue? = nil
+    ) -> JSONValue {
+        var statement: JSONValue = [
+            "Effect": "Allow", "Action": actions, "Resource": .array(Set(resources).sorted().map(JSONValue.string)),
+        ]
+        statement["Condition"] = equal.map { ["StringEquals": $0] }
+        return statement
+    }
+
+    private func storeStatements(of role: InstanceRole) -> [JSONValue] {
+        let statements = declaration.storePolicies[role]?["Statement"]?.array ?? []
+        guard role == .controlPlane else { return statements }
         // S3 admits that an object is missing only to those who may list, and a read has no prefix to check.
-        let store = (policy["Statement"]?.array ?? []).map { statement -> JSONValue in
+        return statements.map { statement -> JSONValue in
             guard let prefixes = statement["Condition"]?["StringLike"] else { return statement }
             var statement = statement
             statement["Condition"] = ["StringLikeIfExists": prefixes]
             return statement
         }
-        policy["Statement"] = .array(store + statements)
-        return policy
     }
 }

@@ -15,11 +15,11 @@ actor AWSOffers {
 
     /// The image of each group, by its name in the spec.
     ///
-    /// - Throws: `Failure` `aws-not-offered` if AWS lacks an image, or has no usable instance type in the zone.
+    /// - Throws: `Failure` `aws-not-offered` if AWS lacks an image, or has no usable instance type in a group's zones.
     func images(of cluster: ResolvedCluster, _ client: AWSClient) async throws -> [String: Image] {
         if !hasCheckedTypes { try await checkTypes(of: cluster, client) }
         hasCheckedTypes = true
-        for group in cluster.groups {
+        for group in cluster.groups + cluster.bastions {
             guard let name = group.spec.image, images[name] == nil else { continue }
             let parts = name.split(separator: "/", maxSplits: 1).map(String.init)
             var query = Self.filters([
@@ -36,9 +36,10 @@ actor AWSOffers {
     }
 
     private func checkTypes(of cluster: ResolvedCluster, _ client: AWSClient) async throws {
-        let zone = cluster.cluster.spec.subnets[0].zone
-        let names = Set(cluster.groups.compactMap(\.spec.machineType)).sorted()
-        var inZone = Self.filters(["location": [zone], "instance-type": names])
+        let (groups, spec) = (cluster.groups + cluster.bastions, cluster.cluster.spec)
+        let names = Set(groups.flatMap(Self.types).map(\.name)).sorted()
+        let zones = Set(groups.flatMap { spec.zones(of: $0.spec) }).sorted()
+        var inZone = Self.filters(["location": zones, "instance-type": names])
         inZone["LocationType"] = "availability-zone"
         let offered = try await client.list("instanceTypeOfferingSet", .ec2, "DescribeInstanceTypeOfferings", inZone)
         let types = try await client.list(
@@ -47,17 +48,38 @@ actor AWSOffers {
             "DescribeInstanceTypes",
             Self.filters(["instance-type": names])
         )
-        for group in cluster.groups {
-            let name = group.spec.machineType ?? ""
-            guard offered.contains(where: { $0["instanceType"] == name }),
-                let type = types.first(where: { $0["instanceType"] == name })
-            else { throw Self.refusal(group, "machineType", "zone \(zone) has no instance type \(name)") }
-            guard type.list("processorInfo", "supportedArchitectures").contains(where: { $0.text == "x86_64" }) else {
-                throw Self.refusal(group, "machineType", "\(name) is not for x86_64")
+        for group in groups {
+            for (field, name) in Self.types(of: group) {
+                let found = Set(offered.filter { $0["instanceType"] == name }.map { $0["location"] })
+                let lacking = spec.zones(of: group.spec).first { !found.contains($0) }
+                guard lacking == nil, let type = types.first(where: { $0["instanceType"] == name }) else {
+                    let place = lacking.map { "zone \($0)" } ?? client.region
+                    throw Self.refusal(group, field, "\(place) has no instance type \(name)")
+                }
+                try Self.check(type, in: field, of: group)
             }
-            if group.spec.role.role == .controlPlane, type["ebsInfo", "nvmeSupport"] == "unsupported" {
-                throw Self.refusal(group, "machineType", "\(name) lacks NVMe, by which etcd's volumes are found")
-            }
+        }
+    }
+
+    private static func types(of group: InstanceGroup) -> [(field: String, name: String)] {
+        [("machineType", group.spec.machineType ?? "")]
+            + group.spec.mixedInstanceTypes.enumerated().map { ("mixedInstancesPolicy.instances[\($0)]", $1) }
+    }
+
+    private static func check(_ type: AWSAnswer, in field: String, of group: InstanceGroup) throws {
+        let (name, settings) = (type["instanceType"], group.spec.awsSettings)
+        guard type.list("processorInfo", "supportedArchitectures").contains(where: { $0.text == "x86_64" }) else {
+            throw refusal(group, field, "\(name) is not for x86_64")
+        }
+        if group.spec.role.role == .controlPlane, type["ebsInfo", "nvmeSupport"] == "unsupported" {
+            throw refusal(group, field, "\(name) lacks NVMe, by which etcd's volumes are found")
+        }
+        if settings.flag("rootVolumeOptimization") == true, type["ebsInfo", "ebsOptimizedSupport"] == "unsupported" {
+            throw refusal(group, "rootVolumeOptimization", "\(name) cannot be optimized for EBS")
+        }
+        if field == "machineType", settings.text("cpuCredits") != nil, type["burstablePerformanceSupported"] == "false"
+        {
+            throw refusal(group, "cpuCredits", "\(name) has no CPU credits")
         }
     }
 
@@ -66,11 +88,6 @@ actor AWSOffers {
     }
 
     private static func refusal(_ group: InstanceGroup, _ field: String, _ reason: String) -> Failure {
-        Failure(
-            .permanent,
-            code: "aws-not-offered",
-            "InstanceGroup \(group.metadata.name): spec.\(field): \(reason)",
-            hint: "choose another one, or remove the field for the default"
-        )
+        group.refusal("aws-not-offered", field, reason, hint: "choose another one, or remove the field for the default")
     }
 }

@@ -18,6 +18,7 @@ struct AWSSnapshot: CloudSnapshot {
         async let instances = account.client.instances(of: account.names.cluster)
         async let roles = IAMRole.all(in: account)
         async let profiles = InstanceProfile.all(in: account)
+        async let keyPairs = KeyPair.all(in: account)
         async let secrets = KeySecret.all(in: account)
         async let volumes = EBSVolume.all(in: account)
         // Each step needs the names of what the one before has found.
@@ -37,6 +38,7 @@ struct AWSSnapshot: CloudSnapshot {
         objects += try await templates as [Target.Object]
         objects += try await roles as [Target.Object]
         objects += try await profiles as [Target.Object]
+        objects += try await keyPairs as [Target.Object]
         objects += try await secrets as [Target.Object]
         objects += try await volumes as [Target.Object]
         (self.cloud, self.account, self.objects) = (cloud, account, objects)

@@ -12,14 +12,34 @@ struct AutoscalingGroup: AWSObject {
     let minSize: Int
     let maxSize: Int
     let template: String
-    let subnet: String
+    let subnets: Links<Subnet>
+    let targetGroups: Links<TargetGroup>
+    /// The names of classic load balancers.
+    let loadBalancers: Set<String>
+    let mix: MixedInstances?
+    let suspendedProcesses: Set<String>
+    /// Whether a spot instance is replaced as soon as it is at risk.
+    let rebalances: Bool
+    /// Whether machines stay when the group shrinks.
+    let protectsMachines: Bool
+    /// The seconds after which a machine is replaced; 0 for never.
+    let lifetime: Int
     /// Also those of its machines.
     let tags: Tags
+    /// The machines that were found in service.
+    var machines: [String] = []
 
     var attributes: [String: AttributeValue] {
         [
             "min-size": .text("\(minSize)"), "max-size": .text("\(maxSize)"), "tags": tags.attribute,
-            "template": LaunchTemplate.reference(template), "subnet": Subnet.reference(subnet),
+            "template": LaunchTemplate.reference(template), "subnets": subnets.attribute,
+            "load-balancers": .stated(["target-groups": targetGroups.attribute, "classic": .set(loadBalancers)]),
+            "options": .stated([
+                "mixed-instances": mix?.attribute, "suspended": .set(suspendedProcesses),
+                "capacity-rebalance": rebalances ? .text("true") : nil,
+                "instance-protection": protectsMachines ? .text("true") : nil,
+                "max-lifetime": lifetime > 0 ? .text("\(lifetime)s") : nil,
+            ]),
         ]
     }
 
@@ -37,14 +57,26 @@ struct AutoscalingGroup: AWSObject {
         )
         var all: [Self] = []
         for found in listed where found.tags[AWSNames.clusterTag] == account.names.cluster {
+            let policy = found.part("MixedInstancesPolicy")
+            let mixed = policy["LaunchTemplate", "LaunchTemplateSpecification", "LaunchTemplateName"]
             all.append(
                 Self(
                     name: found["AutoScalingGroupName"],
                     minSize: Int(found["MinSize"]) ?? 0,
                     maxSize: Int(found["MaxSize"]) ?? 0,
-                    template: found["LaunchTemplate", "LaunchTemplateName"],
-                    subnet: await account.name(of: found["VPCZoneIdentifier"]),
-                    tags: Tags(found.tags)
+                    template: mixed.isEmpty ? found["LaunchTemplate", "LaunchTemplateName"] : mixed,
+                    subnets: await account.links(to: found["VPCZoneIdentifier"].split(separator: ",").map(String.init)),
+                    targetGroups: await account.links(to: found.list("TargetGroupARNs").map(\.text)),
+                    loadBalancers: Set(found.list("LoadBalancerNames").map(\.text)),
+                    mix: MixedInstances(policy),
+                    suspendedProcesses: Set(found.list("SuspendedProcesses").map { $0["ProcessName"] }),
+                    rebalances: found["CapacityRebalance"] == "true",
+                    protectsMachines: found["NewInstancesProtectedFromScaleIn"] == "true",
+                    lifetime: Int(found["MaxInstanceLifetime"]) ?? 0,
+                    tags: Tags(found.tags),
+                    machines: found.list("Instances").filter { $0["LifecycleState"] == "InService" }.map {
+                        $0["InstanceId"]
+                    }
                 )
             )
         }
@@ -52,27 +84,87 @@ struct AutoscalingGroup: AWSObject {
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
-        let client = account.client
-        var group: JSONValue = [
-            "AutoScalingGroupName": .string(name), "MinSize": .int(minSize), "MaxSize": .int(maxSize),
-            "LaunchTemplate": ["LaunchTemplateName": .string(template), "Version": "$Latest"],
-            "VPCZoneIdentifier": try await account.id(of: Subnet.kind, subnet),
-        ]
-        let owner: [String: JSONValue] = ["ResourceId": .string(name), "ResourceType": "auto-scaling-group"]
-        let tagList = tags.list(with: owner.merging(["PropagateAtLaunch": true]) { $1 })
+        var group = try await settings(over: found, in: account)
+        let targets = try await targetGroups.ids(in: account)
         guard let found else {
             group["Tags"] = tagList
-            try await client.call(.autoscaling, "CreateAutoScalingGroup", group)
-            return
+            group["TargetGroupARNs"] = .array(targets)
+            group["LoadBalancerNames"] = .array(loadBalancers.sorted().map(JSONValue.string))
+            try await call("CreateAutoScalingGroup", group, account)
+            return try await call("SuspendProcesses", "ScalingProcesses", suspendedProcesses, account)
         }
-        if !tags.isPart(of: found.tags) { try await client.call(.autoscaling, "CreateOrUpdateTags", ["Tags": tagList]) }
-        let surplus = found.tags.keys(besides: tags).map { JSONValue.object(owner.merging(["Key": $0]) { $1 }) }
-        if !surplus.isEmpty { try await client.call(.autoscaling, "DeleteTags", ["Tags": .array(surplus)]) }
-        if changed != ["tags"] { try await client.call(.autoscaling, "UpdateAutoScalingGroup", group) }
+        try await retag(from: found.tags, account)
+        // Before the group's own setting, which tells a later run whether this is done.
+        if protectsMachines != found.protectsMachines {
+            let protection: JSONValue = ["ProtectedFromScaleIn": .bool(protectsMachines)]
+            try await call("SetInstanceProtection", "InstanceIds", Set(found.machines), with: protection, account)
+        }
+        let oldTargets = try await found.targetGroups.ids(in: account)
+        let lists = [
+            (
+                "AttachLoadBalancerTargetGroups", "DetachLoadBalancerTargetGroups", "TargetGroupARNs",
+                Set(oldTargets.compactMap(\.string)), Set(targets.compactMap(\.string))
+            ),
+            ("AttachLoadBalancers", "DetachLoadBalancers", "LoadBalancerNames", found.loadBalancers, loadBalancers),
+            ("SuspendProcesses", "ResumeProcesses", "ScalingProcesses", found.suspendedProcesses, suspendedProcesses),
+        ]
+        for (adding, removing, list, old, new) in lists {
+            try await call(adding, list, new.subtracting(old), account)
+            try await call(removing, list, old.subtracting(new), account)
+        }
+        if !changed.isSubset(of: ["tags", "load-balancers"]) {
+            try await call("UpdateAutoScalingGroup", group, account)
+        }
     }
 
     func remove(in account: AWSAccount) async throws {
-        let parameters: JSONValue = ["AutoScalingGroupName": .string(name), "ForceDelete": true]
-        try await account.client.call(.autoscaling, "DeleteAutoScalingGroup", parameters)
+        try await call("DeleteAutoScalingGroup", ["ForceDelete": true], account)
+    }
+
+    /// What both creating and updating set.
+    private func settings(over found: Self?, in account: AWSAccount) async throws -> JSONValue {
+        var group: JSONValue = [
+            "MinSize": .int(minSize), "MaxSize": .int(maxSize), "CapacityRebalance": .bool(rebalances),
+            "NewInstancesProtectedFromScaleIn": .bool(protectsMachines), "MaxInstanceLifetime": .int(lifetime),
+            "VPCZoneIdentifier": .string(
+                try await subnets.ids(in: account).compactMap(\.string).joined(separator: ",")
+            ),
+        ]
+        let latest: JSONValue = ["LaunchTemplateName": .string(template), "Version": "$Latest"]
+        group[mix == nil ? "LaunchTemplate" : "MixedInstancesPolicy"] =
+            mix?.document(template: latest, clearingPrice: found?.mix != nil) ?? latest
+        return group
+    }
+
+    private var tagOwner: [String: JSONValue] { ["ResourceId": .string(name), "ResourceType": "auto-scaling-group"] }
+    private var tagList: JSONValue { tags.list(with: tagOwner.merging(["PropagateAtLaunch": true]) { $1 }) }
+
+    private func retag(from old: Tags, _ account: AWSAccount) async throws {
+        let client = account.client
+        if !tags.isPart(of: old) { try await client.call(.autoscaling, "CreateOrUpdateTags", ["Tags": tagList]) }
+        let surplus = old.keys(besides: tags).map { JSONValue.object(tagOwner.merging(["Key": $0]) { $1 }) }
+        if !surplus.isEmpty { try await client.call(.autoscaling, "DeleteTags", ["Tags": .array(surplus)]) }
+    }
+
+    private func call(_ action: String, _ parameters: JSONValue, _ account: AWSAccount) async throws {
+        var parameters = parameters
+        parameters["AutoScalingGroupName"] = .string(name)
+        try await account.client.call(.autoscaling, action, parameters)
+    }
+
+    /// Makes a call for every ten members of a list, which is all that some take; an empty list would mean all processes.
+    private func call(
+        _ action: String,
+        _ list: String,
+        _ members: Set<String>,
+        with parameters: JSONValue = [:],
+        _ account: AWSAccount
+    ) async throws {
+        var (parameters, sorted) = (parameters, members.sorted()[...])
+        while !sorted.isEmpty {
+            parameters[list] = .array(sorted.prefix(10).map(JSONValue.string))
+            try await call(action, parameters, account)
+            sorted = sorted.dropFirst(10)
+        }
     }
 }

@@ -7,16 +7,41 @@ import Core
 /// The disk of an etcd member, which protokube attaches.
 struct EBSVolume: AWSObject {
     static let kind = "volume"
+    /// The tag with the key that the spec has chosen, since EC2 reports the account's default key just like it.
+    static let keyTag = "kopslite.io/kms-key"
 
     let name: String
     let zone: String
     /// In GiB.
     let size: Int
+    let settings: EBSSettings
     let tags: Tags
     var id = ""
 
     var attributes: [String: AttributeValue] {
-        ["zone": .text(zone), "size": .text("\(size) GiB"), "tags": tags.attribute]
+        let type = [settings.type, settings.iops.map { "\($0) IOPS" }, settings.throughput.map { "\($0) MiB/s" }]
+        return [
+            "zone": .text(zone), "size": .text("\(size) GiB"), "tags": tags.attribute,
+            "type": .text(type.compactMap(\.self).joined(separator: ", ")),
+            "encrypted": .text("\(settings.isEncrypted)"),
+        ]
+    }
+
+    /// What can be changed, as calls and CloudFormation take it.
+    private var capacity: JSONValue {
+        var capacity: JSONValue = ["Size": .int(size), "VolumeType": .string(settings.type)]
+        capacity["Iops"] = settings.iops.map(JSONValue.int)
+        capacity["Throughput"] = settings.throughput.map(JSONValue.int)
+        return capacity
+    }
+
+    /// Everything but the tags.
+    var properties: JSONValue {
+        var properties = capacity
+        properties["AvailabilityZone"] = .string(zone)
+        properties["Encrypted"] = .bool(settings.isEncrypted)
+        properties["KmsKeyId"] = settings.key.map(JSONValue.string)
+        return properties
     }
 
     /// The machines' own disks, and those of workloads, carry the cluster's tag too.
@@ -29,29 +54,41 @@ struct EBSVolume: AWSObject {
             guard labels.contains(where: { found.tags[$0] != nil }), !found["status"].hasPrefix("delet") else {
                 return nil
             }
-            let size = Int(found["size"]) ?? 0
-            return Self(name: name, zone: found["availabilityZone"], size: size, tags: Tags(found.tags), id: id)
+            let settings = EBSSettings(
+                type: found["volumeType"],
+                iops: Int(found["iops"]),
+                throughput: Int(found["throughput"]),
+                isEncrypted: found["encrypted"] == "true",
+                key: found.tags[keyTag]
+            )
+            let (zone, size) = (found["availabilityZone"], Int(found["size"]) ?? 0)
+            return Self(name: name, zone: zone, size: size, settings: settings, tags: Tags(found.tags), id: id)
         }
     }
 
     func check(against found: Self) throws {
         try refuseChange(of: "the zone of an etcd member", from: found.zone, to: zone)
+        let (old, new) = (found.settings, settings)
+        try refuseChange(
+            of: "encryptedVolume in spec.etcdClusters",
+            from: "\(old.isEncrypted)",
+            to: "\(new.isEncrypted)"
+        )
+        try refuseChange(of: "kmsKeyId in spec.etcdClusters", from: old.key ?? "none", to: new.key ?? "none")
         guard size < found.size else { return }
         try refuseChange(of: "volumeSize in spec.etcdClusters", from: "\(found.size)", to: "\(size)")
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
         guard let found else {
-            let parameters: JSONValue = [
-                "AvailabilityZone": .string(zone), "Size": .int(size), "VolumeType": "gp3", "Encrypted": true,
-            ]
-            try await account.create("volume", "CreateVolume", parameters, tags: tags)
+            try await account.create("volume", "CreateVolume", properties, tags: tags)
             return
         }
         try await account.retag(found.id, from: found.tags, to: tags)
-        if changed.contains("size") {
-            try await account.ec2("ModifyVolume", ["VolumeId": .string(found.id), "Size": .int(size)])
-        }
+        guard !changed.isDisjoint(with: ["size", "type"]) else { return }
+        var parameters = capacity
+        parameters["VolumeId"] = .string(found.id)
+        try await account.ec2("ModifyVolume", parameters)
     }
 
     func remove(in account: AWSAccount) async throws {

@@ -16,10 +16,17 @@ struct IAMRole: AWSObject {
     var trust = Self.ec2Trust
     /// `nil` until it has been added.
     let policy: JSONValue?
+    /// The ARNs of the managed policies that it also has.
+    let attached: Set<String>
+    /// The ARN of the policy that limits all others.
+    let boundary: String?
     let tags: Tags
 
     var attributes: [String: AttributeValue] {
-        var attributes: [String: AttributeValue] = ["trust": .text(trust.line), "tags": tags.attribute]
+        var attributes: [String: AttributeValue] = [
+            "trust": .text(trust.line), "tags": tags.attribute,
+            "managed-policies": .stated(["attached": .set(attached), "boundary": boundary.map(AttributeValue.text)]),
+        ]
         attributes["policy"] = policy.map { .text($0.line) }
         return attributes
     }
@@ -41,10 +48,16 @@ struct IAMRole: AWSObject {
         let policy = try await account.client.unlessAbsent {
             try await $0.call(.iam, "GetRolePolicy", ["RoleName": .string(name), "PolicyName": .string(name)])
         }
+        let attached = try await account.client.unlessAbsent {
+            try await $0.list("AttachedPolicies", .iam, "ListAttachedRolePolicies", ["RoleName": .string(name)])
+        }
+        let boundary = role["PermissionsBoundary", "PermissionsBoundaryArn"]
         return Self(
             name: name,
             trust: document(role.part("AssumeRolePolicyDocument")),
             policy: policy.map { document($0.part("PolicyDocument")) },
+            attached: Set((attached ?? []).map { $0["PolicyArn"] }),
+            boundary: boundary.isEmpty ? nil : boundary,
             tags: Tags(role.tags)
         )
     }
@@ -59,12 +72,16 @@ struct IAMRole: AWSObject {
             if changed.contains("trust") {
                 try await call("UpdateAssumeRolePolicy", ["PolicyDocument": .string(trust.line)], account)
             }
+            if boundary != found.boundary {
+                try await call("\(boundary == nil ? "Delete" : "Put")RolePermissionsBoundary", bounded([:]), account)
+            }
         } else {
-            try await call(
-                "CreateRole",
-                ["AssumeRolePolicyDocument": .string(trust.line), "Tags": tags.list()],
-                account
-            )
+            let role: JSONValue = ["AssumeRolePolicyDocument": .string(trust.line), "Tags": tags.list()]
+            try await call("CreateRole", bounded(role), account)
+        }
+        try await detach(found?.attached.subtracting(attached) ?? [], account)
+        for arn in attached.subtracting(found?.attached ?? []).sorted() {
+            try await call("AttachRolePolicy", ["PolicyArn": .string(arn)], account)
         }
         guard changed.contains("policy"), let policy else { return }
         try await call("PutRolePolicy", ["PolicyName": .string(name), "PolicyDocument": .string(policy.line)], account)
@@ -74,7 +91,23 @@ struct IAMRole: AWSObject {
         try await account.client.unlessAbsent { _ in
             try await call("DeleteRolePolicy", ["PolicyName": .string(name)], account)
         }
+        try await detach(attached, account)
         try await call("DeleteRole", [:], account)
+    }
+
+    /// Adds the boundary to the parameters of a call, or to the properties in CloudFormation.
+    func bounded(_ parameters: JSONValue) -> JSONValue {
+        var parameters = parameters
+        parameters["PermissionsBoundary"] = boundary.map(JSONValue.string)
+        return parameters
+    }
+
+    private func detach(_ policies: Set<String>, _ account: AWSAccount) async throws {
+        for arn in policies.sorted() {
+            try await account.client.unlessAbsent { _ in
+                try await call("DetachRolePolicy", ["PolicyArn": .string(arn)], account)
+            }
+        }
     }
 
     private func call(_ action: String, _ parameters: JSONValue, _ account: AWSAccount) async throws {

@@ -5,8 +5,10 @@ import ClusterAPI
 import Core
 
 /// Gives machines the IAM role of the same name.
-struct InstanceProfile: AWSObject {
+struct InstanceProfile: AWSObject, Linkable {
     static let kind = "instance-profile"
+    static let terraformType = "aws_iam_instance_profile"
+    static let cloudFormationType = "IAM::InstanceProfile"
 
     let name: String
     /// `nil` until it has been added.
@@ -15,25 +17,15 @@ struct InstanceProfile: AWSObject {
     var attributes: [String: AttributeValue] { role.map { ["role": IAMRole.reference($0)] } ?? [:] }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
-        async let controlPlane = named(account.names.role(.controlPlane), in: account)
-        async let node = named(account.names.role(.node), in: account)
-        return try await [controlPlane, node].compactMap(\.self)
+        let (path, names) = (path(in: account.client.region), InstanceRole.allCases.map(account.names.role))
+        return try await account.client
+            .list("InstanceProfiles", .iam, "ListInstanceProfiles", ["PathPrefix": .string(path)])
+            .filter { $0["Path"] == path && names.contains($0["InstanceProfileName"]) }
+            .map { Self(name: $0["InstanceProfileName"], role: $0.list("Roles").first?["RoleName"]) }
     }
-
-    func current(in account: AWSAccount) async throws -> Self? { try await Self.named(name, in: account) }
 
     /// CloudFormation cannot tag a profile, so its path tells whose it is.
     static func path(in region: String) -> String { "/kopslite/\(region)/" }
-
-    private static func named(_ name: String, in account: AWSAccount) async throws -> Self? {
-        let found = try await account.client.unlessAbsent {
-            try await $0.call(.iam, "GetInstanceProfile", ["InstanceProfileName": .string(name)]).part(
-                "InstanceProfile"
-            )
-        }
-        guard let found, found["Path"] == path(in: account.client.region) else { return nil }
-        return Self(name: name, role: found.list("Roles").first?["RoleName"])
-    }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
         if found == nil {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudClients
 import CloudObjects
+import ClusterAPI
 import Core
 import FoundationEssentials
 
@@ -8,45 +9,72 @@ import FoundationEssentials
 struct LaunchTemplate: AWSObject {
     static let kind = "launch-template"
 
+    enum Option: String, CaseIterable {
+        case metadataEndpoint = "MetadataOptions.HttpEndpoint"
+        case metadataTokens = "MetadataOptions.HttpTokens"
+        case metadataHops = "MetadataOptions.HttpPutResponseHopLimit"
+        case ebsOptimization = "EbsOptimized"
+        case monitoring = "Monitoring.Enabled"
+        case tenancy = "Placement.Tenancy"
+        case cpuCredits = "CreditSpecification.CpuCredits"
+        case market = "InstanceMarketOptions.MarketType"
+        case maxPrice = "InstanceMarketOptions.SpotOptions.MaxPrice"
+        case interruption = "InstanceMarketOptions.SpotOptions.InstanceInterruptionBehavior"
+    }
+
+    enum DiskOption: String, CaseIterable {
+        case size = "VolumeSize"
+        case type = "VolumeType"
+        case iops = "Iops"
+        case throughput = "Throughput"
+        case encryption = "Encrypted"
+        case key = "KmsKeyId"
+        case deletion = "DeleteOnTermination"
+    }
+
     let name: String
     let image: String
     let instanceType: String
-    let rootDevice: String
-    /// In GiB.
-    let rootSize: Int
-    let profile: String
-    let securityGroup: String
+    /// By device.
+    let disks: [String: Options<DiskOption>]
+    /// That of somebody else is known by its ARN.
+    let profile: Link<InstanceProfile>?
+    /// That of somebody else is known by its name.
+    let keyPair: Link<KeyPair>?
+    let securityGroups: Links<SecurityGroup>
+    let hasPublicAddress: Bool
+    let options: Options<Option>
     let userData: [UInt8]
     /// Also those of its machines' own disks.
     let tags: Tags
-    /// Whether disks are encrypted, and only the machine itself reaches its metadata, and only with a token.
-    var isHardened = true
     var id = ""
     /// The tags of the machines' disks, if they were found to differ.
     var diskTags: Tags?
 
     var attributes: [String: AttributeValue] {
         [
-            "image": .text(image), "instance-type": .text(instanceType),
-            "root-volume": .text("\(rootSize) GiB at \(rootDevice)"), "profile": InstanceProfile.reference(profile),
-            "security-group": SecurityGroup.reference(securityGroup), "hardened": .text("\(isHardened)"),
+            "image": .text(image), "instance-type": .text(instanceType), "disks": .map(disks.mapValues(\.attribute)),
+            "profile": profile?.attribute ?? .text("none"), "key-pair": keyPair?.attribute ?? .text("none"),
+            "security-groups": securityGroups.attribute, "public-address": .text("\(hasPublicAddress)"),
+            "options": options.attribute,
             "user-data": .text("\(userData.count) bytes, SHA-256 \(userData.sha256.prefix(16))"),
             "tags": tags.attribute, "disk-tags": (diskTags ?? tags).attribute,
         ]
     }
 
-    static let metadataOptions: JSONValue = [
-        "HttpEndpoint": "enabled", "HttpTokens": "required", "HttpPutResponseHopLimit": 1,
-    ]
-
-    var rootDisk: JSONValue {
-        let disk: JSONValue = [
-            "VolumeSize": .int(rootSize), "VolumeType": "gp3", "Encrypted": true, "DeleteOnTermination": true,
-        ]
-        return ["DeviceName": .string(rootDevice), "Ebs": disk]
+    /// The part of the data that calls and CloudFormation spell alike.
+    var commonData: JSONValue {
+        var data = options.document
+        data["ImageId"] = .string(image)
+        data["InstanceType"] = .string(instanceType)
+        if !userData.isEmpty { data["UserData"] = .string(Data(userData).base64EncodedString()) }
+        if case .shared(let arn) = profile { data["IamInstanceProfile"] = ["Arn": .string(arn)] }
+        return data
     }
 
-    var encodedUserData: JSONValue { .string(Data(userData).base64EncodedString()) }
+    var diskMappings: JSONValue {
+        .array(disks.sorted { $0.key < $1.key }.map { ["DeviceName": .string($0.key), "Ebs": $0.value.document] })
+    }
 
     /// Two calls however many there are, since versions cannot be filtered by tag.
     static func all(in account: AWSAccount) async throws -> [Self] {
@@ -66,24 +94,23 @@ struct LaunchTemplate: AWSObject {
         var all: [Self] = []
         for (name, id, found) in listed {
             let data = (versions.first { $0["launchTemplateId"] == id } ?? found).part("launchTemplateData")
-            let disk = data.list("blockDeviceMappingSet").first ?? data.part("none")
-            let groups = data.list("networkInterfaceSet").flatMap { $0.list("groupSet") }.map(\.text)
-            let hardening = [
-                disk["ebs", "encrypted"], data["metadataOptions", "httpTokens"],
-                data["metadataOptions", "httpPutResponseHopLimit"],
-            ]
+            let interfaces = data.list("networkInterfaceSet")
+            let (profile, key) = (data.part("iamInstanceProfile"), data["keyName"])
             all.append(
                 Self(
                     name: name,
                     image: data["imageId"],
                     instanceType: data["instanceType"],
-                    rootDevice: disk["deviceName"],
-                    rootSize: Int(disk["ebs", "volumeSize"]) ?? 0,
-                    profile: data["iamInstanceProfile", "name"],
-                    securityGroup: await account.name(of: groups.joined(separator: " ")),
+                    disks: data.list("blockDeviceMappingSet").reduce(into: [:]) {
+                        $0[$1["deviceName"]] = Options($1.part("ebs"))
+                    },
+                    profile: link(to: profile["name"] + profile["arn"], isOwn: profile["arn"].isEmpty),
+                    keyPair: link(to: key, isOwn: key.hasPrefix(account.names.keyPairPrefix)),
+                    securityGroups: await account.links(to: interfaces.flatMap { $0.list("groupSet") }.map(\.text)),
+                    hasPublicAddress: interfaces.first?["associatePublicIpAddress"] == "true",
+                    options: Options(data),
                     userData: Array(Data(base64Encoded: data["userData"]) ?? Data()),
                     tags: Tags(found.tags),
-                    isHardened: hardening == ["true", "required", "1"],
                     id: id,
                     diskTags: Tags(
                         data.list("tagSpecificationSet").first { $0["resourceType"] == "volume" }?.tags ?? [:]
@@ -94,17 +121,21 @@ struct LaunchTemplate: AWSObject {
         return all
     }
 
+    private static func link<Target>(to name: String, isOwn: Bool) -> Link<Target>? {
+        name.isEmpty ? nil : isOwn ? .own(name: name) : .shared(id: name)
+    }
+
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
-        let group = try await account.id(of: SecurityGroup.kind, securityGroup)
         let interface: JSONValue = [
-            "DeviceIndex": 0, "AssociatePublicIpAddress": true, "DeleteOnTermination": true, "SecurityGroupId": [group],
+            "DeviceIndex": 0, "AssociatePublicIpAddress": .bool(hasPublicAddress), "DeleteOnTermination": true,
+            "SecurityGroupId": .array(try await securityGroups.ids(in: account)),
         ]
-        let data: JSONValue = [
-            "ImageId": .string(image), "InstanceType": .string(instanceType), "UserData": encodedUserData,
-            "IamInstanceProfile": ["Name": .string(profile)], "NetworkInterface": [interface],
-            "BlockDeviceMapping": [rootDisk], "MetadataOptions": Self.metadataOptions,
-            "TagSpecification": [["ResourceType": "volume", "Tag": tags.list()]],
-        ]
+        var data = commonData
+        data["NetworkInterface"] = [interface]
+        data["BlockDeviceMapping"] = diskMappings
+        data["TagSpecification"] = [["ResourceType": "volume", "Tag": tags.list()]]
+        data["KeyName"] = keyPair.map { .string($0.attribute.description) }
+        if case .own(let name) = profile { data["IamInstanceProfile"] = ["Name": .string(name)] }
         let parameters: JSONValue = ["LaunchTemplateName": .string(name), "LaunchTemplateData": data]
         guard let found else {
             try await account.create("launch-template", "CreateLaunchTemplate", parameters, tags: tags)
@@ -116,5 +147,19 @@ struct LaunchTemplate: AWSObject {
 
     func remove(in account: AWSAccount) async throws {
         try await account.ec2("DeleteLaunchTemplate", ["LaunchTemplateId": .string(id)])
+    }
+}
+
+extension Options<LaunchTemplate.DiskOption> {
+    /// A disk of a size, in GiB.
+    init(_ volume: EBSSettings, size: Int?, isDeleted: Bool = true) {
+        self.init()
+        set(.size, size)
+        set(.type, volume.type)
+        set(.iops, volume.iops)
+        set(.throughput, volume.throughput)
+        set(.encryption, volume.isEncrypted)
+        set(.key, volume.key)
+        set(.deletion, isDeleted)
     }
 }

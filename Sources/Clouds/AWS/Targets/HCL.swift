@@ -14,6 +14,7 @@ enum HCL: ExpressibleByStringInterpolation, ExpressibleByIntegerLiteral, Express
 
     static func text(_ text: String) -> Self { Self(stringLiteral: text) }
     static func number(_ number: Int) -> Self { Self(integerLiteral: number) }
+    static func flag(_ flag: Bool) -> Self { Self(booleanLiteral: flag) }
     static func block(_ body: [String: HCL]) -> Self { .blocks([body]) }
 
     static func list(_ values: [HCL]) -> Self {

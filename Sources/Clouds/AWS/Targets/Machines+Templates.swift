@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 
 private typealias TF = TerraformResource
@@ -7,20 +8,32 @@ private typealias CF = CloudFormationResource
 extension IAMRole: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
         func pretty(_ document: JSONValue?) -> [UInt8] { (try? document?.encoded()) ?? [] }
-        return [
-            TF("aws_iam_role", name, ["name": .text(name), "tags": .map(tags.values)])
-                .reading("assume_role_policy", from: pretty(trust)),
-            TF("aws_iam_role_policy", name, ["name": .text(name), "role": TF.reference("aws_iam_role", name, "name")])
-                .reading("policy", from: pretty(policy)),
+        var body: [String: HCL] = ["name": .text(name), "tags": .map(tags.values)]
+        body["permissions_boundary"] = boundary.map(HCL.text)
+        let role = TF.reference("aws_iam_role", name, "name")
+        let attachments = attached.map { arn in
+            TF(
+                "aws_iam_role_policy_attachment",
+                "\(name)-\(arn.utf8.sha256.prefix(8))",
+                ["role": role, "policy_arn": .text(arn)]
+            )
+        }
+        return attachments + [
+            TF("aws_iam_role", name, body).reading("assume_role_policy", from: pretty(trust)),
+            TF("aws_iam_role_policy", name, ["name": .text(name), "role": role]).reading(
+                "policy",
+                from: pretty(policy)
+            ),
         ]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
-        let properties: JSONValue = [
+        var properties: JSONValue = [
             "RoleName": .string(name), "AssumeRolePolicyDocument": trust, "Tags": tags.list(),
             "Policies": [["PolicyName": .string(name), "PolicyDocument": policy ?? [:]]],
         ]
-        return [CF("IAM::Role", name, properties)]
+        if !attached.isEmpty { properties["ManagedPolicyArns"] = .array(attached.sorted().map(JSONValue.string)) }
+        return [CF("IAM::Role", name, bounded(properties))]
     }
 }
 
@@ -45,59 +58,79 @@ extension InstanceProfile: AWSResource {
     }
 }
 
-extension EBSVolume: AWSResource {
+extension KeyPair: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
-        let body: [String: HCL] = [
-            "availability_zone": .text(zone), "size": .number(size), "type": "gp3", "encrypted": true,
-            "final_snapshot": true, "tags": .map(tags.values),
+        [
+            TF(
+                Self.terraformType,
+                name,
+                ["key_name": .text(name), "public_key": .text(publicKey), "tags": .map(tags.values)]
+            )
         ]
-        return [TF("aws_ebs_volume", name, body)]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
         let properties: JSONValue = [
-            "AvailabilityZone": .string(zone), "Size": .int(size), "VolumeType": "gp3", "Encrypted": true,
-            "Tags": tags.list(),
+            "KeyName": .string(name), "PublicKeyMaterial": .string(publicKey), "Tags": tags.list(),
         ]
+        return [CF(Self.cloudFormationType, name, properties)]
+    }
+}
+
+extension EBSVolume: AWSResource {
+    func terraform(in region: String) -> [TerraformResource] {
+        var body: [String: HCL] = [
+            "availability_zone": .text(zone), "size": .number(size), "type": .text(settings.type),
+            "encrypted": .flag(settings.isEncrypted), "final_snapshot": true, "tags": .map(tags.values),
+        ]
+        body["iops"] = settings.iops.map(HCL.number)
+        body["throughput"] = settings.throughput.map(HCL.number)
+        body["kms_key_id"] = settings.key.map(HCL.text)
+        return [TF("aws_ebs_volume", name, body)]
+    }
+
+    func cloudFormation(in region: String) -> [CloudFormationResource] {
+        var properties = properties
+        properties["Tags"] = tags.list()
         return [CF("EC2::Volume", name, properties).keepingSnapshot]
     }
 }
 
 extension LaunchTemplate: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
-        let disk: [String: HCL] = [
-            "volume_size": .number(rootSize), "volume_type": "gp3", "encrypted": true, "delete_on_termination": true,
-        ]
+        let mappings = disks.sorted { $0.key < $1.key }.map { device, disk -> [String: HCL] in
+            ["device_name": .text(device), "ebs": .block(disk.terraform)]
+        }
         let interface: [String: HCL] = [
-            "device_index": 0, "associate_public_ip_address": true, "delete_on_termination": true,
-            "security_groups": TF.reference("aws_security_group", securityGroup).listed,
+            "device_index": 0, "associate_public_ip_address": .flag(hasPublicAddress), "delete_on_termination": true,
+            "security_groups": securityGroups.terraform,
         ]
-        let body: [String: HCL] = [
+        var body: [String: HCL] = [
             "name": .text(name), "image_id": .text(image), "instance_type": .text(instanceType),
-            "tags": .map(tags.values),
-            "iam_instance_profile": .block(["name": TF.reference("aws_iam_instance_profile", profile, "name")]),
-            "block_device_mappings": .block(["device_name": .text(rootDevice), "ebs": .block(disk)]),
-            "metadata_options": .block([
-                "http_endpoint": "enabled", "http_tokens": "required", "http_put_response_hop_limit": 1,
-            ]),
+            "tags": .map(tags.values), "block_device_mappings": .blocks(mappings),
             "network_interfaces": .block(interface),
             "tag_specifications": .block(["resource_type": "volume", "tags": .map(tags.values)]),
         ]
-        return [TF("aws_launch_template", name, body).reading("user_data", from: userData, with: "filebase64")]
+        body["key_name"] = keyPair?.terraform
+        if let profile {
+            let field = if case .own = profile { "name" } else { "arn" }
+            body["iam_instance_profile"] = .block([field: profile.terraform])
+        }
+        let template = TF("aws_launch_template", name, body.merging(options.terraform) { $1 })
+        return [userData.isEmpty ? template : template.reading("user_data", from: userData, with: "filebase64")]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
         let interface: JSONValue = [
-            "DeviceIndex": 0, "AssociatePublicIpAddress": true, "DeleteOnTermination": true,
-            "Groups": [CF.reference("EC2::SecurityGroup", securityGroup)],
+            "DeviceIndex": 0, "AssociatePublicIpAddress": .bool(hasPublicAddress), "DeleteOnTermination": true,
+            "Groups": securityGroups.cloudFormation,
         ]
-        let data: JSONValue = [
-            "ImageId": .string(image), "InstanceType": .string(instanceType), "UserData": encodedUserData,
-            "IamInstanceProfile": ["Name": CF.reference("IAM::InstanceProfile", profile)],
-            "NetworkInterfaces": [interface],
-            "BlockDeviceMappings": [rootDisk], "MetadataOptions": Self.metadataOptions,
-            "TagSpecifications": [["ResourceType": "volume", "Tags": tags.list()]],
-        ]
+        var data = commonData
+        data["NetworkInterfaces"] = [interface]
+        data["BlockDeviceMappings"] = diskMappings
+        data["TagSpecifications"] = [["ResourceType": "volume", "Tags": tags.list()]]
+        data["KeyName"] = keyPair?.cloudFormation
+        if let profile, case .own = profile { data["IamInstanceProfile"] = ["Name": profile.cloudFormation] }
         let properties: JSONValue = [
             "LaunchTemplateName": .string(name), "LaunchTemplateData": data,
             "TagSpecifications": [["ResourceType": "launch-template", "Tags": tags.list()]],
@@ -111,14 +144,28 @@ extension AutoscalingGroup: AWSResource {
         let tags = tags.values.sorted { $0.key < $1.key }.map { key, value -> [String: HCL] in
             ["key": .text(key), "value": .text(value), "propagate_at_launch": true]
         }
-        let template = [
-            "id": TF.reference("aws_launch_template", template),
-            "version": TF.reference("aws_launch_template", template, "latest_version"),
-        ]
-        let body: [String: HCL] = [
+        // Empty lists are stated, since Terraform would leave attached what a missing one had named.
+        var body: [String: HCL] = [
             "name": .text(name), "min_size": .number(minSize), "max_size": .number(maxSize), "tag": .blocks(tags),
-            "launch_template": .block(template), "vpc_zone_identifier": TF.reference("aws_subnet", subnet).listed,
+            "vpc_zone_identifier": subnets.terraform, "target_group_arns": targetGroups.terraform,
+            "load_balancers": .list(loadBalancers.sorted().map(HCL.text)),
+            "suspended_processes": .list(suspendedProcesses.sorted().map(HCL.text)),
+            "capacity_rebalance": .flag(rebalances), "protect_from_scale_in": .flag(protectsMachines),
+            "max_instance_lifetime": .number(lifetime),
         ]
+        let id = TF.reference("aws_launch_template", template)
+        let version = TF.reference("aws_launch_template", template, "latest_version")
+        if let mix {
+            let launch: [String: HCL] = [
+                "launch_template_specification": .block(["launch_template_id": id, "version": version]),
+                "override": .blocks(mix.types.map { ["instance_type": .text($0)] }),
+            ]
+            body["mixed_instances_policy"] = .block([
+                "launch_template": .block(launch), "instances_distribution": .block(mix.distribution.terraform),
+            ])
+        } else {
+            body["launch_template"] = .block(["id": id, "version": version])
+        }
         return [TF("aws_autoscaling_group", name, body)]
     }
 
@@ -126,12 +173,15 @@ extension AutoscalingGroup: AWSResource {
         let version: JSONValue = [
             "Fn::GetAtt": [.string(CF.logicalID("EC2::LaunchTemplate", template)), "LatestVersionNumber"]
         ]
-        let properties: JSONValue = [
+        let latest: JSONValue = ["LaunchTemplateId": CF.reference("EC2::LaunchTemplate", template), "Version": version]
+        var properties: JSONValue = [
             "AutoScalingGroupName": .string(name), "MinSize": "\(minSize)", "MaxSize": "\(maxSize)",
-            "LaunchTemplate": ["LaunchTemplateId": CF.reference("EC2::LaunchTemplate", template), "Version": version],
-            "VPCZoneIdentifier": [CF.reference("EC2::Subnet", subnet)],
-            "Tags": tags.list(with: ["PropagateAtLaunch": true]),
+            "VPCZoneIdentifier": subnets.cloudFormation, "TargetGroupARNs": targetGroups.cloudFormation,
+            "LoadBalancerNames": .array(loadBalancers.sorted().map(JSONValue.string)),
+            "CapacityRebalance": .bool(rebalances), "NewInstancesProtectedFromScaleIn": .bool(protectsMachines),
+            "MaxInstanceLifetime": .int(lifetime), "Tags": tags.list(with: ["PropagateAtLaunch": true]),
         ]
+        properties[mix == nil ? "LaunchTemplate" : "MixedInstancesPolicy"] = mix?.document(template: latest) ?? latest
         return [CF("AutoScaling::AutoScalingGroup", name, properties)]
     }
 }
