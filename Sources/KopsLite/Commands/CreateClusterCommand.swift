@@ -57,6 +57,7 @@ struct CreateClusterCommand: ContextCommand {
         help: "An image from the file repository to load on every worker at boot; may be repeated."
     )
     var preloadImages: [String] = []
+    @OptionGroup var machines: MachineOptions
     @OptionGroup var fields: FieldOptions
     @Flag(help: "Print the spec without writing anything; requires -o yaml or -o json.")
     var dryRun = false
@@ -74,9 +75,10 @@ struct CreateClusterCommand: ContextCommand {
         var template = try template(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
         let repository = try state.repository(in: context)
         _ = try objects(of: template, in: repository)
+        let credentials = try machines.credentials(of: template.cluster, in: context)
         if !dryRun { try state.createDirectory(in: context) }
         if template.chosenNetwork == nil { template.takenNetworks = try await repository.networks(besides: name) }
-        let objects = try objects(of: template, in: repository)
+        let objects = try objects(of: template, in: repository) + credentials
         if dryRun { return try ObjectPrinter(console: context.console).documents(objects, format: output ?? .yaml) }
         let declaration = Declaration(clusterName: name, objects: objects)
         try await context.beginKeyring(for: declaration, in: repository)
@@ -134,6 +136,7 @@ struct CreateClusterCommand: ContextCommand {
         // Kubernetes moved to etcd 3.5 with 1.22.
         template.etcdVersion = etcdVersion ?? (version.minor < 22 ? nil : template.etcdVersion)
         template.preloadImages = preloadImages
+        try machines.apply(to: &template.machines)
         template.chosenNetwork = try chosenNetwork()
         template.apiAddress = apiAddress
         try aws.apply(to: &template)

@@ -10,7 +10,7 @@ struct CreateCommand: ContextCommand {
         abstract: "Create a cluster, instance group, keypair or secret, or the resources in a file.",
         subcommands: [
             CreateClusterCommand.self, CreateInstanceGroupCommand.self, CreateSecretCommand.self,
-            CreateKeypairCommand.self,
+            CreateKeypairCommand.self, CreateSSHPublicKeyCommand.self,
         ]
     )
 

@@ -12,7 +12,7 @@ struct DeleteCommand: ParsableCommand {
         abstract: "Delete a cluster, instance groups, a machine, a secret, or the resources in a file.",
         subcommands: [
             DeleteClusterCommand.self, DeleteInstanceGroupCommand.self, DeleteInstanceCommand.self,
-            DeleteSecretCommand.self, DeleteFileCommand.self,
+            DeleteSecretCommand.self, DeleteSSHPublicKeyCommand.self, DeleteFileCommand.self,
         ],
         defaultSubcommand: DeleteFileCommand.self
     )

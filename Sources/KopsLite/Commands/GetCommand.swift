@@ -110,7 +110,11 @@ struct GetAll: ContextCommand {
         let groups = try await repository.groups(of: cluster.metadata.name)
         let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
-            return try printer.documents([.cluster(cluster)] + groups.map(APIObject.instanceGroup), format: output)
+            let keys = try await repository.sshCredentials(of: cluster.metadata.name).map(APIObject.sshCredential)
+            return try printer.documents(
+                [.cluster(cluster)] + groups.map(APIObject.instanceGroup) + keys,
+                format: output
+            )
         }
         context.console.line("Cluster")
         printer.clusters([cluster])

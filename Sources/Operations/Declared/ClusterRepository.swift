@@ -78,7 +78,7 @@ public struct ClusterRepository: Sendable {
         let cluster = try await existing(name)
         let groups = try await groups(of: name)
         try await refuseLostGroup(besides: groups, of: name)
-        return try await withHosts(ResolvedCluster(cluster, groups: groups, store: store.url))
+        return try await withHosts(withSSHCredential(ResolvedCluster(cluster, groups: groups, store: store.url)))
     }
 
     /// All specs of a cluster, by their names in a generation, such as `spec/cluster.json`.
@@ -152,7 +152,7 @@ public struct ClusterRepository: Sendable {
         return try await document(in: object, at: key)
     }
 
-    private func document(in object: StoredObject, at key: StoreKey) async throws -> JSONValue {
+    func document(in object: StoredObject, at key: StoreKey) async throws -> JSONValue {
         if let document = try? JSONValue(parsing: object.bytes) { return document }
         let name = key.parts[0]
         if object.isRejected { try await refuseForeignKeyring(of: name) }
@@ -166,7 +166,7 @@ public struct ClusterRepository: Sendable {
         )
     }
 
-    private func reading<Value>(_ key: StoreKey, _ read: () throws(SpecError) -> Value) throws -> Value {
+    func reading<Value>(_ key: StoreKey, _ read: () throws(SpecError) -> Value) throws -> Value {
         do {
             return try read()
         } catch {

@@ -26,6 +26,7 @@ package struct ClusterTemplate {
     /// The instance types on AWS, by role.
     package var machineTypes: [InstanceRole: String] = [:]
     package var image: String?
+    package var machines = MachineChoices()
     /// The networks that reach the API server on AWS.
     package var adminAccess: [String] = []
     package var sshAccess: [String] = []
@@ -51,6 +52,7 @@ package struct ClusterTemplate {
         spec.assets = fileRepository.map { AssetSource(fileRepository: $0) }
         spec.cloudProvider = cloud.name
         spec.containerRuntime = containerRuntime.map(RuntimeName.init)
+        spec.cloudLabels = machines.cloudLabels
         spec.encryptionConfig = true
         spec.etcdClusters = etcdClusters
         spec.kubelet = ["anonymousAuth": .bool(false)]
@@ -99,6 +101,7 @@ package struct ClusterTemplate {
         return EtcdClusterConfig.names.map { name in
             var etcd = EtcdClusterSpec(name: name, members: members)
             etcd.version = etcdVersion ?? (isStandardEnough ? nil : VersionPolicy.recommendedEtcd)
+            for index in members.indices { etcd.etcdMembers[index].awsSettings = machines.etcd }
             return etcd
         }
     }
@@ -126,6 +129,8 @@ package struct ClusterTemplate {
         if cloud == .metal, role == .node { spec.maxSize = 1000 }
         spec.machineType = machineTypes[role]
         spec.image = image
+        spec.rootVolumeSize = machines.rootVolumeSizes[role]
+        spec.awsSettings = machines.groups[role] ?? AWSSettings()
         spec.nodeLabels = ["kops.k8s.io/instancegroup": group]
         return InstanceGroup(name: group, cluster: name, spec: spec)
     }

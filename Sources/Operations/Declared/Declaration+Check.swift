@@ -10,13 +10,16 @@ extension Declaration {
         // The specs of planned clouds are kept until a version supports them.
         if CloudCatalog.isPlanned(cluster.spec.cloudProvider) { return [] }
         var groups = groups
+        var keys = others.compactMap { if case .sshCredential(let key) = $0 { key } else { nil } }
         if try await repository.hasSpec(clusterName) {
+            if cluster.isAWS {
+                keys = try await repository.sshCredentials(of: clusterName, except: keys.map(\.metadata.name)) + keys
+            }
             groups += try await repository.groups(of: clusterName, except: groups.map(\.metadata.name))
         }
         let check = ClusterCheck(cluster: cluster, groups: groups, store: repository.store.url)
         // A cluster may be created before its groups.
-        return (groups.isEmpty ? check.separate() : check.all())
-            + others.compactMap { Self.refusal(of: $0, in: cluster) }
+        return (groups.isEmpty ? check.separate() : check.all()) + cluster.errors(of: keys)
     }
 
     /// Throws ``CommandFailure`` with all ``errors(in:)``.
@@ -34,16 +37,5 @@ extension Declaration {
             "the Cluster has to change as well, so replace both from one file; show it with kopslite get clusters"
                 + " \(clusterName) -o yaml"
         ]
-    }
-
-    private static func refusal(of object: APIObject, in cluster: Cluster) -> SpecError? {
-        guard case .sshCredential(let key) = object else { return nil }
-        let reason =
-            cluster.isAWS
-            ? "key pairs are not supported on AWS yet"
-            : cluster.isMetal
-                ? "bare-metal machines keep their own SSH keys" : "machines of the local cloud do not run SSH"
-        let problem = SpecProblem(SpecPath("kind"), reason, remedy: "remove it")
-        return SpecError(subject: "SSHCredential \(key.metadata.name)", problems: [problem])
     }
 }

@@ -30,7 +30,9 @@ package enum GroupDeletion {
         let edit = try edit(of: name, from: before, to: rest.cluster, without: groups)
         // The head may be lost although there are machines.
         guard !followed.isEmpty else { return .specs(edit.changes) }
-        let resolved = try ResolvedCluster(rest.cluster, groups: rest.groups, store: repository.store.url)
+        let resolved = try await repository.withSSHCredential(
+            ResolvedCluster(rest.cluster, groups: rest.groups, store: repository.store.url)
+        )
         var request = UpdateRequest(repository: repository, cluster: try await repository.withHosts(resolved))
         request.edit = edit
         return .update(request)

@@ -47,7 +47,10 @@ struct DeleteFileCommand: ContextCommand {
         _ = try await repository.existing(name)
         if declaration.cluster != nil { return try DeleteClusterCommand.parse(options.compactMap(\.self)) }
         guard declaration.groups.count == declaration.others.count else {
-            throw CommandFailure("only clusters and instance groups can be deleted", remedy: "remove the SSHCredential")
+            throw CommandFailure(
+                "only clusters and instance groups can be deleted",
+                remedy: "remove the SSHCredential, and run kopslite delete sshpublickey \(name) --yes"
+            )
         }
         let existing = try await repository.groups(of: name)
         let groups = try declaration.groups.map { try existing.named($0.metadata.name, in: name).metadata.name }

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Core
+import Operations
+
+/// The options of `create cluster` for machines and their volumes.
+struct MachineOptions: ParsableArguments {
+    @Option(help: "Labels for all cloud resources, as KEY=VALUE, comma-separated.")
+    var cloudLabels: String?
+    @Option(help: "On AWS: a file with the public key for SSH logins.")
+    var sshPublicKey: String?
+    @Option(help: "On AWS: the size of the workers' own disks, in GiB; defaults to 128.")
+    var nodeVolumeSize: Int?
+    @Option(
+        name: [.customLong("control-plane-volume-size"), .customLong("master-volume-size")],
+        help: "On AWS: the size of the control plane's own disks, in GiB; defaults to 64."
+    )
+    var controlPlaneVolumeSize: Int?
+    @Option(help: "On AWS: the IDs of further security groups for workers, comma-separated.")
+    var nodeSecurityGroups: String?
+    @Option(
+        name: [.customLong("control-plane-security-groups"), .customLong("master-security-groups")],
+        help: "On AWS: the IDs of further security groups for the control plane, comma-separated."
+    )
+    var controlPlaneSecurityGroups: String?
+    @Option(help: "On AWS: the tenancy of workers, default or dedicated.")
+    var nodeTenancy: String?
+    @Option(
+        name: [.customLong("control-plane-tenancy"), .customLong("master-tenancy")],
+        help: "On AWS: the tenancy of the control plane, default or dedicated."
+    )
+    var controlPlaneTenancy: String?
+    @Flag(inversion: .prefixedNo, help: "On AWS: give machines in public subnets a public address; the default.")
+    var associatePublicIp: Bool?
+    @Flag(inversion: .prefixedNo, help: "On AWS: encrypt etcd's volumes; the default.")
+    var encryptEtcdStorage: Bool?
+    @Option(help: "On AWS: the type of etcd's volumes; defaults to gp3.")
+    var etcdStorageType: String?
+
+    /// The values are checked as fields of the specs, and so is whether the cloud has them.
+    func apply(to machines: inout MachineChoices) throws {
+        for label in (cloudLabels ?? "").split(separator: ",") {
+            let parts = label.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+            guard parts.count == 2 else {
+                throw CommandFailure("--cloud-labels: \"\(label)\" is not a label", remedy: "use KEY=VALUE")
+            }
+            machines.cloudLabels[parts[0]] = parts[1]
+        }
+        machines.rootVolumeSizes[.node] = nodeVolumeSize
+        machines.rootVolumeSizes[.controlPlane] = controlPlaneVolumeSize
+        machines.groups[.node] = settings(securityGroups: nodeSecurityGroups, tenancy: nodeTenancy)
+        machines.groups[.controlPlane] = settings(
+            securityGroups: controlPlaneSecurityGroups,
+            tenancy: controlPlaneTenancy
+        )
+        machines.etcd.values["encryptedVolume"] = encryptEtcdStorage.map(JSONValue.bool)
+        machines.etcd.values["volumeType"] = etcdStorageType.map(JSONValue.string)
+    }
+
+    /// The cluster's `SSHCredential`, if a key is given.
+    func credentials(of cluster: Cluster, in context: CommandContext) throws -> [APIObject] {
+        guard let sshPublicKey else { return [] }
+        let credential = try context.sshCredential(in: sshPublicKey, of: cluster.metadata.name)
+        if let error = cluster.errors(of: [credential]).first { throw error }
+        return [.sshCredential(credential)]
+    }
+
+    private func settings(securityGroups: String?, tenancy: String?) -> AWSSettings {
+        var settings = AWSSettings()
+        settings.values["additionalSecurityGroups"] = securityGroups.map {
+            .array($0.split(separator: ",").map { .string(String($0)) })
+        }
+        settings.values["associatePublicIp"] = associatePublicIp.map(JSONValue.bool)
+        settings.values["tenancy"] = tenancy.map(JSONValue.string)
+        return settings
+    }
+}

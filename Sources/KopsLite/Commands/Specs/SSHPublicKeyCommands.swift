@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Operations
+
+struct CreateSSHPublicKeyCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "sshpublickey",
+        abstract: "Declare the public key for SSH logins to machines on AWS."
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Option(name: [.customShort("i"), .long], help: "A file with the public key.")
+    var sshPublicKey: String
+
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
+        let object = APIObject.sshCredential(try context.sshCredential(in: sshPublicKey, of: name))
+        let declaration = Declaration(clusterName: name, objects: [object])
+        try await declaration.check(in: repository)
+        _ = try await declaration.create(in: repository.store, now: context.world.now)
+        context.console.line("Created \(object.reference)")
+        context.console.line()
+        context.console.line(await CreateCommand.next(after: declaration, in: repository))
+    }
+}
+
+struct DeleteSSHPublicKeyCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "sshpublickey",
+        abstract: "Delete the public key for SSH logins; without --yes, only show it."
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Flag(name: [.short, .long], help: "Delete the key.")
+    var yes = false
+
+    func run(in context: CommandContext) async throws {
+        let repository = try state.repository(in: context)
+        let name = try nameOption.resolve(clusterName, in: context)
+        _ = try await repository.existing(name)
+        let references = try await repository.sshCredentials(of: name).map { APIObject.sshCredential($0).reference }
+        guard !references.isEmpty else { throw CommandFailure("\(name) has no public key for SSH") }
+        guard yes else {
+            for line in references + ["", "Must specify --yes to delete the key"] { context.console.line(line) }
+            return
+        }
+        try await repository.deleteSSHCredentials(of: name)
+        for reference in references { context.console.line("Deleted \(reference)") }
+        context.console.line(
+            "Running machines keep it. To launch new ones without it, run: kopslite update cluster \(name) --yes"
+        )
+    }
+}
+
+extension CommandContext {
+    /// A cluster's credential with the public key in a file.
+    func sshCredential(in file: String, of cluster: String) throws -> SSHCredential {
+        SSHCredential(publicKey: String(decoding: try readFile(file), as: UTF8.self), cluster: cluster)
+    }
+}

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+
+/// What a new cluster's machines and volumes have, other than the defaults.
+package struct MachineChoices {
+    package var cloudLabels: [String: String] = [:]
+    /// In GiB.
+    package var rootVolumeSizes: [InstanceRole: Int] = [:]
+    /// The settings of each role's groups.
+    package var groups: [InstanceRole: AWSSettings] = [:]
+    /// The settings of every etcd member.
+    package var etcd = AWSSettings()
+}
