@@ -41,7 +41,7 @@ final class AWSWire: HTTPClient {
     /// The calls since this was last asked.
     func takeCalls() -> [String] { state.withLock { exchange(&$0.calls, with: []) } }
 
-    static func isWrite(_ action: String) -> Bool { !action.hasPrefix("Describe") && !action.hasPrefix("Get") }
+    static func isWrite(_ action: String) -> Bool { !["Describe", "Get", "List"].contains(where: action.hasPrefix) }
 
     func send(_ request: HTTPRequest) async throws -> HTTPResponse {
         guard request.url.hasPrefix("http://127.0.0.1") else {

@@ -188,7 +188,7 @@ struct AWSTests {
         }
         try await bench.succeed(Self.create)
         for (object, old, new) in [
-            ("ig nodes", "role: Node", "role: Node\n  maxPrice: \"0.1\""),
+            ("ig nodes", "role: Node", "role: Node\n  spotDurationInMinutes: 60"),
             ("ig nodes", "role: Node", "role: Node\n  cloudLabels: {Name: a}"),
             ("cluster", "cloudProvider: aws", "cloudProvider: aws\n  networkID: vpc-1"),
             ("cluster", "    dns: {}", "    loadBalancer: {type: Public}"),
