@@ -32,7 +32,11 @@ package struct AWSService: Sendable, Equatable {
 
     /// The member of a result that says where the next page starts, and the parameter that takes it.
     var paging: (result: String, parameter: String) {
-        self == .balancing ? ("NextMarker", "Marker") : (self == .ec2 ? "nextToken" : "NextToken", "NextToken")
+        switch self {
+        case .balancing: ("NextMarker", "Marker")
+        case .iam: ("Marker", "Marker")
+        default: (self == .ec2 ? "nextToken" : "NextToken", "NextToken")
+        }
     }
 
     private var isGlobal: Bool { self == .iam || self == .route53 }

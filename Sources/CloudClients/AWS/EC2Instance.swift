@@ -15,10 +15,12 @@ package struct EC2Instance: Sendable, Equatable {
     package let launched: String
     /// Whether EC2 drops packets from and to other addresses, such as those of pods.
     package let checksAddresses: Bool
+    /// The name of its instance profile.
+    let profile: String?
 
-    /// Returns `nil` for a bastion, and for an instance of no group.
+    /// Returns `nil` for an instance without the tag of a group, such as a bastion.
     init?(_ answer: AWSAnswer, account: String) {
-        guard let group = answer.tags[AWSNames.groupTag], answer.tags[AWSNames.bastionTag] == nil else { return nil }
+        guard let group = answer.tags[AWSNames.groupTag] else { return nil }
         id = answer["instanceId"]
         self.account = account
         self.group = group
@@ -28,6 +30,7 @@ package struct EC2Instance: Sendable, Equatable {
         publicAddress = answer["ipAddress"].isEmpty ? nil : answer["ipAddress"]
         isRunning = ["pending", "running"].contains(answer["instanceState", "name"])
         launched = answer["launchTime"]
+        profile = answer["iamInstanceProfile", "arn"].split(separator: "/").last.map(String.init)
         checksAddresses = answer["sourceDestCheck"] != "false"
     }
 }
