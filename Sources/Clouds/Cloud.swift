@@ -185,6 +185,8 @@ public struct CloudInventory: Sendable, Equatable {
         public var template: [String: String] = [:]
         /// The address at which operators reach it, if that is another one.
         public var publicAddress: String?
+        /// Whether a rolling update has taken it out of a group that launches machines by itself.
+        public var isDetached = false
 
         /// Creates a value from its parts.
         public init(

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
+/// A cloud that can delete single machines.
+public protocol MachineDeleting: Cloud {
+    /// Deletes a machine but not its volumes.
+    func deleteMachine(_ machine: String, of clusterName: String) async throws
+}
+
 /// Operations on single machines, which some clouds support.
-public protocol MachineControl: Cloud {
+public protocol MachineControl: MachineDeleting {
     /// Shuts a machine down and waits until it has stopped; a stopped machine is left alone.
     func stop(machine: String, of clusterName: String) async throws
     /// Starts an existing machine; a running one is left alone.
     func start(machine: String, of clusterName: String) async throws
-    /// Deletes a machine but not its volumes.
-    func deleteMachine(_ machine: String, of clusterName: String) async throws
     /// Runs a program in a machine, without a shell.
     func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution
     /// The console log of a machine.

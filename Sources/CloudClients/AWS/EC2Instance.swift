@@ -7,6 +7,7 @@ package struct EC2Instance: Sendable, Equatable {
     package let account: String
     package let group: String
     package let role: InstanceRole
+    package let tags: [String: String]
     package let zone: String
     package let address: String
     package let publicAddress: String?
@@ -22,6 +23,7 @@ package struct EC2Instance: Sendable, Equatable {
         id = answer["instanceId"]
         self.account = account
         self.group = group
+        tags = answer.tags
         role = answer.tags[AWSNames.controlPlaneTag] == nil ? .node : .controlPlane
         zone = answer["placement", "availabilityZone"]
         address = answer["privateIpAddress"]

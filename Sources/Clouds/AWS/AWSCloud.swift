@@ -10,7 +10,7 @@ package struct AWSCloud: Cloud {
     /// Who creates the resources.
     package var target = AWSTarget.direct
     let offers = AWSOffers()
-    private let client: @Sendable (String) async throws -> AWSClient
+    let client: @Sendable (String) async throws -> AWSClient
 
     /// - Parameter client: Returns a client for the region of a cluster, given its name.
     package init(client: @escaping @Sendable (String) async throws -> AWSClient) { self.client = client }
@@ -24,9 +24,9 @@ package struct AWSCloud: Cloud {
     ) async throws {
         let found = try await look(at: desired.clusterName)
         let (target, files) = try await found.work(for: desired)
-        // These depend on keys and on a generation that the same update may just have made.
+        // These depend on keys, a generation and retired machines, all of which the same update may just have changed.
         let late = target.changes.filter { change in
-            [LaunchTemplate.kind, KeySecret.kind].contains(change.kind)
+            [LaunchTemplate.kind, AutoscalingGroup.kind, KeySecret.kind].contains(change.kind)
                 && approved.contains { $0.description == change.description }
         }
         try await run(target, in: found.account, approved: late + approved, progress)
@@ -38,7 +38,7 @@ package struct AWSCloud: Cloud {
         let found = try await look(at: clusterName)
         try found.refuseOtherTool()
         for isMachines in [true, false] {
-            let objects = found.objects.filter { ($0 is AutoscalingGroup) == isMachines }
+            let objects = found.objects.filter { ($0 is AutoscalingGroup || $0 is DetachedInstance) == isMachines }
             let target = try AWSSnapshot.Target(declared: [], found: objects)
             try await run(target, in: found.account, approved: target.changes, progress)
         }

@@ -12,6 +12,8 @@ package struct AWSDeclaration: Sendable, Equatable {
     let storePolicies: [InstanceRole: JSONValue]
     /// `nil` before the keyring is created.
     let keys: RoleKeys?
+    /// What machines cannot change once they are launched, other than the image, by instance group.
+    package var templates: [String: [String: String]] = [:]
 
     package init(
         cluster: ResolvedCluster,

@@ -57,7 +57,7 @@ extension AWSModel {
                 maxSize: group.spec.maxSize ?? 0,
                 template: name,
                 subnet: subnetName,
-                tags: tags
+                tags: tags.adding(TemplateTag.tags(for: declaration.template(of: group, images: images)))
             ),
         ]
     }

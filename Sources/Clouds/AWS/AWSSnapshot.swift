@@ -39,6 +39,7 @@ struct AWSSnapshot: CloudSnapshot {
         objects += try await profiles as [Target.Object]
         objects += try await secrets as [Target.Object]
         objects += try await volumes as [Target.Object]
+        objects += DetachedInstance.among(try await instances, account.names) as [Target.Object]
         (self.cloud, self.account, self.objects) = (cloud, account, objects)
         inventory = CloudInventory(
             machines: try await instances.map { CloudInventory.Machine($0) },
@@ -68,7 +69,8 @@ struct AWSSnapshot: CloudSnapshot {
         let resources = try model.resources()
         let declared = resources.map { $0.erased } + [model.secret.erased]
         // Also for a template, since this refuses what must not be changed.
-        let direct = try Target(declared: declared, found: try managed(besides: Set(declared.map { $0.reference })))
+        let found = try managed(besides: Set(declared.map { $0.reference }))
+        let direct = try target(declared: declared, found: found, retaining: desired.retained)
         guard let files = try cloud.target.files(for: resources, of: account) else { return (direct, nil) }
         return (try Target(declared: [model.secret], found: objects.filter { $0 is KeySecret }), files)
     }
@@ -133,5 +135,7 @@ extension CloudInventory.Machine {
             launched: instance.isRunning ? try? Date(instance.launched.prefix(19) + "Z", strategy: .iso8601) : nil
         )
         publicAddress = instance.publicAddress
+        template = TemplateTag.template(in: instance.tags)
+        isDetached = instance.tags[DetachedInstance.tag] != nil && instance.tags[DetachedInstance.memberTag] == nil
     }
 }

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import ClusterAPI
+import Core
+
+extension AWSCloud: Autoscaling {
+    package func groups(of clusterName: String) async throws -> AutoscaledGroups {
+        let client = try await client(clusterName)
+        async let instances = client.instances(of: clusterName)
+        let groups = try await client.autoscalingGroups(of: clusterName)
+        let machines = try await instances.compactMap { instance -> CloudInventory.Machine? in
+            // EC2 calls an instance running for as long as its group prepares to terminate it.
+            let state = Membership(of: instance.id, among: groups)?.state ?? "Detached"
+            guard !state.hasPrefix("Terminat") else { return nil }
+            var machine = CloudInventory.Machine(instance)
+            machine.isDetached = instance.tags[DetachedInstance.tag] != nil && state.hasPrefix("Detach")
+            return machine
+        }
+        var found = AutoscaledGroups(machines: machines)
+        for group in groups {
+            guard let name = group.tags[AWSNames.groupTag] else { continue }
+            found.capacities[name] = Int(group["DesiredCapacity"])
+            found.templates[name] = TemplateTag.template(in: group.tags)
+        }
+        return found
+    }
+
+    package func templates(for desired: DesiredCloud) async throws -> [String: [String: String]] {
+        guard let declaration = desired.aws else { return [:] }
+        let images = try await offers.images(of: declaration.cluster, client(desired.clusterName))
+        return declaration.cluster.groups.reduce(into: [:]) {
+            $0[$1.metadata.name] = declaration.template(of: $1, images: images)
+        }
+    }
+
+    /// The tag comes first, so that a detached instance is known as such wherever this process ends.
+    package func detach(machine: String, of clusterName: String) async throws {
+        let client = try await client(clusterName)
+        let groups = try await client.autoscalingGroups(of: clusterName)
+        guard let member = Membership(of: machine, among: groups), !member.isLeaving else { return }
+        let tags = Tags([DetachedInstance.tag: member.group["AutoScalingGroupName"]])
+        try await client.call(.ec2, "CreateTags", ["ResourceId": [.string(machine)], "Tag": tags.list()])
+        let parameters: JSONValue = [
+            "AutoScalingGroupName": member.groupName, "InstanceIds": [.string(machine)],
+            "ShouldDecrementDesiredCapacity": false,
+        ]
+        try await client.call(.autoscaling, "DetachInstances", parameters)
+    }
+
+    package func deleteMachine(_ machine: String, of clusterName: String) async throws {
+        try await terminate(machine, of: clusterName, shrinking: false)
+    }
+
+    package func retire(machine: String, of clusterName: String) async throws {
+        try await terminate(machine, of: clusterName, shrinking: true)
+    }
+
+    /// A group takes its instance out of load balancers first, and does not wait for a health check to miss it.
+    private func terminate(_ machine: String, of clusterName: String, shrinking: Bool) async throws {
+        let client = try await client(clusterName)
+        let groups = try await client.autoscalingGroups(of: clusterName)
+        guard let member = Membership(of: machine, among: groups), !member.state.hasPrefix("Detach") else {
+            try await client.unlessAbsent { try await DetachedInstance.terminate(machine, with: $0) }
+            return
+        }
+        guard !member.isLeaving else { return }
+        if shrinking, let size = Int(member.group["DesiredCapacity"]), size > 0, Int(member.group["MinSize"]) == size {
+            let limit: JSONValue = ["AutoScalingGroupName": member.groupName, "MinSize": .int(size - 1)]
+            try await client.call(.autoscaling, "UpdateAutoScalingGroup", limit)
+        }
+        let parameters: JSONValue = [
+            "InstanceId": .string(machine), "ShouldDecrementDesiredCapacity": .bool(shrinking),
+        ]
+        try await client.call(.autoscaling, "TerminateInstanceInAutoScalingGroup", parameters)
+    }
+}
+
+/// An instance's place in an autoscaling group.
+private struct Membership {
+    let group: AWSAnswer
+    /// Such as `InService` or `Terminating:Wait`.
+    let state: String
+
+    init?(of instance: String, among groups: [AWSAnswer]) {
+        let members = groups.flatMap { group in group.list("Instances").map { (group: group, instance: $0) } }
+        guard let found = members.first(where: { $0.instance["InstanceId"] == instance }) else { return nil }
+        (group, state) = (found.group, found.instance["LifecycleState"])
+    }
+
+    var groupName: JSONValue { .string(group["AutoScalingGroupName"]) }
+    var isLeaving: Bool { state.hasPrefix("Terminat") || state.hasPrefix("Detach") }
+}
+
+extension AWSClient {
+    fileprivate func autoscalingGroups(of cluster: String) async throws -> [AWSAnswer] {
+        let filter: JSONValue = ["Name": "tag:\(AWSNames.clusterTag)", "Values": [.string(cluster)]]
+        return try await list("AutoScalingGroups", .autoscaling, "DescribeAutoScalingGroups", ["Filters": [filter]])
+            .filter { $0.tags[AWSNames.clusterTag] == cluster }
+    }
+}

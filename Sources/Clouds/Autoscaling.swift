@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A cloud whose groups keep their own size: when a machine leaves one, it launches a successor with a new name.
+///
+/// Every operation can be repeated.
+package protocol Autoscaling: MachineDeleting {
+    /// The groups of a cluster, and its machines except those that are being deleted.
+    func groups(of clusterName: String) async throws -> AutoscaledGroups
+    /// What each group will launch its machines from once `desired` is established.
+    func templates(for desired: DesiredCloud) async throws -> [String: [String: String]]
+    /// Takes a machine out of its group, and leaves it running beside its successor.
+    func detach(machine: String, of clusterName: String) async throws
+    /// Deletes a machine, and makes its group smaller instead of getting a successor.
+    func retire(machine: String, of clusterName: String) async throws
+}
+
+/// A cluster's groups as they were found.
+package struct AutoscaledGroups: Sendable {
+    /// Sorted by name.
+    package var machines: [CloudInventory.Machine]
+    /// How many machines each group tries to have.
+    package var capacities: [String: Int] = [:]
+    /// What each group launches its next machine from, as in ``DesiredMachine/template``.
+    package var templates: [String: [String: String]] = [:]
+
+    /// The machines that count for a group's capacity.
+    package func members(of group: String) -> [CloudInventory.Machine] {
+        machines.filter { $0.instanceGroup == group && !$0.isDetached }
+    }
+}
