@@ -42,14 +42,6 @@ extension Cluster {
     }
 }
 
-extension SpecProblem {
-    fileprivate static let rollingUpdateOnAWS = Self(
-        SpecPath("spec", "rollingUpdate"),
-        "rolling updates are not supported on AWS yet",
-        remedy: "remove it"
-    )
-}
-
 extension ClusterSpec {
     /// As in kops, the subnet is the second eighth of the network.
     mutating func completeAWSSubnet() {
@@ -87,7 +79,6 @@ extension ClusterCheck {
         if let cidr = cluster.spec.subnets.first?.cidr, cidr.prefix > 28 {
             refuse(subnets.index(0).key("cidr"), "\(cidr) is too small", "use a prefix length of 28 or less")
         }
-        if cluster.spec.rollingUpdate != nil { problems.append(.rollingUpdateOnAWS) }
         if cluster.spec.subnets.count > 1 {
             refuse(subnets.index(1), "pods cannot reach another subnet on AWS yet", "use one zone with one subnet")
         }
@@ -114,7 +105,6 @@ extension GroupCheck {
             let remedy = "use an ID such as ami-0123456789abcdef0, or OWNER/NAME"
             problems.append(SpecProblem(SpecPath("spec", "image"), "\"\(image)\" is not an image", remedy: remedy))
         }
-        if group.spec.rollingUpdate != nil { problems.append(.rollingUpdateOnAWS) }
         if let size = group.spec.rootVolumeSize, !(8...16_384).contains(size) {
             problems.append(
                 SpecProblem(SpecPath("spec", "rootVolumeSize"), "must be between 8 and 16384 GiB, found \(size)")

@@ -10,9 +10,10 @@ struct DeleteInstanceCommand: ContextCommand {
         commandName: "instance",
         abstract: "Delete a machine; without --yes, only show what would be deleted.",
         discussion: """
-            If the machine is part of the cluster's spec, the next update cluster --yes creates it again. If it no \
-            longer exists, its reports and its Node are cleaned up. A machine whose etcd members are needed for a \
-            quorum is not deleted. A bare-metal machine only leaves the cluster: clean it up with nodeup reset.
+            If the machine is part of the cluster's spec, the next update cluster --yes creates it again; on AWS, its \
+            group launches a successor. If it no longer exists, its reports and its Node are cleaned up. A machine \
+            whose etcd members are needed for a quorum is not deleted. A bare-metal machine only leaves the cluster: \
+            clean it up with nodeup reset.
             """
     )
 
@@ -22,10 +23,21 @@ struct DeleteInstanceCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try argument.state.repository(in: context)
-        let (cloud, cluster) = try await argument.cloud(in: context)
+        let cluster = try argument.nameOption.resolve(nil, in: context)
+        let cloud = try await context.world.cloud(
+            named: repository.existing(cluster).spec.cloudProvider,
+            deletingFor: repository
+        )
         let launched = try await cloud.inventory(of: cluster).machines
         let machine = argument.machine
-        let deletion = try await MachineDeletion(of: machine, among: launched, cluster, in: repository, context.world)
+        let deletion = try await MachineDeletion(
+            of: machine,
+            among: launched,
+            of: cloud,
+            cluster,
+            in: repository,
+            context.world
+        )
         guard let deletion else { throw argument.missing(among: launched.map(\.name), of: cluster) }
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
         guard yes else {

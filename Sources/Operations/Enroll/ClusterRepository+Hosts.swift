@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 package import ClusterAPI
 import StateStore
 
@@ -19,6 +20,15 @@ extension ClusterRepository {
         } else {
             cluster.addressed = Set(try await addresses.all().keys)
         }
+        return cluster
+    }
+}
+
+extension ResolvedCluster {
+    /// The cluster with the machines that its groups have launched; no different where the spec names the machines.
+    func naming(_ launched: [CloudInventory.Machine]) -> ResolvedCluster {
+        var cluster = self
+        cluster.instances = launched.reduce(into: [:]) { $0[$1.name] = $1.instanceGroup }
         return cluster
     }
 }

@@ -8,7 +8,7 @@ import StateStore
 /// Launches and deletes single machines of the published generation, whatever has been declared since.
 struct MachineLauncher: Sendable {
     let target: RolloutTarget
-    let cloud: any MachineControl
+    let cloud: any MachineDeleting
     private let lock: AssetLock
     private let repository: ClusterRepository
     private let world: any World
@@ -25,18 +25,22 @@ struct MachineLauncher: Sendable {
         let published = try await PastGeneration(generation)
         var cluster = try await repository.withHosts(published.resolved(name, store: repository.store.url))
         let provider = cluster.cluster.spec.cloudProvider
-        guard let cloud = try world.cloud(named: provider, for: repository) as? any MachineControl else {
-            throw CommandFailure("rolling updates are not supported on the cloud \(provider)")
-        }
-        cluster = cluster.preferring(try await cloud.inventory(of: name).machines.map(\.name))
+        let cloud = try world.cloud(named: provider, deletingFor: repository)
+        let groups = try await (cloud as? any Autoscaling)?.groups(of: name)
+        let launched = if let groups { groups.machines } else { try await cloud.inventory(of: name).machines }
+        cluster = cluster.preferring(launched.map(\.name)).naming(launched)
         (self.cloud, self.repository, self.world, lock) = (cloud, repository, world, published.lock)
         let keyring = try await repository.secrets(of: name).keyring
-        target = try await RolloutTarget(
+        let renderer = MachineRenderer(cluster, published.lock, keyring, in: repository, world)
+        var target = try await RolloutTarget(
             cluster: cluster,
             generation: generation.number,
             objects: generation.objects(),
-            machines: MachineRenderer(cluster, lock, keyring, in: repository, world).all()
+            machines: renderer.all()
         )
+        // Only a group knows which image its spec stood for at the last update.
+        target.templates = try groups?.templates.merging(renderer.templates()) { $0.merging($1) { $1 } }
+        self.target = target
     }
 
     private var name: String { target.cluster.name }
@@ -44,7 +48,27 @@ struct MachineLauncher: Sendable {
         MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: name))
     }
 
-    func machines() async throws -> [CloudInventory.Machine] { try await cloud.inventory(of: name).machines }
+    /// The cloud, if its groups launch machines by themselves.
+    var autoscaling: (any Autoscaling)? { cloud as? any Autoscaling }
+
+    func machines() async throws -> [CloudInventory.Machine] {
+        if let autoscaling { return try await autoscaling.groups(of: name).machines }
+        return try await cloud.inventory(of: name).machines
+    }
+
+    /// Throws if a successor would be as outdated as the machine that it replaces.
+    func refuseOutdatedGroups(in plan: RolloutPlan) async throws {
+        let groups = plan.groups.filter { $0.cost == .replace }.map(\.name)
+        guard !groups.isEmpty, let found = try await autoscaling?.groups(of: name).templates else { return }
+        for group in groups
+        where MachineChange(launchedFrom: found[group] ?? [:], instead: target.templates?[group] ?? [:]) != nil {
+            throw CommandFailure(
+                "instance group \(group) does not launch its machines as generation \(target.generation) declares yet",
+                remedy: "apply the template if Terraform or CloudFormation manages the cluster; otherwise run"
+                    + " kopslite update cluster \(name) --yes"
+            )
+        }
+    }
 
     /// Launches those of the machines that do not exist yet, and leaves all others alone.
     func launch(_ names: [String]) async throws {
@@ -86,8 +110,9 @@ struct MachineLauncher: Sendable {
         }
     }
 
-    /// Forgets the addresses of machines that will not come back.
+    /// Forgets the addresses of machines that will not come back; the control plane does that for autoscaled ones.
     func release(_ names: [String]) async throws {
+        guard autoscaling == nil else { return }
         try await addresses.change { known in for machine in names { known[machine] = nil } }
     }
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 
 /// An update followed by a rolling update, so that workers never run ahead of the control plane.
@@ -13,14 +14,8 @@ public struct Reconciliation {
     /// Plans, without changing anything.
     public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
     {
-        guard !request.cluster.cluster.isAWS else {
-            throw CommandFailure(
-                "rolling updates are not supported on the cloud aws",
-                remedy: "use kopslite update cluster \(request.cluster.name) --yes"
-            )
-        }
         var request = request
-        request.defersWorkers = !request.cluster.isMetal
+        request.defersWorkers = try !request.cluster.isMetal && !(world.cloud(for: request) is any Autoscaling)
         self.options = options
         self.options.resizes = true
         update = try ClusterUpdate(request, in: world)

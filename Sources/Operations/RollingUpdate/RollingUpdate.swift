@@ -40,10 +40,11 @@ public struct RollingUpdate: Sendable {
 
     /// What would be done; if Kubernetes does not answer, the plan does without it.
     public func plan() async throws -> RolloutPlan {
+        let launched = try await launcher.machines()
         var planner = try await RolloutPlanner(
             target: launcher.target,
             options: options,
-            launched: launcher.machines(),
+            launched: launched,
             in: repository
         )
         if !options.isCloudOnly {
@@ -59,6 +60,7 @@ public struct RollingUpdate: Sendable {
     @discardableResult
     public func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
         try refuseReplacingHosts(plan)
+        try await launcher.refuseOutdatedGroups(in: plan)
         return try await leased(observer) { try await $0.run(plan) }
     }
 
@@ -143,13 +145,14 @@ extension ClusterUpdate {
     public func rollout(after plan: UpdatePlan, options: RolloutOptions = RolloutOptions()) async throws -> RolloutPlan
     {
         let isNew = plan.changes.contains { $0.kind == "generation" }
-        let target = try RolloutTarget(
+        var target = try RolloutTarget(
             cluster: cluster.preferring(plan.launched.map(\.name)),
             generation: plan.standing.place.number + (isNew ? 1 : 0),
             objects: plan.desired.objects,
             machines: plan.desired.cloud.machines
         )
-        return try await RolloutPlanner(target: target, options: options, launched: plan.launched, in: repository)
-            .plan()
+        target.templates = try await (cloud as? any Autoscaling)?.templates(for: plan.desired.cloud)
+        let launched = plan.launched.filter { !plan.removal.retired.contains($0.name) }
+        return try await RolloutPlanner(target: target, options: options, launched: launched, in: repository).plan()
     }
 }

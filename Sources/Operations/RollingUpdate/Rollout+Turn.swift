@@ -9,24 +9,31 @@ extension Rollout {
     /// Updates a machine, and ends once it or its successor is ready and in service.
     func turn(of machine: RolloutPlan.Machine, maySurge: Bool) -> RolloutStep {
         let (elapsed, isLaunched) = (update.world.stopwatch(), machine.successor != nil)
+        let cloud = machine.cost == .replace ? launcher.autoscaling : nil
         var machine = machine
         if maySurge, machine.cost == .replace { machine.successor = machine.twin }
-        let names = [machine.name, machine.successor].compactMap(\.self)
-        watch.busy.formUnion(names)
+        if cloud != nil { machine.successor = "" }
+        watch.busy.formUnion([machine.name, machine.successor].compactMap(\.self))
         var steps: [RolloutStep] = [.action { [self] in try await check([machine]) }]
         if machine.cost >= .drain { steps.append(watch.untilDispensable(machine)) }
         steps.append(.action { [self] in try await begin(machine) })
-        if let successor = machine.successor { steps.append(launch([successor], prompting: isLaunched)) }
-        if machine.cost >= .drain { steps += [drain([machine.name]), watch.pause(update.options.postDrainDelay)] }
-        if machine.successor == nil { steps += inPlace(machine) }
+        let surges = cloud == nil ? machine.successor != nil : maySurge || machine.isDetached
+        if let cloud {
+            steps += succession(of: machine, surging: surges, in: cloud) { machine.successor = $0 }
+        } else {
+            if let successor = machine.successor { steps.append(launch([successor], prompting: isLaunched)) }
+            if machine.cost >= .drain { steps += [drain([machine.name]), watch.pause(update.options.postDrainDelay)] }
+            if !surges { steps += inPlace(machine) }
+        }
+        let serving = { [machine.successor ?? machine.name].filter { !$0.isEmpty } }
         if let interval = update.options.intervals[machine.role] {
-            steps += [watch.pause(interval), watch.untilReady([machine.successor ?? machine.name])]
+            steps += [watch.pause(interval), .deferred { [self] in watch.untilReady(serving()) }]
         }
         let last = RolloutStep.action { [self] in
-            try await end(machine)
-            watch.busy.subtract(names)
+            try await end(machine, isDeleted: cloud != nil && !surges)
+            watch.busy.subtract([machine.name, machine.successor].compactMap(\.self))
             isProven = true
-            let result = machine.successor.map { "replaced by \($0)" } ?? "up to date"
+            let result = machine.successor.map { $0.isEmpty ? "replaced" : "replaced by \($0)" } ?? "up to date"
             observer.progress("\(machine.name): \(result) after \(elapsed().components.seconds) s")
         }
         return .sequence(steps + [last])
@@ -92,7 +99,9 @@ extension Rollout {
     }
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {
-        try await lease.change { $0.turns[machine.name] = $0.turns[machine.name] ?? .init() }
+        var turn = RolloutRecord.Turn()
+        if launcher.target.isAutoscaled { (turn.group, turn.address) = (machine.group, machine.address) }
+        try await lease.change { $0.turns[machine.name] = $0.turns[machine.name] ?? turn }
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
         try await lease.change { _ in }
@@ -102,10 +111,11 @@ extension Rollout {
         }
     }
 
-    private func end(_ machine: RolloutPlan.Machine) async throws {
+    private func end(_ machine: RolloutPlan.Machine, isDeleted: Bool = false) async throws {
         if machine.successor == nil { try await uncordon(machine.name) }
         guard lease.record.turns[machine.name] != nil else { return }
         try await observer.didUpdate(machine)
+        if isDeleted { return try await dismiss([machine.name]) }
         guard machine.successor == nil else { return try await remove([machine.name]) }
         try await lease.change { $0.turns[machine.name] = nil }
     }
@@ -139,6 +149,8 @@ extension Rollout {
 
     /// Runs nodeup as an operator would, in a unit of its own so that it outlives this process.
     private func apply(on machine: RolloutPlan.Machine) async {
+        // These cannot be entered, and find the generation by their timer.
+        guard !launcher.target.isAutoscaled else { return }
         observer.progress("applying generation \(launcher.target.generation) on \(machine.name)")
         let command = ["systemd-run", "--no-block", "--collect", "--property=LimitCORE=0", "nodeup", "apply"]
         if await watch.execute(command, on: machine.name) { return }

@@ -15,6 +15,7 @@ final class Rollout {
     let watch: RolloutWatch
     /// Whether a machine of the current group has shown that the generation works; until then only one gets it.
     var isProven = false
+    var successions = Successions()
     /// Whether a machine has been disturbed in this run.
     private var hasBegun = false
 
@@ -87,6 +88,10 @@ final class Rollout {
         let groups = try await update.plan().groups
         try await hold(groups.flatMap(\.machines)) { _ in false }
         try await retire(groups.flatMap { $0.spares + $0.machines.compactMap(\.successor) })
+        // A group that has its maximum cannot take a machine back.
+        for machine in groups.flatMap(\.machines) where machine.isDetached {
+            observer.progress("\(machine.name) keeps running outside of its group; the next rolling update deletes it")
+        }
         return .aborted
     }
 
@@ -121,6 +126,7 @@ final class Rollout {
             try await uncordon(machine.name)
         }
         try await retire(group.spares)
+        try await settle(group)
         var missing = group.missing[...]
         while !missing.isEmpty {
             let batch = Array(missing.prefix(isProven ? missing.count : 1))
@@ -128,6 +134,7 @@ final class Rollout {
             missing.removeFirst(batch.count)
         }
         try await reload(group.outdated.filter { $0.cost < .restart })
+        try await endDepartedTurns(of: group)
         var waiting = group.outdated.filter { $0.cost >= .restart }[...]
         let turns = RolloutStep.lanes(group.width) { [self] lane, hasCompany in
             guard !waiting.isEmpty, isProven || !hasCompany, try await mayContinue() else { return nil }
@@ -171,6 +178,12 @@ final class Rollout {
         try await lease.change { $0.leaving = machines }
         observer.progress("deleting \(machines.joined(separator: ", "))")
         try await launcher.delete(machines)
+        successions.left.formUnion(machines)
+        try await dismiss(machines)
+    }
+
+    /// Removes what is left of deleted machines whose names will not come back.
+    func dismiss(_ machines: [String]) async throws {
         try await launcher.release(machines)
         for machine in machines {
             try await watch.kubernetes("deleting node \(machine)") { try await $0.delete(machine) }

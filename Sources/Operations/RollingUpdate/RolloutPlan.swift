@@ -26,7 +26,11 @@ public struct RolloutPlan: Sendable {
         /// Whether it has yet to apply the generation, or to be seen ready afterwards.
         public internal(set) var needsUpdate = false
         /// The machine that is launched beside it to take its place; `nil` without a surge, or before its turn.
+        ///
+        /// Where groups launch machines, every replacement has one, whose name is empty while it is not known.
         public internal(set) var successor: String?
+        /// Whether it has been taken out of its group for a surge, and is left to be drained and deleted.
+        public internal(set) var isDetached = false
         /// The name that such a machine would have.
         var twin: String?
         /// Whether it works at the moment.

@@ -63,7 +63,7 @@ struct RolloutPlanner {
     }
 
     private func plan(_ spec: InstanceGroup) -> RolloutPlan.Group {
-        let places = target.places(of: spec)
+        let places = target.places(of: spec, among: launched)
         let existing = launched.filter { $0.instanceGroup == spec.metadata.name }
         let isResizing = options.resizes && spec.spec.role.role == .node && !target.cluster.isMetal
         var group = RolloutPlan.Group(spec: spec)
@@ -76,8 +76,17 @@ struct RolloutPlanner {
         if isResizing { group.surplus = Set(existing.map(\.name)).subtracting(places.flatMap(\.names)).sorted() }
         let isFirst = { (machine: RolloutPlan.Machine) in machine.successor != nil || isUrgent(machine) }
         group.machines = group.machines.filter(isFirst) + group.machines.filter { !isFirst($0) }
+        resumeSurges(in: &group)
         if spec.spec.role.role == .node { pace(&group, size: places.count) }
         return group
+    }
+
+    /// Detached machines come first; their successors are spares if they are outdated themselves and do not work.
+    private func resumeSurges(in group: inout RolloutPlan.Group) {
+        let (detached, members) = (group.machines.filter(\.isDetached), group.machines.filter { !$0.isDetached })
+        let spares = members.filter { !$0.isHealthy && $0.cost == .replace }.prefix(detached.count).map(\.name)
+        group.spares += spares
+        group.machines = detached + members.filter { !spares.contains($0.name) }
     }
 
     /// Adds the machine in a place; if it has a twin, that is either its successor or a spare.
@@ -99,10 +108,11 @@ struct RolloutPlanner {
 
     private func pace(_ group: inout RolloutPlan.Group, size: Int) {
         let (own, shared) = (group.spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
-        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? 0
+        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? (target.isAutoscaled ? 1 : 0)
         let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(size, roundingUp: false) ?? 0
         let drained = group.machines.indices.filter { group.machines[$0].cost >= .drain }
-        if !options.isCloudOnly { group.surge = min(surge, drained.count { group.machines[$0].twin != nil }) }
+        let eligible = drained.count { target.isAutoscaled || group.machines[$0].twin != nil }
+        if !options.isCloudOnly { group.surge = min(surge, eligible) }
         // Once a successor runs, there is no use in updating the old machine as well.
         if group.surge > 0 { for index in drained { group.machines[index].cost = .replace } }
         group.width = max(1, group.surge + unavailable)
@@ -119,10 +129,13 @@ struct RolloutPlanner {
             state: found.state,
             generation: report?.generation
         )
-        machine.twin = place.names.first { $0 != name }
+        (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
         var change =
             MachineChange(launchedFrom: found.template, instead: target.template(of: place))
             ?? change(of: found, report)
+        if target.isAutoscaled, change.cost < .replace, let reason = replacing(found, for: change) {
+            change = MachineChange(cost: .replace, reason: reason)
+        }
         if change.cost < .replace, let reason = forcing(name) {
             change = MachineChange(cost: .replace, reason: reason)
             machine.isForced = true
@@ -150,6 +163,14 @@ struct RolloutPlanner {
             return MachineChange(cost: .drain, reason: "it asks to be drained")
         }
         return change
+    }
+
+    /// Why an autoscaled machine, which can be neither entered nor started, has to be replaced after all.
+    private func replacing(_ machine: CloudInventory.Machine, for change: MachineChange) -> String? {
+        if change.cost == .drain { return change.reason }
+        if machine.isDetached { return "it has been detached from its group" }
+        if machine.state != "running" { return "it is \(machine.state)" }
+        return target.hasZone(of: machine) ? nil : "its group has left the zone \(machine.zone)"
     }
 
     private func forcing(_ machine: String) -> String? {

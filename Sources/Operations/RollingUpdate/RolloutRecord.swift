@@ -36,6 +36,8 @@ struct RolloutRecord: Codable, Sendable, Equatable {
         var step = Step.started
         /// The boot ID of the machine that is replaced, by which its Node's old status is recognized.
         var formerBoot: String?
+        /// The instance group and the address of a machine whose name will not come back, for the hook after its turn.
+        var group, address: String?
     }
 
     var holder: Holder?

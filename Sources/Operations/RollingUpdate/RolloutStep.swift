@@ -13,6 +13,15 @@ struct RolloutStep {
         }
     }
 
+    /// A step that is made when it is reached, since it depends on those before.
+    static func deferred(_ make: @escaping () -> RolloutStep) -> RolloutStep {
+        var step: RolloutStep?
+        return RolloutStep {
+            step = step ?? make()
+            return try await step?.advance()
+        }
+    }
+
     /// Steps that follow each other.
     static func sequence(_ steps: [RolloutStep]) -> RolloutStep {
         var left = steps[...]

@@ -11,7 +11,11 @@ struct RolloutTarget: Sendable {
     let generation: Int
     /// By instance group.
     let configs: [String: NodeConfig]
+    /// What each group launches its machines from; `nil` unless the groups do that by themselves.
+    var templates: [String: [String: String]]?
     private let machines: [DesiredMachine]
+
+    var isAutoscaled: Bool { templates != nil }
 
     init(cluster: ResolvedCluster, generation: Int, objects: [String: [UInt8]], machines: [DesiredMachine]) throws {
         self.cluster = cluster
@@ -25,13 +29,19 @@ struct RolloutTarget: Sendable {
     }
 
     /// The places in a group: its machines, with a worker and its twin as one.
-    func places(of group: InstanceGroup) -> [ResolvedMachine] {
+    func places(of group: InstanceGroup, among launched: [CloudInventory.Machine]) -> [ResolvedMachine] {
         var seen: Set<String> = []
-        return cluster.machines(of: group).filter { seen.insert($0.names.min() ?? "").inserted }
+        return cluster.naming(launched).machines(of: group).filter { seen.insert($0.names.min() ?? "").inserted }
     }
 
     /// What a machine would be launched from now.
     func template(of place: ResolvedMachine) -> [String: String] {
-        machines.first { $0.name == place.name }?.template ?? [:]
+        templates?[place.group] ?? machines.first { $0.name == place.name }?.template ?? [:]
+    }
+
+    /// Whether a machine is in one of the zones of its group.
+    func hasZone(of machine: CloudInventory.Machine) -> Bool {
+        let subnets = cluster.groups.first { $0.metadata.name == machine.instanceGroup }?.spec.subnets ?? []
+        return cluster.cluster.spec.subnets.contains { subnets.contains($0.name) && $0.zone == machine.zone }
     }
 }

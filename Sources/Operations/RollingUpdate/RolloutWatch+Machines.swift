@@ -17,12 +17,13 @@ extension RolloutWatch {
 
     /// Waits until the cluster can do without a machine.
     func untilDispensable(_ machine: RolloutPlan.Machine) -> RolloutStep {
-        let needed = cluster.machines.filter { $0.group == machine.group || $0.role == .controlPlane }
         let health = wait("the cluster did not become healthy enough to drain \(machine.name)", within: limit) {
             [self] drain in
             let nodes = try await drain.nodes()
             // Nothing more is lost with a machine that is out of service, and updating it may be the cure.
             guard let node = nodes[machine.name], node.isReady, !NodeDrain.isCordonedForUpdate(node) else { return nil }
+            if let group = vacantControlPlane() { return "instance group \(group) has no machine" }
+            let needed = cluster.machines.filter { $0.group == machine.group || $0.role == .controlPlane }
             let isServing = { (name: String) in self.busy.contains(name) || nodes[name]?.isReady == true }
             if let other = needed.first(where: { !$0.names.contains(where: isServing) }) {
                 return "node \(other.name) is not ready"
@@ -99,17 +100,25 @@ extension RolloutWatch {
         return try await drain.pods(on: name).lazy.compactMap(PodHealth.problem).first?.message
     }
 
+    /// A group of the control plane that has yet to launch its machine.
+    private func vacantControlPlane() -> String? {
+        guard update.launcher.target.isAutoscaled else { return nil }
+        let groups = cluster.groups.filter { $0.spec.role.role == .controlPlane && $0.spec.minSize != 0 }
+        return groups.first { cluster.machines(of: $0).isEmpty }?.metadata.name
+    }
+
     private func isControlPlane(_ machine: String) -> Bool {
         cluster.machines.contains { $0.name == machine && $0.role == .controlPlane }
     }
 
     private func etcdClusters() async throws -> [EtcdClusterState] {
         let store = update.repository.store
+        let launched = try await machines()
         var board = StatusBoard()
         for machine in cluster.machines where machine.role == .controlPlane {
             board.reports += try await StatusBoard.read(of: cluster.name, in: store, machine: machine.name).reports
         }
-        let health = MachineHealth(launched: try await update.launcher.machines(), board: board, now: update.world.now)
+        let health = MachineHealth(launched: launched, board: board, now: update.world.now)
         var states: [EtcdClusterState] = []
         for etcd in cluster.etcdClusters {
             let place = EtcdPlace(cluster.name, etcd.name, in: store)

@@ -34,13 +34,23 @@ final class RolloutWatch {
     private var lastRound = Duration.zero
     private var client: (drain: NodeDrain, since: Duration)?
 
-    var cluster: ResolvedCluster { update.cluster }
+    /// The published specs, with the machines that groups had launched at the last look.
+    private(set) var cluster: ResolvedCluster
     var generation: Int { update.launcher.target.generation }
 
     init(_ update: RollingUpdate, lease: RolloutLease, observer: any RolloutObserver) {
         (self.update, self.lease, self.observer) = (update, lease, observer)
-        elapsed = update.world.stopwatch()
+        (cluster, elapsed) = (update.cluster, update.world.stopwatch())
     }
+
+    /// The machines in the cloud.
+    func machines() async throws -> [CloudInventory.Machine] {
+        let machines = try await update.launcher.machines()
+        notice(machines)
+        return machines
+    }
+
+    func notice(_ machines: [CloudInventory.Machine]) { cluster = cluster.naming(machines) }
 
     /// Advances a step until it is done.
     func complete(_ step: RolloutStep) async throws {
@@ -125,7 +135,8 @@ final class RolloutWatch {
 
     /// Whether a program has run on a machine.
     func execute(_ command: [String], on machine: String) async -> Bool {
-        (try? await update.launcher.cloud.execute(command, in: machine, of: cluster.name))?.status == 0
+        let cloud = update.launcher.cloud as? any MachineControl
+        return (try? await cloud?.execute(command, in: machine, of: cluster.name))?.status == 0
     }
 
     /// Throws if any machine has failed with the generation, or if it is no longer the current one.
@@ -134,7 +145,7 @@ final class RolloutWatch {
         guard head == generation else {
             throw CommandFailure("generation \(generation) of \(cluster.name) was replaced during its rolling update")
         }
-        let existing = Set(try await update.launcher.machines().map(\.name))
+        let existing = Set(try await machines().map(\.name))
         let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store)
         for report in board.reports where existing.contains(report.instance) { try refuseFailure(in: report) }
     }

@@ -32,6 +32,10 @@ extension ClusterUpdate {
             .run(removal.departures)
         }
         if !removal.drained.isEmpty { try await drain(removal.drained, progress: progress) }
+        for machine in removal.retired {
+            progress("delete machine \(machine)")
+            try await (cloud as? any Autoscaling)?.retire(machine: machine, of: cluster.name)
+        }
         if !removal.retained.isEmpty { try await apply(desired) }
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }

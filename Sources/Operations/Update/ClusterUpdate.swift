@@ -88,7 +88,7 @@ public struct ClusterUpdate: Sendable {
             missing: missing,
             lock: lock,
             standing: standing,
-            desired: desired,
+            desired: (desired.objects, wanted),
             removal: removal,
             launched: found?.inventory.machines ?? []
         )

@@ -19,6 +19,7 @@ package struct MachineDeletion {
     package init?(
         of machine: String,
         among launched: [CloudInventory.Machine],
+        of cloud: any Cloud,
         _ cluster: String,
         in repository: ClusterRepository,
         _ world: any World
@@ -35,17 +36,29 @@ package struct MachineDeletion {
         let isKnown = if isThere { true } else { try await remains.exist(of: machine) }
         guard isKnown else { return nil }
         // If the spec cannot be read, assume that the machine is declared.
-        let resolved = try? await repository.resolved(cluster)
+        let resolved = try? await repository.resolved(cluster).naming(launched)
         let others = Set(launched.map(\.name)).subtracting([machine])
         isTwin = resolved?.absentTwins(beside: others).contains(machine) ?? false
         isDeclared = !isTwin && resolved?.machines.contains { $0.names.contains(machine) } ?? true
-        duties =
-            isThere
-            ? try await Self.duties(of: machine, isDeclared: isDeclared, launched, cluster, in: repository, world) : []
+        let comeback =
+            switch cloud {
+            case is any Autoscaling: "its group has launched another machine"
+            case is MetalCloud: "a machine with its data is enrolled"
+            default: "update cluster --yes creates the machine again"
+            }
+        duties = try await Self.duties(
+            of: machine,
+            isDeclared: isDeclared,
+            until: comeback,
+            launched,
+            cluster,
+            in: repository,
+            world
+        )
     }
 
     /// Deletes the machine, and returns warnings about what is left of it.
-    package func apply(in cloud: any MachineControl) async throws -> [String] {
+    package func apply(in cloud: any MachineDeleting) async throws -> [String] {
         if isThere { try await cloud.deleteMachine(machine, of: remains.clusterName) }
         if isTwin {
             let layout = ClusterLayout(clusterName: remains.clusterName)
@@ -63,6 +76,7 @@ package struct MachineDeletion {
     private static func duties(
         of machine: String,
         isDeclared: Bool,
+        until comeback: String,
         _ launched: [CloudInventory.Machine],
         _ cluster: String,
         in repository: ClusterRepository,
@@ -75,9 +89,6 @@ package struct MachineDeletion {
         let facts = MachineHealth(launched: launched, board: board, now: world.now)
         // Others have left a record, but no machine runs them any more.
         let running = await CurrentConfiguration(of: cluster, in: repository)?.etcdClusters ?? EtcdClusterConfig.names
-        let comeback =
-            try await repository.hosts(of: cluster).isEmpty
-            ? "update cluster --yes creates the machine again" : "a machine with its data is enrolled"
         var duties: [String] = []
         for name in running {
             guard let sight = try await EtcdClusterState(of: EtcdPlace(cluster, name, in: repository.store), facts),

@@ -3,6 +3,7 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import EtcdManager
+import FoundationEssentials
 import StateStore
 
 /// Machines that are no longer declared, and the etcd members that leave before the machines are deleted.
@@ -11,6 +12,8 @@ struct MachineRemoval: Sendable, Equatable {
     var machines: [String] = []
     /// The control-plane machines among them.
     var controlPlanes: Set<String> = []
+    /// Those among them by which groups that launch their own machines get smaller.
+    var retired: [String] = []
     /// The etcd members that are no longer declared.
     var departures: [MemberRemoval] = []
 
@@ -18,7 +21,7 @@ struct MachineRemoval: Sendable, Equatable {
     var drained: [String] = []
 
     /// The machines to keep until their members and pods have left.
-    var retained: Set<String> { Set(drained).union(departures.isEmpty ? [] : controlPlanes) }
+    var retained: Set<String> { Set(drained + retired).union(departures.isEmpty ? [] : controlPlanes) }
 
     /// The steps in their order, one line each; empty if the order does not matter.
     var order: [String] {
@@ -147,15 +150,19 @@ extension ClusterUpdate {
         let declared = Set(cluster.machines.map(\.name))
         let groups = Set(cluster.groups.map(\.metadata.name))
         // A host may have been enrolled since the specs were read.
-        let surplus = launched.filter {
-            cluster.isMetal || cluster.cluster.isAWS ? !groups.contains($0.instanceGroup) : !declared.contains($0.name)
+        var surplus = launched.filter {
+            cluster.isMetal || cloud is any Autoscaling
+                ? !groups.contains($0.instanceGroup) : !declared.contains($0.name)
         }
+        let excess = try await excess(among: launched)
+        surplus += excess
         try refuseLostGroups(of: surplus.map { ($0.instanceGroup, $0.name) })
         var removal = MachineRemoval(
             machines: surplus.map(\.name).sorted(),
-            controlPlanes: Set(surplus.filter { $0.role == .controlPlane }.map(\.name))
+            controlPlanes: Set(surplus.filter { $0.role == .controlPlane }.map(\.name)),
+            retired: excess.map(\.name)
         )
-        if cloud is any MachineControl {
+        if cloud is any MachineDeleting {
             removal.drained = surplus.filter { $0.state == "running" && ($0.role != .node || !request.defersWorkers) }
                 .map(\.name).sorted()
         }
@@ -182,6 +189,21 @@ extension ClusterUpdate {
             if let departure = try plan.departure() { removal.departures.append(departure) }
         }
         return removal
+    }
+
+    /// The oldest machines of groups that exceed their new maximum, which the cloud would otherwise choose itself.
+    private func excess(among launched: [CloudInventory.Machine]) async throws -> [CloudInventory.Machine] {
+        let crowded = cluster.groups.filter { group in
+            launched.count { $0.instanceGroup == group.metadata.name } > group.spec.maxSize ?? .max
+        }
+        guard let cloud = cloud as? any Autoscaling, request.awsTarget == nil, !crowded.isEmpty else { return [] }
+        let found = try await cloud.groups(of: cluster.name)
+        return crowded.flatMap { group in
+            let members = found.members(of: group.metadata.name)
+            let size = min(members.count, found.capacities[group.metadata.name] ?? 0)
+            return members.sorted { ($0.launched ?? .distantPast, $0.name) < ($1.launched ?? .distantPast, $1.name) }
+                .prefix(max(0, size - (group.spec.maxSize ?? size)))
+        }
     }
 
     private func board() async throws -> StatusBoard { try await StatusBoard.read(of: cluster.name, in: store) }

@@ -40,7 +40,7 @@ extension MachineRenderer {
             )
         }
         let layout = ClusterLayout(clusterName: cluster.name)
-        return AWSDeclaration(
+        var declaration = AWSDeclaration(
             cluster: cluster,
             userData: userData,
             storePolicies: [InstanceRole.controlPlane, .node].reduce(into: [:]) {
@@ -48,6 +48,8 @@ extension MachineRenderer {
             },
             keys: try keyring.map { try RoleKeys($0) }
         )
+        declaration.templates = try templates()
+        return declaration
     }
 
     /// If nodeup is in the store, the script first gets it from there, and then finds it in place.

@@ -18,11 +18,8 @@ struct ClusterValidation {
     private let roll: MachineRoster
 
     init(cluster: ResolvedCluster, observation: ClusterObservation, isAwaited: Bool = false) {
-        var cluster = cluster
         // Autoscaling groups replace machines while somebody waits.
-        if cluster.cluster.isAWS, observation.cloudFailure == nil {
-            cluster.instances = observation.machines.reduce(into: [:]) { $0[$1.name] = $1.instanceGroup }
-        }
+        let cluster = observation.cloudFailure == nil ? cluster.naming(observation.machines) : cluster
         self.cluster = cluster
         self.isAwaited = isAwaited
         roll = MachineRoster(cluster: cluster, observation: observation)

@@ -51,6 +51,14 @@ extension World {
         return MetalCloud(store: repository.store, shell: shell, now: now)
     }
 
+    /// The same cloud; throws if it cannot delete single machines.
+    package func cloud(named name: String, deletingFor repository: ClusterRepository) throws -> any MachineDeleting {
+        guard let cloud = try cloud(named: name, for: repository) as? any MachineDeleting else {
+            throw CommandFailure("the cloud \(name) cannot control single machines")
+        }
+        return cloud
+    }
+
     /// The directory for downloads and the local cloud's base images.
     var cacheDirectory: FilePath { FilePath(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite") }
 }

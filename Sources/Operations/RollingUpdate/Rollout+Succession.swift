@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+
+/// What a run knows of groups that launch machines by themselves; the next run finds it out again.
+struct Successions {
+    /// The machines that cannot be a successor any more.
+    var known: Set<String> = []
+    /// The machines that have left their groups, although a listing may still have them.
+    var left: Set<String> = []
+    /// How many turns wait for a successor to be launched.
+    var open = 0
+}
+
+/// The replacement of machines whose groups launch the successors.
+extension Rollout {
+    /// The steps from the beginning of a machine's turn until its successor serves and its pods have left.
+    ///
+    /// `named` is told the successor's name; there is none if the group is complete without one.
+    func succession(
+        of machine: RolloutPlan.Machine,
+        surging: Bool,
+        in cloud: any Autoscaling,
+        named: @escaping (String) -> Void
+    ) -> [RolloutStep] {
+        let (name, emptied) = (machine.name, [drain([machine.name]), watch.pause(update.options.postDrainDelay)])
+        let leave = RolloutStep.action { [self] in
+            // A machine that has come for another reason would be ready too early.
+            if successions.open == 0 { successions.known.formUnion(try await watch.machines().map(\.name)) }
+            try await lease.change { _ in }
+            observer.progress("\(surging ? "detaching" : "deleting") \(name)")
+            if surging {
+                try await cloud.detach(machine: name, of: update.cluster.name)
+            } else {
+                try await launcher.delete([name])
+            }
+            successions.left.insert(name)
+            successions.open += 1
+        }
+        let arrival = successor(of: machine, in: cloud, named: named)
+        // A drain may have taken minutes.
+        return surging ? [leave, arrival] + emptied : emptied + [watch.untilQuorum(without: name), leave, arrival]
+    }
+
+    /// Waits until a group has all its machines, and those that the plan has not seen serve.
+    func settle(_ group: RolloutPlan.Group) async throws {
+        guard let cloud = launcher.autoscaling else { return }
+        guard group.cost == .replace || !group.spares.isEmpty || !departed(from: group).isEmpty else { return }
+        var new: [String] = []
+        let complete = polling("instance group \(group.name) did not get its machines") { [self] in
+            let (members, vacancy) = try await look(at: group.name, in: cloud)
+            new = members.filter { member in !group.machines.contains { $0.name == member } }
+            return vacancy
+        }
+        try await watch.complete(complete)
+        try await watch.complete(watch.untilReady(new))
+    }
+
+    /// Ends the turns of machines that an earlier run has deleted, now that their successors serve.
+    func endDepartedTurns(of group: RolloutPlan.Group) async throws {
+        for machine in departed(from: group) {
+            try await observer.didUpdate(machine)
+            try await dismiss([machine.name])
+        }
+    }
+
+    private func departed(from group: RolloutPlan.Group) -> [RolloutPlan.Machine] {
+        lease.record.turns.sorted { $0.key < $1.key }.compactMap { name, turn in
+            guard turn.group == group.name, !group.machines.contains(where: { $0.name == name }) else { return nil }
+            var machine = RolloutPlan.Machine(
+                name: name,
+                group: group.name,
+                role: group.spec.spec.role.role,
+                address: turn.address ?? "",
+                state: "stopped",
+                generation: nil
+            )
+            (machine.cost, machine.successor) = (.replace, "")
+            return machine
+        }
+    }
+
+    private func successor(
+        of machine: RolloutPlan.Machine,
+        in cloud: any Autoscaling,
+        named: @escaping (String) -> Void
+    ) -> RolloutStep {
+        var ready = RolloutStep.sequence([])
+        let launch = polling("\(machine.name) did not get a successor") { [self] in
+            let (members, vacancy) = try await look(at: machine.group, in: cloud)
+            guard let new = members.first(where: { !successions.known.contains($0) }) else { return vacancy }
+            observer.progress("\(machine.group) has launched \(new)")
+            successions.known.insert(new)
+            watch.busy.insert(new)
+            named(new)
+            ready = .sequence([watch.untilReady([new]), .action { [self] in isProven = true }])
+            return nil
+        }
+        return .sequence([launch, .action { [self] in successions.open -= 1 }, .deferred { ready }])
+    }
+
+    /// A group's machines, and what it lacks; `nil` if it is complete.
+    private func look(at group: String, in cloud: any Autoscaling) async throws -> ([String], vacancy: String?) {
+        let groups = try await cloud.groups(of: update.cluster.name)
+        watch.notice(groups.machines)
+        let members = groups.members(of: group).map(\.name).filter { !successions.left.contains($0) }
+        let capacity = groups.capacities[group] ?? 0
+        let vacancy = "\(group) has \(members.count) of \(capacity) machines; its activity in the cloud says why"
+        return (members, members.count < capacity ? vacancy : nil)
+    }
+
+    /// A wait that asks less often than others, since clouds limit the rate of calls.
+    private func polling(_ failure: String, _ check: @escaping () async throws -> String?) -> RolloutStep {
+        let elapsed = update.world.stopwatch()
+        var (next, reason) = (Duration.zero, String?.none)
+        return watch.wait(failure, within: update.options.validationTimeout) {
+            guard elapsed() >= next else { return reason }
+            reason = try await check()
+            next = elapsed() + .seconds(2)
+            return reason
+        }
+    }
+}

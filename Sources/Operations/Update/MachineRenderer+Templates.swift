@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import StateStore
+
+extension MachineRenderer {
+    /// The fields of a group that running machines follow, that concern only the group, or that the cloud resolves.
+    ///
+    /// Any other field needs new machines, so that none is overlooked.
+    private static let harmless: Set<String> = [
+        "fileAssets", "kubelet", "nodeLabels", "packages", "sysctlParameters", "taints",
+        "autoscale", "capacityRebalance", "cloudLabels", "compressUserData", "externalLoadBalancers",
+        "instanceProtection", "manager", "maxInstanceLifetime", "maxSize", "minSize", "role", "rollingUpdate",
+        "suspendProcesses", "warmPool",
+        "image", "subnets", "zones",
+    ]
+
+    /// Digests of what autoscaled machines cannot change once they are launched, by group and by a name for people.
+    func templates() throws -> [String: [String: String]] {
+        try cluster.groups.reduce(into: [:]) { $0[$1.metadata.name] = try template(of: $1) }
+    }
+
+    private func template(of group: InstanceGroup) throws -> [String: String] {
+        var parts: [String: [String: JSONValue]] = [
+            "additionalUserData": [:], "disk": [:], "machine type": [:],
+            "setting": ["sshKeyName": cluster.cluster.document["spec"]?["sshKeyName"] ?? .null],
+            "nodeup": ["sha256": .string(nodeup?.sha256 ?? "")],
+            "reader key": ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
+        ]
+        for (field, value) in group.document["spec"]?.object ?? [:] where !Self.harmless.contains(field) {
+            parts[Self.part(with: field)]?[field] = value
+        }
+        return try parts.mapValues { String(try JSONValue.object($0).encoded(pretty: false).sha256.prefix(8)) }
+    }
+
+    private static func part(with field: String) -> String {
+        switch field {
+        case "additionalUserData": field
+        case "machineType", "mixedInstancesPolicy": "machine type"
+        default: field.lowercased().contains("volume") ? "disk" : "setting"
+        }
+    }
+}
