@@ -44,6 +44,7 @@ struct AWSTests {
                 #expect(try await bench.succeed("update cluster") == Self.unchanged, "\(new)")
             }
             let stable = plans.replacing(/\d+ bytes, SHA-256 \w+/, with: "…").replacing(/key \w{16}/, with: "key …")
+                .replacing(/reader-key=\w+/, with: "reader-key=…")
             try expectGolden(stable, "aws-plans.txt")
 
             try await bench.succeed("create keypair node-reader --force")
@@ -97,7 +98,8 @@ struct AWSTests {
             #expect(try await bench.succeed("update cluster --target \(target) --out \(out)") == Self.unchanged)
         }
         #expect(try await bench.left() == ["keys.demo.example.com"])
-        try expectGolden(String(contentsOfFile: "\(out)/kubernetes.tf", encoding: .utf8), "kubernetes.tf")
+        let text = try String(contentsOfFile: "\(out)/kubernetes.tf", encoding: .utf8)
+        try expectGolden(text.replacing(/reader-key=\w+/, with: "reader-key=…"), "kubernetes.tf")
         let lint = try await Subprocess.run(
             .path(AWSBench.tools.appending("cfn-lint")),
             arguments: ["\(out)/kubernetes.json"],

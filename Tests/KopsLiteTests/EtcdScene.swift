@@ -26,7 +26,7 @@ struct EtcdScene {
             let result = await bench.run(line)
             try #require(result.code == 0, "\(result.text)")
         }
-        for name in EtcdClusterConfig.names { try await begin(place(name)) }
+        for name in EtcdClusterConfig.names { try await Self.begin(place(name)) }
         let agents = Self.controlPlanes.flatMap { [("\($0)-1", "nodeup"), ("\($0)-1", "protokube")] }
         for (machine, agent) in agents + [("nodes-1", "nodeup")] {
             var status = AgentStatus.sample(machine, .converged, agent: agent)
@@ -37,7 +37,7 @@ struct EtcdScene {
 
     func place(_ etcdCluster: String) -> EtcdPlace { EtcdPlace(Self.cluster, etcdCluster, in: bench.authenticated) }
 
-    private func begin(_ place: EtcdPlace) async throws {
+    static func begin(_ place: EtcdPlace, members: [String] = ["a", "b", "c"]) async throws {
         var record = ClusterRecord(
             clusterName: Self.cluster,
             etcdCluster: place.etcdCluster,
@@ -45,7 +45,7 @@ struct EtcdScene {
             founder: "a",
             begun: "2023-11-14T22:00:00Z"
         )
-        for (number, name) in ["a", "b", "c"].enumerated() {
+        for (number, name) in members.enumerated() {
             record.members[name] = MemberRecord(incarnation: number + 1, state: .voter, etcdID: UInt64(number + 1))
             let report = MemberReport(
                 machine: "control-plane-local-\(name)-1",

@@ -36,7 +36,8 @@ actor Fleet: MachineControl, KubernetesAPI {
     static let cluster = "demo.example.com"
     static let bootTicks = 3
     nonisolated let name = "local"
-    private let bench: Bench
+    private let repository: ClusterRepository
+    private let now: Date
     private(set) var machines: [String: Machine] = [:]
     private(set) var nodes: [String: Node] = [:]
     /// The nodes of the deployment's pods; `nil` for a pod that is not running yet.
@@ -51,8 +52,9 @@ actor Fleet: MachineControl, KubernetesAPI {
     private var changesLeft = Int.max
     private(set) var isKilled = false
     private var boots = 0
+    private var followed: Int?
 
-    init(_ bench: Bench) { self.bench = bench }
+    init(_ repository: ClusterRepository, now: Date) { (self.repository, self.now) = (repository, now) }
 
     // MARK: Tests' controls
 
@@ -67,6 +69,13 @@ actor Fleet: MachineControl, KubernetesAPI {
         if isChange { changesLeft -= 1 }
         if changesLeft < 0 { isKilled = true }
         if isKilled { throw Killed() }
+    }
+
+    /// Has the machines' timers find a new generation.
+    func follow() async throws {
+        let head = try await repository.generations(of: Self.cluster).head()?.head.generation
+        guard exchange(&followed, with: head) != head else { return }
+        for name in machines.keys where machines[name]?.run == nil { machines[name]?.run = (1, false) }
     }
 
     func tick() async throws {
@@ -84,7 +93,7 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     private func nodeup(on name: String, isAttended: Bool) async throws {
         guard let machine = machines[name] else { return }
-        let generation = try await bench.repository.generations(of: Self.cluster).current()
+        let generation = try await repository.generations(of: Self.cluster).current()
         let config = try await NodeConfig("nodes/\(machine.found.instanceGroup).json", in: generation)
         if let old = machine.config, let change = DisruptiveChange(from: old, to: config) {
             guard case .drain = change, isAttended else { return }
@@ -98,15 +107,17 @@ actor Fleet: MachineControl, KubernetesAPI {
             let failure = isBroken ? AgentFailure(code: "kubelet-unhealthy", message: "kubelet exits") : nil
             var status = AgentStatus.sample(name, isBroken ? .failed : .converged, agent: agent, failure: failure)
             (status.instanceGroup, status.generation) = (machine.found.instanceGroup, generation.number)
+            (status.role, status.started, status.updated) = (machine.found.role, now, now)
             status.looksForGenerations = true
-            try await bench.report(status)
+            let key = try ClusterLayout(clusterName: Self.cluster).status(of: agent, on: name)
+            try await repository.store.write(try status.encoded(), to: key, when: .always)
         }
         for etcd in EtcdClusterConfig.names where machine.found.role == .controlPlane {
-            let registers = EtcdPlace(Self.cluster, etcd, in: bench.authenticated).registers
+            let registers = EtcdPlace(Self.cluster, etcd, in: repository.store).registers
             let member = String(machine.found.instanceGroup.suffix(1))
             guard let held = try await registers.read(.report(of: member)) else { continue }
             var report = held.value
-            report.isRunning = true
+            (report.machine, report.isRunning) = (name, true)
             try await registers.write(report, to: .report(of: member), replacing: held.version)
         }
     }
@@ -128,24 +139,38 @@ actor Fleet: MachineControl, KubernetesAPI {
                 continue
             }
             try admit(isChange: true)
-            boots += 1
             var found = CloudInventory.Machine(
                 name: wanted.name,
                 instanceGroup: wanted.instanceGroup,
                 role: wanted.role,
                 zone: wanted.zone,
-                address: wanted.formerAddress ?? "10.64.0.\(boots + 9)",
+                address: wanted.formerAddress ?? "10.64.0.\(boots + 10)",
                 state: "running"
             )
             found.template = wanted.template
-            machines[wanted.name] = Machine(found: found, boot: boots, run: (Self.bootTicks, false))
-            log.append("launch \(wanted.name)")
-            peak = max(peak, machines.count)
+            boot(found)
         }
+    }
+
+    /// Takes over the machines that another cloud has launched and deleted.
+    func adopt(_ existing: [CloudInventory.Machine]) {
+        for name in Set(machines.keys).subtracting(existing.map(\.name)).sorted() { destroy(name) }
+        for found in existing where machines[found.name] == nil { boot(found) }
+    }
+
+    private func boot(_ found: CloudInventory.Machine) {
+        boots += 1
+        machines[found.name] = Machine(found: found, boot: boots, run: (Self.bootTicks, false))
+        log.append("launch \(found.name)")
+        peak = max(peak, machines.count)
     }
 
     func deleteMachine(_ name: String, of clusterName: String) throws {
         try admit(isChange: true)
+        destroy(name)
+    }
+
+    private func destroy(_ name: String) {
         #expect(!pods.contains(name), "\(name) was deleted under its pods")
         if machines.removeValue(forKey: name)?.found.role == .controlPlane {
             let others = machines.values.filter { $0.found.role == .controlPlane }

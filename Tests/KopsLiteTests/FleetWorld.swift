@@ -24,7 +24,7 @@ struct FleetWorld: World {
     init(workers: Int, rollingUpdate: String? = nil) async throws {
         bench = Bench()
         await bench.store.restore(try await Self.template.value)
-        let fleet = Fleet(bench)
+        let fleet = Fleet(bench.repository, now: bench.now)
         self.fleet = fleet
         clock = TestClock { _ in try? await fleet.tick() }
         let settings = rollingUpdate.map { "  rollingUpdate: {\($0)}\n" } ?? ""
@@ -83,17 +83,17 @@ struct FleetWorld: World {
     }
 
     /// The store, which a killed CLI cannot use any more.
-    private struct Store: StateStore {
-        let base: TestStore
+    struct Store: StateStore {
+        let base: any StateStore
         let fleet: Fleet
         var url: String { base.url }
 
         func read(_ key: StoreKey) async throws -> StoredObject? {
             try await fleet.admit(isChange: false)
-            return await base.read(key)
+            return try await base.read(key)
         }
 
-        func list(_ prefix: StoreKey) async -> [StoreKey] { await base.list(prefix) }
+        func list(_ prefix: StoreKey) async throws -> [StoreKey] { try await base.list(prefix) }
 
         func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
             try await fleet.admit(isChange: true)
@@ -102,7 +102,7 @@ struct FleetWorld: World {
 
         func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
             try await fleet.admit(isChange: true)
-            await base.remove(key, when: condition)
+            try await base.remove(key, when: condition)
         }
     }
 }

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Foundation
+import Testing
+
+/// Rolling updates against moto, of a ``Fleet`` that checks that neither its pods nor etcd get hurt.
+struct AWSRollingUpdateTests {
+    private static let roll = "rolling-update cluster --yes"
+    private static let workers = "\(roll) --force --instance-group nodes"
+
+    @Test("machines are replaced only when they have to be, and drained before their groups let them go")
+    func changes() async throws {
+        try await AWSBench.run { bench in
+            let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 2)
+            try await world.edit("ig nodes", "role: Node", "role: Node\n  kubelet: {maxPods: 50}")
+            try await world.succeed("reconcile cluster --yes")
+            #expect(await world.verbs == ["apply", "apply"])
+
+            try await world.idle()
+            try await world.edit("ig nodes", "role: Node", "role: Node\n  machineType: m5.large\n  rootVolumeSize: 50")
+            let reason = "it was launched with a different disk and machine type"
+            let step = "nodes: drain and replace 2 machines, 1 at a time, with 1 extra machine (\(reason))"
+            #expect(try await world.succeed("reconcile cluster").contains(step))
+            // As when a template has not been applied, the generation is ahead of the groups.
+            bench.wire.inject(AWSWire.Faults(denied: "CreateLaunchTemplateVersion"))
+            #expect(await world.run("update cluster --yes").code != 0)
+            bench.wire.inject(AWSWire.Faults())
+            #expect(await world.run(Self.roll).notes.contains("instance group nodes does not launch its machines as"))
+            try await world.succeed("update cluster --yes")
+            #expect(try await world.succeed("get instances").ranges(of: reason).count == 2)
+            let old = await world.machines(.node).sorted()
+            try await world.succeed("\(Self.roll) --pre-hook pre --post-hook post")
+            #expect(await world.verbs == ["launch", "delete", "launch", "delete"])
+            let new = await world.fleet.log.filter { $0.hasPrefix("launch") }.map { $0.dropFirst(7) }
+            #expect(world.hooks.all == zip(old, new).flatMap { ["pre \($0) ", "post \($0) \($1)"] })
+            #expect(try await !world.succeed("get instances").contains("NeedsUpdate"))
+
+            try await world.idle()
+            try await world.edit("ig nodes", "Size: 2", "Size: 1")
+            #expect(try await world.succeed("update cluster --yes").contains("drain i-"))
+            #expect(await world.verbs == ["delete"])
+            try await world.expectTidy(workers: 1)
+
+            try await world.idle()
+            await world.fleet.removePods()
+            let worker = try #require(await world.machines(.node).first)
+            try await world.succeed("delete instance \(worker) --yes")
+            #expect(await world.verbs == ["delete", "launch"])
+        }
+    }
+
+    @Test("an upgrade replaces the control planes one at a time, and then the workers, although listings lag")
+    func upgrade() async throws {
+        try await AWSBench.run { bench in
+            let world = try await AWSFleetWorld(bench, zones: ["a", "b", "c"], workers: 3)
+            let (controlPlanes, workers) = await (world.machines(.controlPlane), world.machines(.node))
+            try await world.succeed("upgrade cluster --to 1.21.14 --yes")
+            let deleted = await world.fleet.log.filter { $0.hasPrefix("delete") }.map { String($0.dropFirst(7)) }
+            #expect(Set(deleted.prefix(3)) == controlPlanes && Set(deleted.dropFirst(3)) == workers)
+            try await world.expectTidy(workers: 3)
+
+            try await world.edit("ig nodes", "role: Node", "role: Node\n  rollingUpdate: {maxSurge: 2}")
+            try await world.succeed("update cluster --yes")
+            try await world.idle()
+            bench.wire.inject(AWSWire.Faults(lag: 2))
+            let output = try await world.succeed(Self.workers)
+            #expect(output.ranges(of: "replaced by i-").count == 3, "\(output)")
+            #expect(await world.fleet.peak == 8)
+            try await world.expectTidy(workers: 3)
+        }
+    }
+
+    @Test("the CLI may be killed before any of its changes, and a detached machine is never forgotten")
+    func killed() async throws {
+        try await AWSBench.run { bench in
+            let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 1)
+            await world.fleet.removePods()
+            let isThorough = ProcessInfo.processInfo.environment["TEST_THOROUGH"] == "1"
+            let line = "\(Self.roll) --force --post-hook post"
+            for changes in stride(from: isThorough ? 1 : 5, to: .max, by: isThorough ? 1 : 4) {
+                let old = await world.fleet.machines.keys
+                await world.fleet.clearLog()
+                await world.fleet.kill(after: changes)
+                _ = await world.run(line)
+                let isKilled = await world.fleet.isKilled
+                await world.fleet.kill(after: .max)
+                if isKilled { try await world.succeed(line) }
+                #expect(await world.verbs == ["delete", "launch", "launch", "delete"], "after \(changes)")
+                #expect(old.allSatisfy { name in world.hooks.all.contains { $0.hasPrefix("post \(name)") } })
+                try await world.expectTidy(workers: 1, "after \(changes)")
+                if !isKilled { break }
+            }
+
+            bench.wire.inject(AWSWire.Faults(denied: "TerminateInstances"))
+            #expect(await world.run(Self.workers).code != 0)
+            bench.wire.inject(AWSWire.Faults())
+            #expect(try await world.succeed("\(Self.roll) --abort").contains("keeps running outside of its group"))
+            #expect(try await world.succeed("get instances").contains("Detached"))
+            #expect(try await world.succeed("update cluster") == "No changes need to be applied\n")
+            try await world.succeed("delete cluster --yes")
+            #expect(try await bench.left() == [])
+        }
+    }
+}
