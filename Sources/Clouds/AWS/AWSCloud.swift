@@ -12,7 +12,7 @@ package struct AWSCloud: Cloud {
     /// The URL of the state store whose clusters these are; `nil` for any.
     package var store: String?
     let offers = AWSOffers()
-    private let client: @Sendable (String) async throws -> AWSClient
+    let client: @Sendable (String) async throws -> AWSClient
 
     /// - Parameter client: Returns a client for the region of a cluster, given its name.
     package init(client: @escaping @Sendable (String) async throws -> AWSClient) { self.client = client }
@@ -26,9 +26,9 @@ package struct AWSCloud: Cloud {
     ) async throws {
         let found = try await look(at: desired.clusterName)
         let (target, files) = try await found.work(for: desired)
-        // These depend on keys and on a generation that the same update may just have made.
+        // These depend on keys, a generation and retired machines, all of which the same update may just have changed.
         let late = target.changes.filter { change in
-            [LaunchTemplate.kind, KeySecret.kind].contains(change.kind)
+            [LaunchTemplate.kind, AutoscalingGroup.kind, KeySecret.kind].contains(change.kind)
                 && approved.contains { $0.description == change.description }
         }
         try await run(target, in: found.account, approved: late + approved, progress)
@@ -40,7 +40,7 @@ package struct AWSCloud: Cloud {
         let found = try await look(at: clusterName)
         try found.ownership.check(store: store, target: nil)
         for isMachines in [true, false] {
-            let objects = found.objects.filter { ($0 is AutoscalingGroup) == isMachines }
+            let objects = found.objects.filter { ($0 is AutoscalingGroup || $0 is DetachedInstance) == isMachines }
             let target = try AWSSnapshot.Target(declared: [], found: objects)
             try await run(target, in: found.account, approved: target.changes, progress)
         }

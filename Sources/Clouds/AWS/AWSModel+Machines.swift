@@ -135,7 +135,7 @@ extension AWSModel {
             rebalances: settings.flag("capacityRebalance") ?? false,
             protectsMachines: settings.flag("instanceProtection") ?? false,
             lifetime: settings.seconds("maxInstanceLifetime") ?? 0,
-            tags: tags
+            tags: tags.adding(group.spec.role.isBastion ? [:] : TemplateTag.tags(for: declaration.template(of: group, images: images)))
         )
     }
 }

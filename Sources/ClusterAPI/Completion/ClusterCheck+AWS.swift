@@ -40,14 +40,6 @@ extension Cluster {
     }
 }
 
-extension SpecProblem {
-    fileprivate static let rollingUpdateOnAWS = Self(
-        SpecPath("spec", "rollingUpdate"),
-        "rolling updates are not supported on AWS yet",
-        remedy: "remove it"
-    )
-}
-
 extension InstanceGroupSpec {
     /// The newest Debian 12, from the account of Debian's cloud team.
     private static let standardAWSImage = "136693071363/debian-12-amd64-*"
@@ -73,7 +65,6 @@ extension ClusterCheck {
         if let network = full.networkCIDR, !(16...25).contains(network.prefix) {
             refuse(SpecPath("spec", "networkCIDR"), "\(network) cannot be a VPC", "use a prefix length from 16 to 25")
         }
-        if cluster.spec.rollingUpdate != nil { problems.append(.rollingUpdateOnAWS) }
         return problems + awsSubnetProblems() + awsAccessProblems()
     }
 
@@ -90,7 +81,6 @@ extension GroupCheck {
             let remedy = "use an ID such as ami-0123456789abcdef0, or OWNER/NAME"
             problems.append(SpecProblem(SpecPath("spec", "image"), "\"\(image)\" is not an image", remedy: remedy))
         }
-        if group.spec.rollingUpdate != nil { problems.append(.rollingUpdateOnAWS) }
         if let size = group.spec.rootVolumeSize, !(8...16_384).contains(size) {
             problems.append(
                 SpecProblem(SpecPath("spec", "rootVolumeSize"), "must be between 8 and 16384 GiB, found \(size)")
