@@ -189,7 +189,7 @@ struct ResolvedClusterTests {
         Case(
             path: ["spec", "networking"],
             value: [:],
-            line: "spec.networking: selects no pod network; use kubenet: {}"
+            line: "spec.networking: selects no pod network; use either kubenet: {} or cni: {}"
         ),
         Case(
             path: ["spec", "etcdClusters"],

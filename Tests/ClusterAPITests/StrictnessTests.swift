@@ -17,7 +17,8 @@ struct StrictnessTests {
         Case(
             path: ["spec", "networking"],
             value: ["calico": [:]],
-            problem: "spec.networking.calico: is not supported; supported: kubenet"
+            problem:
+                "spec.networking.calico: is not supported; supported: kubenet, or cni to install a pod network yourself"
         ),
         Case(
             path: ["spec", "kubernetesVerson"],

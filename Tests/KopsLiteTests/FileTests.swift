@@ -67,7 +67,8 @@ struct FileTests {
         Case(
             replace: "    kubenet: {}",
             by: "    calico: {}",
-            line: "demo.yaml:10: Cluster demo.example.com: spec.networking.calico: is not supported; supported: kubenet"
+            line:
+                "demo.yaml:10: Cluster demo.example.com: spec.networking.calico: is not supported; supported: kubenet, or cni to install a pod network yourself"
         ),
         Case(
             replace: "  cloudProvider: local",

@@ -29,6 +29,19 @@ private typealias Graph = NodeTaskGraph
     }
 
     @Test(arguments: InstanceRole.allCases)
+    func anExternalNetworkFindsOnlyThePlugins(role: InstanceRole) throws {
+        var inputs = Samples.inputs("1.30.0", role)
+        inputs.config.assets["pod-network"] = nil
+        let own = try Graph(try NodeGraph.tasks(for: inputs)).ids
+        inputs.config.network.hasExternalCNI = true
+        let tasks = try NodeGraph.tasks(for: inputs)
+        let external = try Graph(tasks).ids
+        #expect(Set(own).symmetricDifference(external) == ["service:nodeup-network.service", "package:iproute2"])
+        let plugins = try #require(tasks.first { ($0 as? ArchiveTask)?.path == NodePaths.cniBinaries })
+        #expect(tasks.first { $0.id == "service:kubelet.service" }?.after.contains(plugins.id) == true)
+    }
+
+    @Test(arguments: InstanceRole.allCases)
     func equalInputsGiveEqualPlans(role: InstanceRole) throws {
         let texts = try (0..<2).map { _ in
             PlanText.render(try Graph(try NodeGraph.tasks(for: Samples.inputs("1.30.0", role))))

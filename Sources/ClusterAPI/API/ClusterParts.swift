@@ -97,9 +97,23 @@ extension KubeDNSSpec: SpecObject {
 public struct NetworkingSpec: Sendable, Equatable {
     /// A bridge on each machine and routes between them; needs no add-on.
     public var kubenet: EmptyObject? = EmptyObject()
+    /// A network that the operator installs in the running cluster.
+    public var cni: EmptyObject?
 
     /// Creates a pod network of bridges and routes.
     public init() {}
+
+    /// Selects a pod network by its name in the specification; `nil` if it is not supported.
+    public init?(name: String) {
+        switch name {
+        case "kubenet": break
+        case "cni": (kubenet, cni) = (nil, EmptyObject())
+        default: return nil
+        }
+    }
+
+    /// The remedy for other pod networks.
+    public static let remedy = "supported: kubenet, or cni to install a pod network yourself"
 
     /// The names of all pod networks in kops' API, supported or not.
     public static let names: Set<String> = Set((Schema.kops.types["networking"] ?? [:]).keys)
@@ -107,8 +121,9 @@ public struct NetworkingSpec: Sendable, Equatable {
 
 extension NetworkingSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("cni", &cni)
         fields.field("kubenet", &kubenet)
-        fields.remedy = "supported: kubenet"
+        fields.remedy = Self.remedy
     }
 }
 

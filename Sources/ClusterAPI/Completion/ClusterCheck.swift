@@ -132,10 +132,9 @@ public struct ClusterCheck: Sendable {
 
     private func settingProblems() -> [SpecProblem] {
         var problems: [SpecProblem] = []
-        if let networking = cluster.spec.networking, networking.kubenet == nil {
-            problems.append(
-                SpecProblem(spec.key("networking"), "selects no pod network", remedy: "use kubenet: {}")
-            )
+        if let networking = cluster.spec.networking, (networking.kubenet == nil) == (networking.cni == nil) {
+            let message = networking.cni == nil ? "selects no pod network" : "selects two pod networks"
+            problems.append(SpecProblem(spec.key("networking"), message, remedy: "use either kubenet: {} or cni: {}"))
         }
         if let url = cluster.spec.assets?.fileRepository, !Self.isFileRepository(url) {
             problems.append(Self.badFileRepository(url, at: spec.key("assets").key("fileRepository")))

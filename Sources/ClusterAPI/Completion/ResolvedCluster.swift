@@ -23,13 +23,7 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// All etcd clusters as in machines' configurations, `main` first.
     public var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in
-            cluster.spec.etcdClusters.first { $0.name == name }.map { etcd in
-                EtcdClusterConfig(
-                    name: name,
-                    version: etcd.version ?? Cluster.standardEtcdVersion,
-                    members: etcd.etcdMembers.map(\.name)
-                )
-            }
+            cluster.spec.etcdClusters.first { $0.name == name }?.config
         }
     }
 
@@ -200,7 +194,8 @@ extension ClusterSpec {
             serviceCIDR: services.description,
             apiServiceAddress: api.description,
             dnsAddress: dns.description,
-            dnsDomain: domain
+            dnsDomain: domain,
+            hasExternalCNI: networking?.cni == nil ? nil : true
         )
     }
 }

@@ -163,6 +163,8 @@ public struct NetworkConfig: Codable, Sendable, Equatable {
     public var dnsAddress: String
     /// The DNS domain of Services, such as `cluster.local`.
     public var dnsDomain: String
+    /// Whether the operator installs the pod network; `nil` means no.
+    public var hasExternalCNI: Bool?
 
     /// Creates a network from its parts.
     public init(
@@ -173,7 +175,8 @@ public struct NetworkConfig: Codable, Sendable, Equatable {
         serviceCIDR: String,
         apiServiceAddress: String,
         dnsAddress: String,
-        dnsDomain: String
+        dnsDomain: String,
+        hasExternalCNI: Bool? = nil
     ) {
         self.apiHost = apiHost
         self.apiPort = apiPort
@@ -183,5 +186,6 @@ public struct NetworkConfig: Codable, Sendable, Equatable {
         self.apiServiceAddress = apiServiceAddress
         self.dnsAddress = dnsAddress
         self.dnsDomain = dnsDomain
+        self.hasExternalCNI = hasExternalCNI
     }
 }

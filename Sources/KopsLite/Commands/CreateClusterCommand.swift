@@ -50,7 +50,7 @@ struct CreateClusterCommand: ContextCommand {
     @Option(help: "On bare metal: an unused address in that network, which several control planes share.")
     var apiAddress: String?
     @OptionGroup var aws: AWSOptions
-    @Option(help: "The pod network.")
+    @Option(help: "The pod network: kubenet, or cni to install one yourself.")
     var networking = "kubenet"
     @Option(
         name: .customLong("preload-image"),
@@ -113,11 +113,11 @@ struct CreateClusterCommand: ContextCommand {
                 remedy: "use one such as 1.20.2"
             )
         }
-        if networking != "kubenet" {
+        guard let podNetwork = NetworkingSpec(name: networking) else {
             let isKnown = NetworkingSpec.names.contains(networking)
             throw CommandFailure(
                 "--networking: \"\(networking)\" is \(isKnown ? "not supported by this version" : "not a pod network")",
-                remedy: "supported: kubenet"
+                remedy: NetworkingSpec.remedy
             )
         }
         if let fileRepository, !ClusterCheck.isFileRepository(fileRepository) {
@@ -130,6 +130,7 @@ struct CreateClusterCommand: ContextCommand {
         template.controlPlaneCount = try checkedControlPlaneCount()
         template.kubernetesVersion = version
         template.containerRuntime = try runtime()
+        template.networking = podNetwork
         template.fileRepository = fileRepository ?? template.fileRepository
         // Kubernetes moved to etcd 3.5 with 1.22.
         template.etcdVersion = etcdVersion ?? (version.minor < 22 ? nil : template.etcdVersion)

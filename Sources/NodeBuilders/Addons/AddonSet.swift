@@ -13,12 +13,13 @@ public enum AddonSet {
     ///   kube-proxy flag has no configuration field.
     public static func manifests(for config: NodeConfig) throws -> [(name: String, objects: [JSONValue])] {
         let release = try KubernetesRelease(config.kubernetesVersion)
-        return [
+        let all: [(name: String, objects: [JSONValue])] = [
             (name: "bootstrap", objects: BootstrapAddon.objects),
             (name: "kube-proxy", objects: try KubeProxyAddon(config: config, release: release).objects()),
             (name: "pod-network", objects: PodNetworkAddon(config: config, release: release).objects),
             (name: "kube-dns", objects: KubeDNSAddon(config: config, release: release).objects),
         ]
+        return all.filter { $0.name != "pod-network" || config.network.hasExternalCNI != true }
     }
 
     /// The image of a component: the one in its asset, or else the registry's.

@@ -3,14 +3,19 @@ import ClusterAPI
 import Convergence
 import NodeTasks
 
-/// The CNI plugins, and the service that configures them unless a pod does.
+/// The CNI plugins, and the service that configures them unless a pod or the operator does.
 struct CNIBuilder: NodeBuilder {
-    func tasks(for context: NodeContext) throws -> [any NodeTask] {
-        let plugins = [
+    /// The plugins, and the directory of their configuration.
+    static func plugins(_ context: NodeContext) throws -> [any NodeTask] {
+        [
             Declare.directory(NodePaths.cniConfiguration, mode: 0o755),
             Declare.archive(try context.asset("cni-plugins"), into: NodePaths.cniBinaries, stripComponents: 0),
         ]
-        guard !context.config.hasPodNetworkImage else { return plugins }
+    }
+
+    func tasks(for context: NodeContext) throws -> [any NodeTask] {
+        let plugins = try Self.plugins(context)
+        guard context.config.hasNetworkService else { return plugins }
         let service = Declare.service(
             "nodeup-network.service",
             definition: String(decoding: PackageResources.nodeup_network_service, as: UTF8.self),
@@ -22,6 +27,8 @@ struct CNIBuilder: NodeBuilder {
 }
 
 extension NodeConfig {
-    /// Whether a pod keeps up the pod network; otherwise nodeup does.
+    /// Whether there is an image for a pod that keeps up the pod network.
     var hasPodNetworkImage: Bool { assets["pod-network"] != nil }
+    /// Whether nodeup keeps up the pod network.
+    var hasNetworkService: Bool { !hasPodNetworkImage && network.hasExternalCNI != true }
 }

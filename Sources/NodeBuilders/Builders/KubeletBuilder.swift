@@ -76,7 +76,7 @@ struct KubeletBuilder: NodeBuilder {
         ]
     }
 
-    private func service(_ context: NodeContext, startedWith files: [any NodeTask]) -> any NodeTask {
+    private func service(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> any NodeTask {
         let kernel = KernelBuilder.kubeletDefaults.sorted { $0.key < $1.key }.map {
             Declare.sysctl($0, $1, after: []).id
         }
@@ -90,9 +90,12 @@ struct KubeletBuilder: NodeBuilder {
                 // The node's first pods arrive within seconds and need these images; the others are imported before
                 // their pods arrive.
                 + ImagesBuilder.imports(["pause", "pod-network"], in: context)
+        // A pod network's installer would create a directory where the link to the plugins belongs.
+        let plugins = context.network.hasExternalCNI == true ? try CNIBuilder.plugins(context).map(\.id) : []
+        let base: [TaskID] = [.service(context.runtimeService), .file(NodePaths.authority), .hosts]
         return Declare.service(
             Self.service,
-            after: [.service(context.runtimeService), .file(NodePaths.authority), .hosts] + credentials + kernel,
+            after: base + credentials + kernel + plugins,
             restartOn: StartupFiles(by: .kubelet, among: files).ids
         )
     }

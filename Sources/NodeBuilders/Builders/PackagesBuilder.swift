@@ -12,7 +12,7 @@ struct PackagesBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let needed =
             Self.everywhere + (context.isControlPlane ? ["e2fsprogs"] : [])
-            + (context.config.hasPodNetworkImage ? [] : ["iproute2"])
+            + (context.config.hasNetworkService ? ["iproute2"] : [])
         let runtime = RuntimeBuilder.packages(context)
         let names = Set(needed + context.config.packages).subtracting(runtime).sorted()
         // kubelet starts without these, so they are installed after the runtime, in a separate transaction. e2fsprogs,

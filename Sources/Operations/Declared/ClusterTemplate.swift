@@ -15,6 +15,7 @@ package struct ClusterTemplate {
     package var kubernetesVersion = KubernetesVersion.standard
     package var etcdVersion: String?
     package var containerRuntime: ContainerRuntime?
+    package var networking = NetworkingSpec()
     package var fileRepository: String?
     package var preloadImages: [String] = []
     /// The machines' network, if the operator chose one.
@@ -59,7 +60,7 @@ package struct ClusterTemplate {
         spec.kubernetesVersion = kubernetesVersion
         spec.masterPublicName = "api.\(name)"
         spec.networkCIDR = chosenNetwork ?? network
-        spec.networking = NetworkingSpec()
+        spec.networking = networking
         spec.nonMasqueradeCIDR = IPv4CIDR("100.64.0.0/10")
         spec.subnets = zones.map(SubnetSpec.init(zone:))
         spec.topology = TopologySpec()

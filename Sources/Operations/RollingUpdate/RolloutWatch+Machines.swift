@@ -95,7 +95,10 @@ extension RolloutWatch {
         guard let boot = info?["bootID"]?.string, boot != lease.record.turns[name]?.formerBoot else {
             return "\(name) has not joined the cluster"
         }
-        guard node?.isReady == true else { return "node \(name) is not ready" }
+        guard node?.isReady == true else {
+            let advice = cluster.podNetworkAdvice(for: node?.readyCondition?["message"]?.string)
+            return "node \(name) is not ready" + (advice.map { ": \($0)" } ?? "")
+        }
         return try await drain.pods(on: name).lazy.compactMap(PodHealth.problem).first?.message
     }
 

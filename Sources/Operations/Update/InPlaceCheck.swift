@@ -33,6 +33,15 @@ struct InPlaceCheck {
         if hasData, let old = inForce.nodes.values.first?.network {
             try refuseRanges(from: old, because: "because the Nodes and Services in etcd keep their addresses")
         }
+        if hasData || !machines.isEmpty, let old = inForce.nodes.values.first?.network,
+            old.hasExternalCNI != cluster.network.hasExternalCNI
+        {
+            throw CommandFailure(
+                "spec.networking of \(cluster.name) cannot be changed from \(old.hasExternalCNI == true ? "cni" : "kubenet"),"
+                    + " because pods of one network cannot reach those of the other",
+                remedy: undo
+            )
+        }
         if let address = addresses.first(where: { IPv4Address($0).map { !cluster.networkCIDR.contains($0) } ?? false })
         {
             throw CommandFailure(

@@ -132,7 +132,7 @@ struct ClusterValidation {
     private func nodeProblems() -> [ValidationReport.Problem] {
         let stopped = Set(observation.machines.filter { $0.state != "running" }.map(\.name))
         return nodes.filter { !$0.row.isReady && !stopped.contains($0.row.name) }.map { node in
-            let reason = node.reason.map { ": \($0)" } ?? ""
+            let reason = (cluster.podNetworkAdvice(for: node.reason) ?? node.reason).map { ": \($0)" } ?? ""
             return .init(
                 kind: "Node",
                 name: node.row.name,
