@@ -36,6 +36,15 @@ import Testing
         try Golden.check(Self.unit(version: version).text(), "etcd-main-\(version).service")
     }
 
+    @Test(arguments: [(1, 1), (100, 4), (200, 8), (1000, 39), (256_000, 10_000)])
+    func requestsWeighAsMuchAsThoseOfPods(milliCPU: Int, weight: Int) throws {
+        var unit = Self.unit(version: "3.5.21")
+        let before = try unit.text().split(separator: "\n")
+        unit.requests = ResourceRequests(milliCPU: milliCPU, memoryBytes: 100 << 20)
+        let added = try unit.text().split(separator: "\n").filter { !before.contains($0) }.map(String.init)
+        #expect(added == ["Slice=-.slice", "CPUWeight=\(weight)", "MemoryLow=104857600"])
+    }
+
     @Test func withoutCertificatesThereIsNothingOfThem() throws {
         var unit = Self.unit(version: "3.5.21")
         let with = try unit.arguments()

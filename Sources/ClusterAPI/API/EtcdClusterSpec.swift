@@ -11,6 +11,12 @@ public struct EtcdClusterSpec: Sendable, Equatable {
     public var etcdMembers: [EtcdMemberSpec] = []
     /// The backup settings.
     public var backups: EtcdBackupSpec?
+    /// The CPU time that each member gets when others compete for it, such as `200m`.
+    public var cpuRequest: String?
+    /// The schedule of backups.
+    public var manager: EtcdManagerSpec?
+    /// The memory that the kernel reclaims from each member last, such as `100Mi`.
+    public var memoryRequest: String?
 
     /// Creates an etcd cluster without any field set.
     public init() {}
@@ -26,18 +32,16 @@ public struct EtcdClusterSpec: Sendable, Equatable {
 extension EtcdClusterSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("backups", &backups)
+        fields.field("cpuRequest", &cpuRequest)
         fields.field("etcdMembers", &etcdMembers)
         // protokube always manages etcd and always enables TLS, so these fields can only confirm it.
         fields.fixed("enableEtcdTLS", true)
         fields.fixed("enableTLSAuth", true)
+        fields.field("manager", &manager)
+        fields.field("memoryRequest", &memoryRequest)
         fields.required("name", &name)
         fields.fixed("provider", "Manager")
         fields.field("version", &version)
-        fields.refuse(
-            "cpuRequest",
-            "memoryRequest",
-            remedy: "remove it, etcd runs as a systemd unit, not as a pod"
-        )
     }
 }
 

@@ -22,6 +22,7 @@ extension ClusterCheck {
             problems += memberProblems(of: etcd, at: here.key("etcdMembers"))
             problems += versionProblems(of: etcd, at: here.key("version"))
             problems += backupProblems(of: etcd, at: here.key("backups"))
+            problems += etcd.rangeProblems(at: here)
         }
         if !cluster.spec.etcdClusters.isEmpty, main == nil {
             problems.append(SpecProblem(path, "does not include main", remedy: "add it, or remove etcdClusters"))

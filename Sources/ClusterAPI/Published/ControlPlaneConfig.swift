@@ -80,6 +80,14 @@ public struct EtcdClusterConfig: Codable, Sendable, Equatable {
     ///
     /// With an empty list no backup can be taken.
     public var backupRecipients: [BackupRecipient]?
+    /// Seconds between backups; `nil` for the default.
+    public var backupInterval: Int?
+    /// The number of days of which a backup is kept; `nil` for the default, which also keeps monthly ones.
+    public var backupRetentionDays: Int?
+    /// Each member's request for CPU time, in thousandths of a core.
+    public var milliCPU: Int?
+    /// Each member's request for memory.
+    public var memoryBytes: Int?
 
     /// Creates an etcd cluster from its parts; the label and the ports are derived from the name.
     public init(name: String, version: String, members: [String]) {

@@ -67,6 +67,8 @@ public struct EtcdUnit: Sendable, Equatable {
     public var environmentFile: FilePath
     /// The largest size of the database, in bytes: ``VolumeSpace/quota``.
     public var quota: Int64
+    /// The member's share of the machine.
+    public var requests = ResourceRequests()
 
     /// The user that etcd runs as.
     public static let user = "etcd"
@@ -178,7 +180,7 @@ public struct EtcdUnit: Sendable, Equatable {
             OOMScoreAdjust=-999
             UMask=0077
             ReadWritePaths=\(volume)
-            \(Self.sandbox)
+            \((requests.directives + [Self.sandbox]).joined(separator: "\n"))
 
             """
     }

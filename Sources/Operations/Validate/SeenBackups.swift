@@ -17,12 +17,16 @@ struct SeenBackups: Codable, Equatable {
     private var sightings: [Sighting] = []
 
     /// Takes note of the backups in the store, and returns the objects that are gone although they were to be kept.
-    mutating func compare(with backups: [StoredBackup], now: Date) -> [(backup: BackupName, object: String)] {
+    mutating func compare(
+        with backups: [StoredBackup],
+        retention: Retention,
+        now: Date
+    ) -> [(backup: BackupName, object: String)] {
         let found = Dictionary(backups.map { ($0.name, $0) }) { first, _ in first }
         let gone = sightings.filter { found[$0.name] == nil }.map {
             StoredBackup(name: $0.name, record: nil, proof: $0.proof)
         }
-        let expired = Set(Retention.standard.expired(backups + gone, now: now, needed: []))
+        let expired = Set(retention.expired(backups + gone, now: now, needed: []))
         var lost = sightings.filter { seen in
             guard let backup = found[seen.name] else { return !expired.contains(seen.name) }
             return backup.record != nil && backup.proof?.tried ?? "" < seen.proof?.tried ?? ""

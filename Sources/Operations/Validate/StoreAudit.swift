@@ -176,8 +176,10 @@ package struct StoreAudit {
         var seen = try await repository.memory(of: cluster.name).backups ?? [:]
         var lost: [StoreKey] = []
         for backups in observation.backups {
+            let declared = cluster.etcdClusters.first { $0.name == backups.etcdCluster }
             lost += try seen[backups.etcdCluster, default: SeenBackups()].compare(
                 with: backups.all,
+                retention: .days(declared?.backupRetentionDays),
                 now: observation.taken
             )
             .map { try layout.backup("\($0.backup)", $0.object, of: backups.etcdCluster) }

@@ -47,7 +47,8 @@ struct EtcdPlace: EtcdSite {
             members: members,
             peerURLPattern: "https://\(etcd.peerHost(of: "*", in: inputs.config.clusterName)):\(etcd.peerPort)",
             release: etcd.version,
-            growth: growth
+            growth: growth,
+            backupInterval: etcd.backupInterval.map(Double.init)
         )
         spec.generation = generation
         return spec
@@ -89,7 +90,7 @@ struct EtcdPlace: EtcdSite {
         let etcd = try await nodeState.etcd(etcdCluster)
         let name = try await nodeState.inputs().config.clusterName
         let runtime = EtcdService.runtimeDirectory(of: etcdCluster)
-        let unit = EtcdUnit(
+        var unit = EtcdUnit(
             etcdCluster: etcdCluster,
             version: etcd.version,
             member: place.member,
@@ -106,6 +107,7 @@ struct EtcdPlace: EtcdSite {
             environmentFile: runtime.appending("environment"),
             quota: try await volume.room().quota
         )
+        unit.requests = ResourceRequests(milliCPU: etcd.milliCPU, memoryBytes: etcd.memoryBytes)
         let service = EtcdService(
             node: node,
             unit: unit,
@@ -154,6 +156,14 @@ struct EtcdPlace: EtcdSite {
     /// Deletes the leases of API servers from before a restore: the Service would route to servers that are gone until
     /// the leases expire.
     func clearStale(at endpoint: String) async throws { try await gateway().clearStaleLeases(at: endpoint) }
+
+    func backupPolicy() async throws -> BackupPolicy {
+        let etcd = try await nodeState.etcd(etcdCluster)
+        var policy = BackupPolicy.standard
+        policy.interval = etcd.backupInterval.map(Double.init) ?? policy.interval
+        policy.retention = .days(etcd.backupRetentionDays)
+        return policy
+    }
 
     func backupKey() async throws -> ReaderKey? { try await nodeState.readerKey() }
 

@@ -3,36 +3,45 @@ import Core
 
 /// Checks of text formats defined by Go and Kubernetes.
 enum GoText {
-    /// Numbers with units, such as `1h30m` (Go, `time.ParseDuration`).
-    static func isDuration(_ value: JSONValue) -> Bool {
-        guard let text = value.string else { return false }
+    private static let units: [Substring: Double] = [
+        "ns": 1e-9, "us": 1e-6, "µs": 1e-6, "μs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600,
+    ]
+    private static let suffixes: [Substring: Double] = [
+        "": 1, "n": 1e-9, "u": 1e-6, "m": 1e-3, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "P": 1e15, "E": 1e18,
+        "Ki": 0x1p10, "Mi": 0x1p20, "Gi": 0x1p30, "Ti": 0x1p40, "Pi": 0x1p50, "Ei": 0x1p60,
+    ]
+
+    static func isDuration(_ value: JSONValue) -> Bool { value.string.flatMap(seconds) != nil }
+    static func isQuantity(_ value: JSONValue) -> Bool { value.scalarText.flatMap(amount) != nil }
+
+    /// Parses numbers with units, such as `1h30m` (Go, `time.ParseDuration`).
+    static func seconds(_ text: String) -> Double? {
         var rest = text.drop { $0 == "-" || $0 == "+" }
-        guard text.count - rest.count < 2, !rest.isEmpty else { return false }
-        if rest == "0" { return true }
+        guard text.count - rest.count < 2, !rest.isEmpty else { return nil }
+        if rest == "0" { return 0 }
+        var sum = 0.0
         while !rest.isEmpty {
-            guard let number = takeNumber(from: &rest), !number.isEmpty else { return false }
+            guard let number = takeNumber(from: &rest) else { return nil }
             let unit = rest.prefix { $0.isLetter }
-            guard ["ns", "us", "µs", "μs", "ms", "s", "m", "h"].contains(unit) else { return false }
+            guard let factor = units[unit] else { return nil }
+            sum += number * factor
             rest = rest.dropFirst(unit.count)
         }
-        return true
+        return text.first == "-" ? -sum : sum
     }
 
-    /// A number with a suffix, such as `100m`, `1.5Gi` or `1e3` (Kubernetes, `resource.Quantity`).
-    static func isQuantity(_ value: JSONValue) -> Bool {
-        guard let text = value.scalarText, value != .bool(true), value != .bool(false) else { return false }
+    /// Parses a number with a suffix, such as `100m`, `1.5Gi` or `1e3` (Kubernetes, `resource.Quantity`).
+    static func amount(_ text: String) -> Double? {
         var rest = text.drop { $0 == "-" || $0 == "+" }
-        guard text.count - rest.count < 2, let number = takeNumber(from: &rest), !number.isEmpty else { return false }
-        if let first = rest.first, first == "e" || first == "E", rest.count > 1 {
-            return Int(rest.dropFirst()) != nil
-        }
-        return ["", "n", "u", "m", "k", "M", "G", "T", "P", "E", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"].contains(rest)
+        guard text.count - rest.count < 2, let number = takeNumber(from: &rest) else { return nil }
+        if let factor = suffixes[rest] { return (text.first == "-" ? -number : number) * factor }
+        return (rest.first == "e" || rest.first == "E") && Int(rest.dropFirst()) != nil ? Double(text) : nil
     }
 
-    /// Removes leading digits with at most one decimal point; `nil` if there is only a point.
-    private static func takeNumber(from text: inout Substring) -> Substring? {
+    /// Removes leading digits with at most one decimal point; `nil` if they are not a number.
+    private static func takeNumber(from text: inout Substring) -> Double? {
         let number = text.prefix { $0.isASCII && $0.isNumber || $0 == "." }
         text = text.dropFirst(number.count)
-        return number.count { $0 == "." } < 2 && number != "." ? number : nil
+        return Double(number)
     }
 }

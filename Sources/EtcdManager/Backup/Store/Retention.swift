@@ -35,6 +35,11 @@ public struct Retention: Codable, Sendable, Equatable {
         self.monthly = max(0, monthly)
     }
 
+    /// Keeps a backup of so many days, and no monthly ones beyond them; `nil` gives ``standard``.
+    public static func days(_ days: Int?) -> Retention {
+        days.map { Retention(hourly: min($0, 7) * 24, daily: $0, monthly: 0) } ?? .standard
+    }
+
     /// The backups that can be deleted, oldest first.
     ///
     /// Never deleted are the newest backups (``newest``), the newest proven one, those in use, unscheduled ones younger
