@@ -107,7 +107,9 @@ struct SurfaceTests {
         for machine in resolved.machines {
             lines.append("\(machine) \(resolved.cloudLabels(of: machine.group).sorted(by: <))")
         }
-        lines += resolved.groups.map { UserData.combining("", with: $0.spec.additionalUserData) }
+        lines += resolved.groups.map {
+            UserData.combining("", with: $0.spec.additionalUserData, compressing: $0.spec.compressUserData)
+        }
         lines += resolved.groups.map { "\($0.spec.rollingUpdate as Any) \(resolved.cluster.spec.rollingUpdate as Any)" }
         for volume in DesiredVolumes(cluster: resolved).all { lines.append("\(volume.name) \(volume.size)") }
         lines.append("\(resolved.networkCIDR) \(String(describing: resolved.cluster.spec.assets))")

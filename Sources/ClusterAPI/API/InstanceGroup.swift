@@ -55,6 +55,8 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var additionalUserData: [UserDataPart] = []
     /// Labels for the machines in the cloud.
     public var cloudLabels: [String: String] = [:]
+    /// Whether the script that starts nodeup is compressed, which leaves more room for `additionalUserData`.
+    public var compressUserData: Bool?
     /// Files for the group's machines, in addition to the cluster's.
     public var fileAssets: [FileAssetSpec] = []
     /// The operating system of the machines that are launched from now on; `nil` for the cloud's default.
@@ -102,6 +104,7 @@ extension InstanceGroupSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("additionalUserData", &additionalUserData)
         fields.field("cloudLabels", &cloudLabels)
+        fields.field("compressUserData", &compressUserData)
         fields.field("fileAssets", &fileAssets)
         fields.field("image", &image)
         fields.flags("kubelet", of: .kubelet, &kubelet)

@@ -43,7 +43,11 @@ struct GroupCheck {
     private func launchProblems() -> [SpecProblem] {
         let (parts, images) = (group.spec.additionalUserData, CloudCatalog.localImages)
         if cluster.isMetal {
-            return [("additionalUserData", !parts.isEmpty), ("image", group.spec.image != nil)].filter(\.1).map {
+            let stated = [
+                ("additionalUserData", !parts.isEmpty), ("compressUserData", group.spec.compressUserData == true),
+                ("image", group.spec.image != nil),
+            ]
+            return stated.filter(\.1).map {
                 SpecProblem(spec.key($0.0), "bare-metal machines are not launched", remedy: "remove it")
             }
         }

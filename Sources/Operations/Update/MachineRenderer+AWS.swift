@@ -36,7 +36,8 @@ extension MachineRenderer {
             )
             userData[group.metadata.name] = UserData.combining(
                 try fetching(nodeup.asset, before: script),
-                with: group.spec.additionalUserData
+                with: group.spec.additionalUserData,
+                compressing: group.spec.compressUserData
             )
         }
         let layout = ClusterLayout(clusterName: cluster.name)

@@ -55,7 +55,11 @@ struct MachineRenderer {
             instanceGroup: machine.group,
             role: machine.role,
             zone: machine.zone,
-            userData: UserData.combining(template, with: group?.additionalUserData ?? []),
+            userData: UserData.combining(
+                template,
+                with: group?.additionalUserData ?? [],
+                compressing: group?.compressUserData
+            ),
             confidential: try confidential(machine),
             labels: cluster.cloudLabels(of: machine.group)
         )
