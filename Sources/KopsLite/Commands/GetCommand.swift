@@ -11,7 +11,7 @@ struct GetCommand: ParsableCommand {
         subcommands: [
             GetClusters.self, GetInstanceGroups.self, GetAll.self, GetAssets.self, GetKeypairs.self, GetSecrets.self,
             GetTimings.self,
-            GetDrift.self, GetInstances.self,
+            GetDrift.self, GetInstances.self, GetMachineDeployments.self, GetMachineSets.self, GetMachines.self,
         ],
         defaultSubcommand: GetAll.self
     )

@@ -10,7 +10,10 @@ struct ObjectPrinter {
 
     /// Prints objects as they were declared, so that the same specs always give the same file.
     func documents(_ objects: [APIObject], format: OutputFormat) throws {
-        let values = objects.map(\.document)
+        try documents(objects.map(\.document), format: format)
+    }
+
+    func documents(_ values: [JSONValue], format: OutputFormat) throws {
         switch format {
         case .json:
             let value = values.count == 1 ? values[0] : .array(values)

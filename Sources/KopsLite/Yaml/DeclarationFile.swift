@@ -10,6 +10,8 @@ struct DeclarationFile {
         var object: APIObject
         var document: YamlDocument
         var file: String
+        /// Set if the document is of Cluster API.
+        var translation: CAPITranslation?
     }
 
     /// The names of the files for messages.
@@ -36,9 +38,10 @@ struct DeclarationFile {
             }
             for document in documents {
                 do throws(SpecError) {
-                    entries.append(
-                        Entry(object: try APIObject(document: document.value), document: document, file: file)
-                    )
+                    let translation = try CAPITranslation(document.value)
+                    let object =
+                        if let translation { translation.object } else { try APIObject(document: document.value) }
+                    entries.append(Entry(object: object, document: document, file: file, translation: translation))
                 } catch {
                     lines += Self.lines(of: error, document, file: file)
                 }
@@ -96,9 +99,21 @@ struct DeclarationFile {
             )
         }
         let errors = try await declaration.errors(in: repository)
-        guard errors.isEmpty else {
-            let reasons = errors.flatMap { error in lines(of: error, in: declaration.clusterName) }
-            throw CommandFailure(reasons: reasons, details: declaration.advice(for: errors))
+        var reasons = errors.flatMap { error in lines(of: error, in: declaration.clusterName) }
+        if reasons.isEmpty { reasons = try await otherVersions(than: declaration, in: repository) }
+        guard reasons.isEmpty else { throw CommandFailure(reasons: reasons, details: declaration.advice(for: errors)) }
+    }
+
+    /// A line for each template of Cluster API that names another release than its cluster.
+    private func otherVersions(than declaration: Declaration, in repository: ClusterRepository) async throws -> [String]
+    {
+        let name = declaration.clusterName
+        let translated = entries.filter { $0.translation != nil && $0.object.clusterName == name }
+        guard !translated.isEmpty else { return [] }
+        let cluster = if let cluster = declaration.cluster { cluster } else { try await repository.existing(name) }
+        return translated.flatMap { entry in
+            entry.translation?.versionError(in: cluster).map { Self.lines(of: $0, entry.document, file: entry.file) }
+                ?? []
         }
     }
 
@@ -108,11 +123,11 @@ struct DeclarationFile {
 
     private func lines(of error: SpecError, in cluster: String) -> [String] {
         let entry = entries.first { entry in
-            let kind = entry.document.value["kind"]?.string ?? ""
+            let kind = entry.object.document["kind"]?.string ?? ""
             return "\(kind) \(entry.object.metadata.name)" == error.subject && entry.object.clusterName == cluster
         }
         guard let entry else { return error.problems.map { "\(file): \(error.subject): \($0)" } }
-        return Self.lines(of: error, entry.document, file: entry.file)
+        return Self.lines(of: entry.translation?.locating(error) ?? error, entry.document, file: entry.file)
     }
 
     private static func lines(of error: SpecError, _ document: YamlDocument, file: String) -> [String] {
