@@ -39,6 +39,35 @@ struct CorpusTests {
         }
     }
 
+    /// How many of the files for AWS have been accepted so far; raise it with every one more.
+    private static let floor = 1
+
+    @Test(.enabled(if: directory != nil, "KOPS_CORPUS names no folder"))
+    func filesForAWSAreAcceptedAsPublished() async throws {
+        let texts = try Self.files.map { try String(contentsOfFile: $0, encoding: .utf8) }
+        var refusals: [Set<String>] = []
+        for text in texts where text.contains(/cloudProvider: "?aws/) { refusals.append(await Self.refusals(of: text)) }
+        let accepted = refusals.count(where: \.isEmpty)
+        let counts = Dictionary(refusals.joined().map { ($0, 1) }, uniquingKeysWith: +)
+        let lines = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { "  \($0.value)\t\($0.key)" }
+        let summary = "create -f accepts \(accepted) of \(refusals.count) files for AWS; the others, by reason:"
+        print(([summary] + lines).joined(separator: "\n"))
+        #expect(accepted >= Self.floor)
+    }
+
+    /// Why `create -f` refuses a file, without what only tells one file or element from another.
+    private static func refusals(of text: String) async -> Set<String> {
+        var bench = Bench(files: ["kops.yaml": text])
+        if let base = text.firstMatch(of: /configBase: "?(\S+)\//) { bench.store = TestStore(url: String(base.1)) }
+        let result = await bench.run("create -f kops.yaml --state \(bench.store.url)")
+        guard result.code != 0 else { return [] }
+        let reasons = result.notes.split(separator: "\n").filter { $0.hasPrefix("error: ") }.map { line in
+            String(line.prefix { $0 != ";" }).replacing(/^error: kops\.yaml[:\d]* [^:]+: /, with: "")
+                .replacing(/\[\d+\]/, with: "[]")
+        }
+        return Set(reasons.isEmpty ? [result.text] : reasons)
+    }
+
     /// Treats a null timestamp like a missing one.
     private static func plain(_ document: JSONValue) -> JSONValue {
         var document = document

@@ -3,14 +3,15 @@ import StateStore
 
 /// A store in memory that counts writes and can be made to fail.
 actor TestStore: StateStore {
-    nonisolated let url = "memory://store"
+    nonisolated let url: String
     private(set) var objects: [StoreKey: StoredObject]
     private static let marker = "kopslite-store.json"
     private var writes = 0
     private var writesLeft = Int.max
 
     /// Creates a store that has been used before.
-    init() {
+    init(url: String = "memory://store") {
+        self.url = url
         let marker = StoredObject(bytes: Array("{\"format\": 1}".utf8), version: ObjectVersion("v0"))
         objects = Dictionary(uniqueKeysWithValues: (try? StoreKey(Self.marker)).map { ($0, marker) }.map { [$0] } ?? [])
     }
