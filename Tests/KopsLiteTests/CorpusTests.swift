@@ -62,7 +62,7 @@ struct CorpusTests {
         let result = await bench.run("create -f kops.yaml --state \(bench.store.url)")
         guard result.code != 0 else { return [] }
         let reasons = result.notes.split(separator: "\n").filter { $0.hasPrefix("error: ") }.map { line in
-            String(line.prefix { $0 != ";" }).replacing(/^error: kops\.yaml[:\d]* [^:]+: /, with: "")
+            String(line.prefix { $0 != ";" }).replacing(#/^error: kops\.yaml[:\d]* [^:]+: /#, with: "")
                 .replacing(/\[\d+\]/, with: "[]")
         }
         return Set(reasons.isEmpty ? [result.text] : reasons)

@@ -38,7 +38,9 @@ package struct CAPIDocuments {
 
     /// A Machine, with the template of its group if that is still declared.
     package func document(of machine: CloudInventory.Machine, among groups: [InstanceGroup]) -> JSONValue {
-        let set = groups.first { $0.metadata.name == machine.instanceGroup }.map { document(of: $0, as: .machineSet) }
+        let set = groups.first { $0.metadata.name == machine.instanceGroup }.map {
+            self.document(of: $0, as: .machineSet)
+        }
         let labels = set?[nested: CAPIKind.machineLabels] ?? .object(identity(of: machine.instanceGroup))
         var document = Self.document("Machine", metadata: ["name": .string(machine.name), "labels": labels])
         document["spec"] = set?[nested: CAPIKind.machine] ?? [:]
