@@ -27,6 +27,66 @@ import Testing
         }
     }
 
+    @Test func noTextTakesNonsense() {
+        let free = ["oidcClientID", "oidcGroupsClaim", "oidcGroupsPrefix", "oidcUsernameClaim", "oidcUsernamePrefix"]
+        for (section, component) in Self.sections {
+            for (name, entry) in FlagTable.of(component).entries where entry.kind != .bool && entry.kind != .int {
+                let text = free.contains(name) ? "a\nb" : "ripe banana"
+                let value: JSONValue =
+                    entry.kind == .text ? .string(text) : entry.kind == .map ? .object([text: "1"]) : [.string(text)]
+                let found = refusals("\(section).\(name)", value)
+                #expect(found.contains { $0.hasPrefix("spec.\(section).\(name)") && $0.contains("must be") }, "\(name)")
+            }
+        }
+    }
+
+    private static let clashes: [(field: String, right: JSONValue, wrong: JSONValue)] = [
+        ("packages", ["g++", "libc6:i386"], ["--evil"]), ("packages", ["NetworkManager"], ["systemd-"]),
+        ("sysctlParameters", ["net/ipv4/ip_forward=1"], ["#a.b=1"]),
+        ("assets.mirrors", ["https://example.com/a"], ["banana"]),
+        ("kubelet.imageGCLowThresholdPercent", 84, 85), ("masterKubelet.imageGCHighThresholdPercent", 81, 80),
+        ("kubelet.evictionSoft", "", "pid.available<1"), ("kubelet.enforceNodeAllocatable", "pods", "kube-reserved"),
+        ("kubelet", ["cpuManagerPolicy": "static", "kubeReserved": ["cpu": "10m"]], ["cpuManagerPolicy": "static"]),
+        ("kubeControllerManager.nodeCIDRMaskSize", 12, 11), ("kubeControllerManager.nodeCIDRMaskSize", 27, 28),
+        ("kubeProxy.proxyMode", "ipvs", "nftables"),
+        ("kubeAPIServer", ["oidcClientID": "a", "oidcIssuerURL": "https://a.b"], ["oidcClientID": "a"]),
+        (
+            "kubeAPIServer", ["enableAdmissionPlugins": ["A"], "disableAdmissionPlugins": ["B"]],
+            ["enableAdmissionPlugins": ["A"], "disableAdmissionPlugins": ["A"]]
+        ),
+    ]
+
+    private func refusals(of cluster: JSONValue, with group: JSONValue = Sample.groups[1]) throws -> [String] {
+        let groups = try [Sample.groups[0], group].map { try InstanceGroup(document: $0) }
+        return ClusterCheck(cluster: try Cluster(document: cluster), groups: groups, store: nil).all()
+            .flatMap { error in error.problems.map { "\(error.subject.prefix { $0 != " " }) \($0)" } }
+    }
+
+    @Test func fieldsHaveToFitTogether() throws {
+        for (field, right, wrong) in Self.clashes {
+            let path = ["spec"] + field.split(separator: ".").map { String($0) }
+            #expect(try refusals(of: Sample.changed(Sample.cluster, path, to: right)) == [])
+            let one = try refusals(of: Sample.changed(Sample.cluster, path, to: wrong))
+            #expect(one.count == 1 && one[0].hasPrefix("Cluster spec.\(field)"), "\(field): \(one)")
+        }
+    }
+
+    @Test func aGroupIsCheckedWithWhatItInherits() throws {
+        let cluster = Sample.changed(Sample.cluster, ["spec", "kubelet"], to: ["imageGCHighThresholdPercent": 95])
+        let rows: [(String, JSONValue, JSONValue)] = [
+            ("kubelet", ["imageGCLowThresholdPercent": 90], ["imageGCLowThresholdPercent": 96]),
+            ("packages", ["jq"], ["-o"]), ("nodeLabels", ["a.b/c": ""], ["a": "b@c"]),
+            ("taints", ["a:NoSchedule"], ["a,b=c:NoSchedule"]),
+        ]
+        for (field, right, wrong) in rows {
+            #expect(
+                try refusals(of: cluster, with: Sample.changed(Sample.groups[1], ["spec", field], to: right)) == []
+            )
+            let one = try refusals(of: cluster, with: Sample.changed(Sample.groups[1], ["spec", field], to: wrong))
+            #expect(one.count == 1 && one[0].hasPrefix("InstanceGroup spec.\(field)"), "\(field): \(one)")
+        }
+    }
+
     private static let values: [(field: String, right: JSONValue, wrong: JSONValue)] = [
         ("kubelet.maxPods", .int(0), .int(-1)),
         ("kubelet.podPidsLimit", .int(-1), .int(-2)),

@@ -140,6 +140,9 @@ public struct ClusterCheck: Sendable {
         if let url = cluster.spec.assets?.fileRepository, !Self.isFileRepository(url) {
             problems.append(Self.badFileRepository(url, at: spec.key("assets").key("fileRepository")))
         }
+        for (number, url) in (cluster.spec.assets?.mirrors ?? []).enumerated() where !Self.isFileRepository(url) {
+            problems.append(Self.badFileRepository(url, at: spec.key("assets").key("mirrors").index(number)))
+        }
         let names =
             [
                 ("masterPublicName", full.masterPublicName), ("masterInternalName", full.masterInternalName),

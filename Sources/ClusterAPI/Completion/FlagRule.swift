@@ -7,25 +7,37 @@ import Core
 struct FlagRule: Sendable {
     /// Such as `true or false`.
     private let wanted: String
-    private let accepts: @Sendable (String) -> Bool
+    let accepts: @Sendable (String) -> Bool
 
-    private init(_ wanted: String, accepts: @escaping @Sendable (String) -> Bool) {
+    init(_ wanted: String, accepts: @escaping @Sendable (String) -> Bool) {
         self.wanted = wanted
         self.accepts = accepts
     }
 
-    /// The problems of the flags in a section of a spec, such as `kubelet`; the values of a map are checked one by one.
+    /// The problems of the flags in a section of a spec, such as `kubelet`; lists and maps are checked part by part.
     static func problems(of flags: [String: FlagValue], in section: String) -> [SpecProblem] {
         let type = Schema.kops.types["cluster"]?[section]?.type ?? section
         return flags.sorted { $0.key < $1.key }.flatMap { name, value -> [SpecProblem] in
-            guard let rule = byName[name] ?? standard(for: Schema.kops.types[type]?[name]?.kind) else { return [] }
+            guard let rule = byName[name] ?? ofTexts[name] ?? standard(for: Schema.kops.types[type]?[name]?.kind) else {
+                return []
+            }
             let path = SpecPath("spec", section, name)
-            guard case .map(let members) = value else { return rule.problems(of: value.argument, at: path) }
-            return members.sorted { $0.key < $1.key }.flatMap { rule.problems(of: $0.value, at: path.key($0.key)) }
+            switch value {
+            case .list(let elements): return rule.problems(of: elements, at: path)
+            case .map(let members):
+                return members.sorted { $0.key < $1.key }.flatMap { key, member in
+                    (ofKeys[name] ?? line).problems(of: key, at: path) + rule.problems(of: member, at: path.key(key))
+                }
+            default: return rule.problems(of: value.argument, at: path)
+            }
         }
     }
 
-    private func problems(of text: String, at path: SpecPath) -> [SpecProblem] {
+    func problems(of texts: [String], at path: SpecPath) -> [SpecProblem] {
+        texts.enumerated().flatMap { problems(of: $1, at: path.index($0)) }
+    }
+
+    func problems(of text: String, at path: SpecPath) -> [SpecProblem] {
         accepts(text) ? [] : [SpecProblem(path, "must be \(wanted), found \"\(text)\"")]
     }
 
@@ -34,6 +46,7 @@ struct FlagRule: Sendable {
         case .int?: return number(from: 0)
         case .duration?: return duration
         case .quantity?: return quantity
+        case .text?, .texts?: return line
         default: return nil
         }
     }
@@ -49,7 +62,7 @@ struct FlagRule: Sendable {
         "imageGCHighThresholdPercent": number(from: 0, to: 100), "imageGCLowThresholdPercent": number(from: 0, to: 100),
         "readOnlyPort": number(from: 0, to: 65535), "serviceNodePortRange": portRange, "metricsBindAddress": address,
         "containerLogMaxSize": quantity, "kubeReserved": quantity, "systemReserved": quantity,
-        "minResyncPeriod": duration, "featureGates": truth,
+        "minResyncPeriod": duration, "featureGates": truth, "runtimeConfig": truth,
         "evictionHard": pairs("memory.available<100Mi,nodefs.available<10%", around: "<", of: amount),
         "evictionSoft": pairs("memory.available<100Mi,nodefs.available<10%", around: "<", of: amount),
         "evictionMinimumReclaim": pairs("memory.available=100Mi,nodefs.available=1%", around: "=", of: amount),
@@ -96,13 +109,13 @@ struct FlagRule: Sendable {
         }
     }
 
-    /// Names with values, separated by commas.
+    /// Eviction signals with values, separated by commas.
     private static func pairs(_ example: String, around sign: Character, of rule: FlagRule) -> FlagRule {
         FlagRule("a list such as \(example)") { text in
             let compact: String = text.filter { $0 != " " }
             return compact.split(separator: ",").allSatisfy { pair in
                 let parts = pair.split(separator: sign)
-                return parts.count == 2 && rule.accepts(String(parts[1]))
+                return parts.count == 2 && signal.accepts(String(parts[0])) && rule.accepts(String(parts[1]))
             }
         }
     }
@@ -116,6 +129,7 @@ extension ClusterCheck {
             ("kubeProxy", stated.kubeProxy), ("kubeScheduler", stated.kubeScheduler), ("kubelet", stated.kubelet),
             ("masterKubelet", stated.controlPlaneKubelet),
         ]
-        return sections.flatMap { FlagRule.problems(of: $0.flags, in: $0.name) }
+        return sections.flatMap { FlagRule.problems(of: $0.flags, in: $0.name) } + relationProblems()
+            + FlagRule.problems(ofPackages: stated.packages, sysctls: stated.sysctlParameters)
     }
 }

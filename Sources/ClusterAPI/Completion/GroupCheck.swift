@@ -13,6 +13,8 @@ struct GroupCheck {
             cluster.problems(ofCloudLabels: group.spec.cloudLabels), launchProblems(), rollingUpdateProblems(),
             group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) },
             FlagRule.problems(of: group.spec.kubelet, in: "kubelet"),
+            KubeletLayers(of: group, in: cluster).problems(ofGroup: true),
+            FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
         ]
         return all.flatMap { $0 }
     }
@@ -103,8 +105,10 @@ struct GroupCheck {
         let effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"]
         return group.spec.taints.enumerated().compactMap { number, taint in
             let parts = taint.split(separator: ":", omittingEmptySubsequences: false)
+            let pair = parts[0].split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             let isRight =
-                parts.count == 2 && !parts[0].isEmpty && parts[0].first != "=" && effects.contains(String(parts[1]))
+                parts.count == 2 && effects.contains(String(parts[1]))
+                && Self.isLabel(key: String(pair[0]), value: pair.dropFirst().joined())
             return isRight
                 ? nil
                 : SpecProblem(
@@ -117,8 +121,19 @@ struct GroupCheck {
 
     private func labelProblems() -> [SpecProblem] {
         group.spec.nodeLabels.sorted { $0.key < $1.key }.compactMap { key, value in
-            let isRight = !key.isEmpty && !(key + value).contains { ",= \n\t".contains($0) } && value.count <= 63
+            let isRight = Self.isLabel(key: key, value: value)
             return isRight ? nil : SpecProblem(spec.key("nodeLabels").key(key), "\"\(key)=\(value)\" is not a label")
         }
+    }
+
+    /// Kubernetes' syntax of labels, which taints share; kubelet does not start with any other.
+    private static func isLabel(key: String, value: String) -> Bool {
+        func isName(_ text: String) -> Bool {
+            text.count <= 63 && FlagRule.consists(text, of: "-_.")
+                && FlagRule.consists(String(text.prefix(1)) + String(text.suffix(1)), of: "")
+        }
+        let parts = key.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        return isName(parts[parts.count - 1]) && (parts.count == 1 || DNSName.isSubdomain(parts[0]))
+            && (value.isEmpty || isName(value))
     }
 }

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// The rules for texts, and for the elements of lists.
+///
+/// - Source: the command-line references of Kubernetes 1.20 to 1.36.
+extension FlagRule {
+    static let ofTexts: [String: FlagRule] = [
+        "authorizationMode": one(of: "AlwaysAllow", "Webhook"), "cpuManagerPolicy": one(of: "none", "static"),
+        "topologyManagerPolicy": one(of: "none", "best-effort", "restricted", "single-numa-node"),
+        "proxyMode": one(of: "iptables", "ipvs", "nftables", "userspace"), "auditLogFormat": one(of: "json", "legacy"),
+        "ipvsScheduler": one(of: "rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "mh", "fo", "ovf"),
+        "tlsMinVersion": one(of: "VersionTLS10", "VersionTLS11", "VersionTLS12", "VersionTLS13"),
+        "enforceNodeAllocatable": FlagRule("none, or a list of pods, system-reserved and kube-reserved") { text in
+            let known = one(of: "pods", "system-reserved", "kube-reserved")
+            return text == "none" || text.split(separator: ",").allSatisfy { known.accepts(String($0)) }
+        },
+        "resolvConf": path(or: ""), "auditPolicyFile": path(or: ""), "auditLogPath": path(or: "", "-"),
+        "kubeReservedCgroup": path(or: ""), "systemReservedCgroup": path(or: ""),
+        "oidcIssuerURL": FlagRule("an https URL without a user or a query") { text in
+            text.hasPrefix("https://") && consists(text.dropFirst(8), of: "-._~:/%")
+        },
+        "oidcRequiredClaim": FlagRule("a claim such as hd=example.com") { $0.contains("=") && line.accepts($0) },
+        "ipvsExcludeCidrs": FlagRule("a network such as 10.0.0.0/8") { text in
+            IPv4CIDR(loose: text) != nil || text.contains(":") && text.contains("/") && consists(text, of: ":/")
+        },
+        "tlsCipherSuites": FlagRule("a cipher suite such as TLS_AES_128_GCM_SHA256") { text in
+            text.hasPrefix("TLS_") && consists(text, of: "_")
+        },
+        "enableAdmissionPlugins": name(like: "NodeRestriction"),
+        "disableAdmissionPlugins": name(like: "NodeRestriction"),
+        "controllers": FlagRule("*, or a controller such as ttl or -ttl") { $0 == "*" || consists($0, of: "-") },
+        "allowedUnsafeSysctls": FlagRule("a kernel parameter such as net.core.somaxconn or kernel.msg*") { text in
+            ["kernel", "fs", "net", "user"].contains { text.hasPrefix($0) } && consists(text, of: "-._/*")
+        },
+    ]
+
+    /// The rules for the keys of maps.
+    static let ofKeys: [String: FlagRule] = [
+        "featureGates": name(like: "GracefulNodeShutdown"), "kubeReserved": resource, "systemReserved": resource,
+        "runtimeConfig": FlagRule("an API such as batch/v1 or api/all") { consists($0, of: "-./") },
+    ]
+
+    /// Each line of a value would become a flag of its own.
+    static let line = FlagRule("one line of text") { text in !text.utf8.contains { $0 < 0x20 || $0 == 0x7F } }
+
+    static let signal = one(
+        among: ["memory.available", "allocatableMemory.available", "pid.available"]
+            + ["nodefs", "imagefs", "containerfs"].flatMap { ["\($0).available", "\($0).inodesFree"] }
+    )
+
+    /// What Debian or rpm allow; apt reads a hyphen at either end as an instruction.
+    static let packageName = FlagRule("the name of a package, such as nfs-common") { text in
+        consists(text.prefix(1), of: "") && consists(text, of: "+-._:") && !text.hasSuffix("-")
+    }
+
+    /// sysctl.conf(5) reads some first characters as comments or options.
+    static let sysctlName = FlagRule("a kernel parameter such as vm.max_map_count") { text in
+        consists(text.prefix(1), of: "") && consists(text, of: "-._/*@:") && text.contains { "./".contains($0) }
+    }
+
+    /// Whether a text is not empty, and has only ASCII letters, digits and some signs.
+    static func consists(_ text: some StringProtocol, of signs: String) -> Bool {
+        !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || signs.contains($0) }
+    }
+
+    private static let resource = one(of: "cpu", "memory", "ephemeral-storage", "pid")
+
+    private static func one(of choices: String...) -> FlagRule { one(among: choices) }
+
+    private static func one(among choices: [String]) -> FlagRule {
+        FlagRule("one of \(choices.joined(separator: ", "))") { choices.contains($0) }
+    }
+
+    private static func path(or others: String...) -> FlagRule {
+        FlagRule("an absolute path") { others.contains($0) || $0.hasPrefix("/") && line.accepts($0) }
+    }
+
+    /// Which names exist differs from release to release, so only their form is checked.
+    private static func name(like example: String) -> FlagRule {
+        FlagRule("a name such as \(example)") { $0.first?.isUppercase == true && consists($0, of: "") }
+    }
+}
+
+extension FlagRule {
+    /// The problems of what both a cluster and a group can ask of the operating system.
+    static func problems(ofPackages packages: [String], sysctls: [SysctlSetting]) -> [SpecProblem] {
+        packageName.problems(of: packages, at: SpecPath("spec", "packages"))
+            + sysctlName.problems(of: sysctls.map(\.key), at: SpecPath("spec", "sysctlParameters"))
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The sections of the specs that configure one group's kubelets, whose flags have to fit together once they are merged.
+///
+/// - Source: Kubernetes `pkg/kubelet/apis/config/validation`, and the checks of kubelet's managers at their start.
+struct KubeletLayers {
+    /// Each overrides those before it; the last is the group's.
+    private let layers: [(section: String, flags: [String: FlagValue])]
+    private let merged: [String: FlagValue]
+
+    init(of group: InstanceGroup, in cluster: Cluster) {
+        let isControlPlane = group.spec.role.role == .controlPlane
+        layers = [
+            ("kubelet", cluster.spec.kubelet),
+            ("masterKubelet", isControlPlane ? cluster.spec.controlPlaneKubelet : [:]),
+            ("kubelet", group.spec.kubelet),
+        ]
+        merged = layers.reduce(into: [:]) { all, next in all.merge(next.flags) { $1.over($0) } }
+    }
+
+    /// The problems of either the group or the cluster; each belongs to the last section that has a part in it.
+    func problems(ofGroup: Bool) -> [SpecProblem] {
+        // A value that is wrong by itself is reported as that.
+        guard FlagRule.problems(of: merged, in: "kubelet").isEmpty else { return [] }
+        return (imageCollection + softEviction + reservations).compactMap { clash in
+            guard let last = layers.lastIndex(where: { layer in clash.fields.contains { layer.flags[$0] != nil } }),
+                let field = clash.fields.first(where: { layers[last].flags[$0] != nil }),
+                (last == layers.count - 1) == ofGroup
+            else { return nil }
+            return SpecProblem(SpecPath("spec", layers[last].section, field), clash.message)
+        }
+    }
+
+    private struct Clash {
+        let fields: [String]
+        let message: String
+    }
+
+    private func text(_ field: String) -> String { merged[field]?.argument ?? "" }
+
+    private var imageCollection: [Clash] {
+        let fields = ["imageGCLowThresholdPercent", "imageGCHighThresholdPercent"]
+        let (low, high) = (Int(text(fields[0])) ?? 80, Int(text(fields[1])) ?? 85)
+        guard low >= high else { return [] }
+        return [Clash(fields: fields, message: "\(fields[0]) (\(low)) must be less than \(fields[1]) (\(high))")]
+    }
+
+    private var softEviction: [Clash] {
+        let fields = ["evictionSoft", "evictionSoftGracePeriod"]
+        func signals(_ field: String) -> [String] {
+            text(field).split(separator: ",").map { pair in pair.prefix { !"<=".contains($0) }.filter { $0 != " " } }
+        }
+        return signals(fields[0]).filter { !signals(fields[1]).contains($0) }.map {
+            Clash(fields: fields, message: "\($0) is in \(fields[0]), so it needs a period in \(fields[1])")
+        }
+    }
+
+    private var reservations: [Clash] {
+        let enforced = text("enforceNodeAllocatable").split(separator: ",").map(String.init)
+        var clashes = [("system-reserved", "systemReservedCgroup"), ("kube-reserved", "kubeReservedCgroup")]
+            .filter { enforced.contains($0.0) && text($0.1).isEmpty }
+            .map { Clash(fields: ["enforceNodeAllocatable", $0.1], message: "enforcing \($0.0) needs \($0.1)") }
+        let reservesCPU = ["kubeReserved", "systemReserved"].contains { field in
+            guard case .map(let amounts)? = merged[field] else { return false }
+            return amounts["cpu"]?.contains { "123456789".contains($0) } == true
+        }
+        if text("cpuManagerPolicy") == "static", !reservesCPU {
+            clashes.append(
+                Clash(
+                    fields: ["cpuManagerPolicy", "kubeReserved", "systemReserved"],
+                    message: "the static CPU manager needs some cpu in kubeReserved or systemReserved"
+                )
+            )
+        }
+        return clashes
+    }
+}
