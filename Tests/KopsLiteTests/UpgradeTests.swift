@@ -33,6 +33,16 @@ private func silent(_: String) {}
         #expect(try await scene.bench.succeed(update) == "No changes need to be applied\n")
     }
 
+    @Test("a declared jump is refused as by update, and its steps start from what is published")
+    func declaredJump() async throws {
+        var scene = try await UpgradeScene("1.30.1")
+        try await scene.declare("1.33.13")
+        for line in [upgrade, "\(upgrade) --yes", update] {
+            await scene.refused(line, saying: "step by step: kopslite \(upgrade) --to 1.33.13 --yes")
+        }
+        #expect(try await scene.walk(to: "1.33.13").steps.first?.old.kubernetes.description == "1.30.1")
+    }
+
     @Test func thePathFromTheFirstMinorToTheLast() async throws {
         let scene = try await UpgradeScene("1.20.2")
         let writes = await scene.bench.store.count

@@ -46,6 +46,7 @@ extension ClusterUpgrade {
                 )
             }
         }
+        try await refuseUnpublishable(declaration.cluster)
         var unchanged = proposal(of: declaration.versions, notes: notes)
         unchanged.unavailable = releases.map(\.description)
         return unchanged
@@ -74,12 +75,18 @@ extension ClusterUpgrade {
         if let published, release.minor > published.served.minor + 1 { throw refusal(ofSkipTo: release) }
         // A cluster that has never run has nothing to go back to.
         let versions = try await path(to: release, finishing: finishing || published == nil).end
-        if versions != declaration.versions {
-            let cluster = try await verified(versions)
-            let commands = UpdateCommands(clusterName: name)
-            _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
+        if versions == declaration.versions {
+            try await refuseUnpublishable(declaration.cluster)
+        } else {
+            try await refuseUnpublishable(verified(versions))
         }
         return proposal(of: versions, notes: notes)
+    }
+
+    /// Fails as the update would that a proposal recommends, with the same remedy.
+    private func refuseUnpublishable(_ cluster: ResolvedCluster) async throws {
+        let commands = UpdateCommands(clusterName: name)
+        _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
     }
 
     private func refusal(ofSkipTo release: KubernetesVersion) -> CommandFailure {
