@@ -114,6 +114,49 @@ import Testing
         #expect(try await bob.succeed(replace).contains("Created instancegroup/more"))
     }
 
+    @Test(arguments: ["delete ig more --yes", "revert 1 --yes"])
+    func aGroupThatWasOnlyExportedDoesNotComeBack(deletion: String) async throws {
+        var bench = try await Bench.withGeneration()
+        try await bench.succeed("create ig more \(named)", "update cluster \(named) --yes")
+        bench.files["all.yaml"] = try await bench.succeed("get all \(named) -oyaml")
+        try await bench.succeed("\(deletion) \(named)")
+        bench.author = "alice"
+        #expect(await bench.run(replace).notes.contains("instancegroup/more: they deleted it"))
+    }
+
+    @Test func onlyTheLastDeletionCounts() async throws {
+        var alice = try await Bench.withCluster()
+        alice.author = "alice"
+        try await alice.succeed("create ig more \(named)")
+        alice.files["all.yaml"] = try await alice.succeed("get all \(named) -oyaml")
+        var bob = alice
+        bob.author = "bob"
+        try await alice.succeed("delete ig more \(named) --yes")
+        try await bob.succeed("create ig more \(named)", "delete ig more \(named) --yes")
+        #expect(await alice.run(replace).notes.contains("instancegroup/more: they deleted it"))
+    }
+
+    @Test func nothingIsTakenFromAForgedSpec() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let alice = try await checkout(by: "alice", of: bench)
+            let key = try StoreKey("demo.example.com/spec/instancegroups/nodes.json")
+            let real = String(decoding: await alice.store.read(key)?.bytes ?? [], as: UTF8.self)
+            let forged = Array(real.replacing(#""maxSize" : 1"#, with: #""maxSize" : 77"#).utf8)
+            try await alice.store.write(forged, to: key, when: .always)
+            var stranger = alice
+            stranger.keyringDirectory = "/nonexistent"
+            for author in [alice, stranger] {
+                for option in ["", " --dry-run", " --force-conflicts"] {
+                    let result = await author.run(replace + option)
+                    #expect(result.code == 1 && !result.text.contains("is 77"), "\(result.text)")
+                    #expect(await alice.store.read(key)?.bytes == forged)
+                }
+            }
+            #expect(try await alice.obey(replace) == ["replace --force -f all.yaml"])
+            #expect(try await alice.succeed("get all \(named) -oyaml") == alice.files["all.yaml"])
+        }
+    }
+
     @Test func aGroupThatIsNotInTheFileIsNamed() async throws {
         let alice = try await checkout(by: "alice", of: Bench.withCluster())
         try await alice.succeed("create ig more \(named)")

@@ -31,7 +31,10 @@ struct DeleteInstanceGroupCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
         switch try await GroupDeletion.plan(groups, of: cluster, in: repository, context.world) {
-        case .specs(let changes): try await undeclare(changes, in: repository, context.console)
+        case .specs(let changes):
+            try await undeclare(changes, in: repository, context.console)
+            guard yes else { return }
+            try await repository.noteDeletion(ofGroups: groups, of: cluster.metadata.name, by: context.world.author)
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
             request.acceptsRollback = rollback.acceptRollback
@@ -39,8 +42,6 @@ struct DeleteInstanceGroupCommand: ContextCommand {
             request.acceptsNewDigests = digests.acceptNewDigests
             try await context.update(request, isConfirmed: yes)
         }
-        guard yes else { return }
-        try await repository.forgetApplied(groups: groups, of: cluster.metadata.name, by: context.world.author)
     }
 
     /// A cluster that was never published has no machines, only its spec.

@@ -38,7 +38,7 @@ struct AppliedRecord {
     /// Stands for the file of an author who has deleted the object.
     static let deletion = JSONValue.object([:])
 
-    /// Whether anybody has applied the object.
+    /// Whether anybody has applied or deleted the object.
     var hasFiles: Bool { !files.isEmpty }
 
     func isDeleted(by author: String) -> Bool { files.contains { $0.author == author && $0.document == Self.deletion } }
@@ -52,7 +52,9 @@ struct AppliedRecord {
     /// Notes what an author applies.
     func change(to document: JSONValue, by author: String) throws -> ObjectChanges.Change {
         let own = [Entry(author: author, document: document)]
-        var next = Content(files: Array((own + files.filter { $0.author != author }).prefix(Self.authorLimit)))
+        // An earlier deletion says nothing about who has deleted the object this time.
+        let others = files.filter { $0.author != author && $0.document != Self.deletion }
+        var next = Content(files: Array((own + others).prefix(Self.authorLimit)))
         while next.files.count > 1, try encodeForStore(next).count > StoredObject.sizeLimit / 2 {
             next.files.removeLast()
         }
@@ -61,14 +63,15 @@ struct AppliedRecord {
 }
 
 extension ClusterRepository {
-    /// Lets whoever has deleted instance groups declare them again; the files of other authors are refused.
-    package func forgetApplied(groups: [String], of cluster: String, by author: String) async throws {
+    /// Lets only whoever has deleted instance groups declare them again; the files of other authors are refused.
+    ///
+    /// A group that was never applied is noted too, since somebody may have exported it.
+    package func noteDeletion(ofGroups groups: [String], of cluster: String, by author: String) async throws {
         for group in groups {
             let record = try await AppliedRecord(
                 of: ClusterLayout(clusterName: cluster).instanceGroup(group),
                 in: store
             )
-            guard record.hasFiles else { continue }
             try await ObjectChanges([record.change(to: AppliedRecord.deletion, by: author)]).apply(in: store)
         }
     }

@@ -59,7 +59,8 @@ package struct Replacement {
             let record = try await AppliedRecord(of: key, in: repository.store)
             if force != .everything {
                 if found == nil, case .cluster = object { throw files.missingCluster(in: repository.store) }
-                if record.isDamaged { throw unusable(record, remedy: "kopslite replace --force -f \(source)") }
+                if let found, Self.document(in: found) == nil { throw unusable(key, overwrittenBy: source) }
+                if record.isDamaged { throw unusable(record.key, overwrittenBy: source) }
             }
             if found == nil, record.hasFiles, !record.isDeleted(by: author) {
                 conflicts.append("\(object.reference): they deleted it")
@@ -76,7 +77,7 @@ package struct Replacement {
                     + " -f \(source)"
             )
         }
-        if outcomes.contains(where: { !$0.kept.isEmpty }) { try await refuseOldCopies() }
+        if outcomes.contains(where: { !$0.kept.isEmpty }) { try await refuseUnprovenSpecs() }
     }
 
     /// Plans to write an object that was read from the store and changed.
@@ -91,11 +92,12 @@ package struct Replacement {
         guard let found = try await repository.store.read(key) else {
             throw CommandFailure("somebody else has deleted \(original.reference); nothing was written")
         }
+        guard Self.document(in: found) != nil else { throw unusable(key, overwrittenBy: "FILE") }
         let conflicts = try add(declaration.all[0], from: original.document, over: found, at: key)
         guard conflicts.isEmpty else {
             throw refusal(of: conflicts, since: "it was read", remedy: "use their values, or start again")
         }
-        try await refuseOldCopies()
+        try await refuseUnprovenSpecs()
     }
 
     /// The declared groups that files with a whole cluster lack; they stay.
@@ -119,7 +121,7 @@ package struct Replacement {
         at key: StoreKey
     ) throws -> [String] {
         let ours = object.document
-        let theirs = found.flatMap { try? APIObject(document: JSONValue(parsing: $0.bytes)).document }
+        let theirs = found.flatMap(Self.document)
         let merge = ThreeWayMerge(base: base ?? theirs ?? ours, ours: ours, theirs: theirs ?? ours)
         let result = try APIObject(document: merge.merged)
         let bytes = try result.document.encoded()
@@ -140,8 +142,15 @@ package struct Replacement {
         return merge.conflicts.map { "\(object.reference): \($0.line)" }
     }
 
-    /// Writing what was taken from an old copy of a spec would make it pass for new.
-    private func refuseOldCopies() async throws {
+    /// `nil` if the spec is damaged or forged.
+    private static func document(in spec: StoredObject) -> JSONValue? {
+        try? APIObject(document: JSONValue(parsing: spec.bytes)).document
+    }
+
+    /// What is kept from the store passes for the author's own, so it has to be authentic and not an old copy.
+    private func refuseUnprovenSpecs() async throws {
+        // Without the keyring, specs are read unchecked.
+        _ = try await repository.authenticated.keys.required(for: clusterName)
         var read: [String: StoredObject] = [:]
         for spec in specs { read[spec.key.parts.dropFirst().joined(separator: "/")] = spec.before }
         let check = ReplayCheck(UpdateCommands(clusterName: clusterName), specs: read, in: repository)
@@ -155,10 +164,11 @@ package struct Replacement {
         )
     }
 
-    private func unusable(_ record: AppliedRecord, remedy: String) -> CommandFailure {
+    private func unusable(_ key: StoreKey, overwrittenBy source: String) -> CommandFailure {
         CommandFailure(
-            "\(repository.store.url)/\(record.key) is damaged or forged, so others' changes cannot be told from yours",
-            remedy: "check who can write to the store; to overwrite the specs with the file: \(remedy)"
+            "\(repository.store.url)/\(key) is damaged or forged, so others' changes cannot be told from yours",
+            remedy: "check who can write to the store; to overwrite the specs with the file:"
+                + " kopslite replace --force -f \(source)"
         )
     }
 }

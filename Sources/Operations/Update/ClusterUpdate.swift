@@ -96,7 +96,10 @@ public struct ClusterUpdate: Sendable {
 
     private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws {
         try await StoreMarker.ensure(in: store, now: now)
-        try await request.edit?.changes.apply(in: store)
+        if let edit = request.edit {
+            try await edit.changes.apply(in: store)
+            try await repository.noteDeletion(ofGroups: edit.deletedGroups.sorted(), of: cluster.name, by: world.author)
+        }
         for name in plan.missing { progress("create \(name)") }
         if try await provision.keyring()?.isRecovering == true { try await repository.currentKeyring(of: cluster.name) }
         let keyring = try await provision.create()
