@@ -5,6 +5,7 @@ import Core
 import Foundation
 import PKI
 import StateStore
+import SystemPackage
 import Testing
 
 @testable import KopsLite
@@ -121,6 +122,100 @@ import Testing
         #expect(files["cloud.json"] != nil && !files.values.contains("entered"))
     }
 
+    @Test func credentialsInSpecsAreNowhereInTheArchive() async throws {
+        try await Bench.withOwnKeyring { bench in
+            func declare(_ script: String) async throws {
+                let encoded = Data(script.utf8).base64EncodedString()
+                try await bench.succeed(
+                    "set cluster \(name) spec.fileAssets[0].name=a spec.fileAssets[0].isBase64=true"
+                        + " spec.fileAssets[0].content=\(encoded)"
+                )
+            }
+            let update = "update cluster \(name) --yes"
+            try await declare("curl -u 'me:planted-old' https://example.com/")
+            try await bench.succeed(update)
+            try await declare("AccountKey=\"planted-key\"\nget 'x?code=planted-code1'")
+            try await bench.succeed(
+                "set cluster \(name) spec.assets.mirrors=https://me:p@planted/word@mirror.example.com/files",
+                update,
+                "set cluster \(name) metadata.annotations.db=me:planted-note@db spec.kubelet.maxPods=44"
+                    + " spec.sysctlParameters=kernel.core_pattern=|planted-pipe"
+            )
+            let quoted = ["me:planted-old", "planted-key", "planted-code1", "p@planted/word", "|planted-pipe"]
+            bench.cloud = cloud(logging: quoted.map { "+ use \($0)\n" }.joined())
+            let files = try await dump(bench)
+            for (path, text) in files { #expect(!text.contains("planted"), "\(path): \(text)") }
+            for (path, words) in [
+                ("plan.txt", "+ spec.kubelet.maxPods: 44"), ("plan.txt", #"+ metadata.annotations.db: "[redacted]""#),
+                ("generation/assets.lock.json", "https://[redacted]@mirror.example.com/files/"),
+                ("generation/nodes/nodes.json", #""anonymous-auth" : "false""#),
+            ] {
+                #expect(files[path]?.contains(words) == true, "\(path): \(files[path] ?? "missing")")
+            }
+        }
+    }
+
+    @Test func nothingOfAPlainClusterIsWithheld() async throws {
+        let bench = try await Bench.withGeneration()
+        for (path, bytes) in try await bench.repository.generations(of: name).current().objects() {
+            var disclosure = Disclosure(of: path)
+            _ = disclosure.shown(try JSONValue(parsing: bytes))
+            #expect(disclosure.withheld.isEmpty, "\(path)")
+        }
+    }
+
+    @Test func noFieldShowsALoginOrAQuery() {
+        func paths(of type: String) -> [[String]] {
+            (Schema.kops.types[type] ?? [:]).flatMap { name, field in
+                [[name], [name, "key"]] + paths(of: field.type).map { [name] + $0 }
+            }
+        }
+        let texts = ["https://me:a@planted/b@host", "me:planted@host", "http://me:planted?@host", "h/?a=b@c&d=planted"]
+        for (object, type) in [("spec/cluster.json", "cluster"), ("spec/instancegroups/a.json", "instanceGroup")] {
+            var disclosure = Disclosure(of: object)
+            for path in paths(of: type) + [["unknown"]] {
+                let shown = disclosure.shown(.array(texts.map(JSONValue.string)), at: ["spec"] + path)
+                #expect(shown.array?.contains { $0.string?.contains("planted") == true } == false, "\(path)")
+            }
+        }
+    }
+
+    @Test func forgedObjectsNeitherCensorNorForgeLines() async throws {
+        try await Bench.withOwnKeyring { bench in
+            bench.cloud = cloud(logging: "\u{1B}[1mevidence\u{1B}[0m\r\n")
+            let forged = #"{"token": "evidence", "\u202E\u009B": "\u001B[2J"}"#
+            for path in ["discovery/a.json", "spec/a.json", "discovery/b\nready\u{202E}", "etcd/c"] {
+                let bytes = Array((path.hasSuffix(".json") ? forged : "\u{1B}[2J\u{202E}").utf8)
+                try await bench.store.write(bytes, to: StoreKey("\(name)/\(path)"), when: .always)
+            }
+            let files = try await dump(bench)
+            #expect(files["machines/nodes-1/journal.log"] == "evidence\n")
+            #expect(files["store.txt"]?.contains("\nready") == false)
+            for (path, text) in files {
+                #expect(!text.unicodeScalars.contains { "\u{1B}\u{9B}\u{202E}".unicodeScalars.contains($0) }, "\(path)")
+            }
+        }
+    }
+
+    @Test func aSymbolicLinkCostsOnlyItself() async throws {
+        let (bench, directory) = (try await Bench.withGeneration(), NSTemporaryDirectory() + "store-\(UUID())")
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        let store = FileStore(directory: FilePath(directory))
+        for (key, object) in await bench.store.objects {
+            try await store.write(object.bytes, to: key, when: .always)
+        }
+        for path in ["spec/instancegroups/nodes.json", "generations/1/objects/nodes/nodes.json"] {
+            try FileManager.default.removeItem(atPath: "\(directory)/\(name)/\(path)")
+            try FileManager.default.createSymbolicLink(atPath: "\(directory)/\(name)/\(path)", withDestinationPath: "/")
+        }
+        let dump = ClusterDump(of: name, in: ClusterRepository(store: store), world: bench)
+        let (archive, omissions) = try await dump.take(skipsMachines: true)
+        for path in ["Z/spec/cluster.json", "Z/generation/assets.lock.json", "Z/generation/spec/cluster.json"] {
+            #expect(Data(archive).range(of: Data(path.utf8)) != nil, "\(path)")
+        }
+        #expect(omissions.contains { $0.hasPrefix("nodes/nodes.json") && $0.contains("symbolic link") })
+    }
+
     @Test func anUnknownClusterIsRefused() async throws {
         let bench = try await Bench.withCluster()
         #expect(await bench.run("toolbox dump other.example.com").notes.contains("there is no cluster other"))
@@ -135,6 +230,7 @@ import Testing
         (#"+ "content" : "a \"b\" c","#, #"+ "content" : X,"#), (#"{\"auth\":\"a b\"}"#, #"{\"auth\":X}"#),
         ("%20eyJhbGc.eyJzdWI.c2ln", "%20X"), ("https://h/x?sig=ab12&b", "https://h/x?sig=X&b"),
         ("--token-auth-file=/a secrets: 3 sha256:0a1b", "--token-auth-file=/a secrets: 3 sha256:0a1b"), ("", ""),
+        ("--anonymous-auth=false basic-auth=a:b", "--anonymous-auth=false basic-auth=X"),
     ])
     func whatLooksLikeASecretIsRedacted(text: String, expected: String) throws {
         #expect(try Redactor().redacted(text: text).replacing(Redactor.mark, with: "X") == expected)

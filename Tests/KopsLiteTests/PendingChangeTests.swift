@@ -7,7 +7,7 @@ import Testing
         let bench = try await Bench.withGeneration()
         #expect(await bench.run("revert 1 --name demo.example.com").notes.isEmpty)
         try await bench.succeed("set cluster demo.example.com spec.kubelet.maxPods=44")
-        #expect(await bench.run("revert 1 --name demo.example.com").notes.contains(#"+ "maxPods" : 44"#))
+        #expect(await bench.run("revert 1 --name demo.example.com").notes.contains("+ spec.kubelet.maxPods: 44"))
     }
 
     @Test func theDeclarationIsShownByItsFields() async throws {

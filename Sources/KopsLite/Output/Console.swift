@@ -27,10 +27,7 @@ struct Console: Sendable {
         rawError(Self.plain(String(decoding: errors, as: UTF8.self)))
     }
 
-    /// Boot logs are full of colours and carriage returns, which would be unreadable as replacement characters.
-    private static func plain(_ text: String) -> String {
-        text.replacing("\r\n", with: "\n").replacing(/\e\[[0-9;]*m/, with: "").withoutControls
-    }
+    private static func plain(_ text: String) -> String { text.withoutColors.withoutControls }
 
     /// The streams of the process.
     static let standard = Console(

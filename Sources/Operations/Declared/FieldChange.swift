@@ -33,6 +33,7 @@ struct FieldChange: Equatable {
 
     /// The change in one line; in a text of several lines, also those that differ.
     var lines: [String] {
+        let path = path.description.onOneLine
         guard let old else { return ["+ \(path): \(Self.text(new))"] }
         guard let new else { return ["- \(path): \(Self.text(old))"] }
         guard let before = old.string, let after = new.string, (before + after).contains("\n") else {

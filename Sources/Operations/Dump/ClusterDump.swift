@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudObjects
 import Clouds
 import ClusterAPI
 import Core
@@ -10,6 +11,7 @@ package struct ClusterDump {
     private let name: String
     private let repository: ClusterRepository
     private let world: any World
+    private static let historyLimit = 100
     private var layout: ClusterLayout { ClusterLayout(clusterName: name) }
 
     package init(of name: String, in repository: ClusterRepository, world: any World) {
@@ -33,8 +35,9 @@ package struct ClusterDump {
             try await teach(&redactor)
         }
         files.add(lines: keys.map(\.description), as: "store.txt")
-        await files.gather("specs and reports") { try await addObjects(among: keys, to: &$0) }
+        await addObjects(among: keys, to: &files)
         await files.gather("the current generation") { try await addGeneration(to: &$0) }
+        await files.gather("the earlier specs, whose values logs may quote") { try await withholdHistory(from: &$0) }
         await files.gather("the plan") { try await addPlan(to: &$0) }
         await files.gather("the validation") { try await addValidation(to: &$0) }
         await files.gather("the nodes") { files in
@@ -44,8 +47,9 @@ package struct ClusterDump {
         await files.gather("the cloud") { try await addCloud(to: &$0, skipsMachines: skipsMachines) }
         let missing = files.omissions.map { "missing: \($0)" }
         files.add(lines: ["release: \(Release.version)", "store: \(repository.store.url)"] + missing, as: "dump.txt")
+        for value in files.withheld { redactor.learn(withheld: value) }
         let archive = try files.archive(named: title, modified: world.now, redactor)
-        return (archive, files.omissions.map { redactor.redacted(text: $0) })
+        return (archive, files.omissions.map { redactor.redacted(text: $0).onOneLine })
     }
 
     /// Opens what it can, and throws the last failure.
@@ -86,27 +90,68 @@ package struct ClusterDump {
         }
     }
 
-    private func addObjects(among keys: [StoreKey], to files: inout DumpFiles) async throws {
-        for (key, object) in try await repository.store.read(keys.filter { path(of: $0) != nil }) {
-            guard let path = path(of: key) else { continue }
-            if object.isRejected {
-                // It may be the only word from a machine that was given the wrong key.
-                files.contents["unverified/\(path)"] = try await repository.authenticated.base.read(key)?.bytes
-            } else {
-                files.contents[path] = object.bytes
+    private func addObjects(among keys: [StoreKey], to files: inout DumpFiles) async {
+        let wanted = keys.filter { path(of: $0) != nil }
+        // Reading them together is faster, but fails as a whole for one that cannot be read.
+        let together = (try? await repository.store.read(wanted)) ?? [:]
+        for key in wanted {
+            await files.gather(key.description) { files in
+                var object = together[key]
+                if object == nil { object = try await repository.store.read(key) }
+                if let object { try await add(object, at: key, to: &files) }
             }
+        }
+    }
+
+    private func add(_ object: StoredObject, at key: StoreKey, to files: inout DumpFiles) async throws {
+        // One that is rejected may be the only word from a machine that was given the wrong key.
+        let stored = object.isRejected ? try await repository.authenticated.base.read(key) : object
+        guard let bytes = stored?.bytes, let path = path(of: key) else { return }
+        let folder = object.isRejected ? "unverified/" : ""
+        if key.parts[1] == "spec" {
+            // Directly below the cluster, an object of that name has no code to check.
+            let isAuthentic = !object.isRejected && ProtectedObject(at: key) != nil
+            try files.add(object: bytes, named: path, below: folder, isAuthentic: isAuthentic)
+        } else {
+            files.contents[folder + path] = bytes
         }
     }
 
     private func addGeneration(to files: inout DumpFiles) async throws {
         let generation = try await repository.generations(of: name).current()
         files.contents["generation/manifest.json"] = try encodeForStore(generation.manifest)
-        for (path, bytes) in try await generation.objects() { files.contents["generation/\(path)"] = bytes }
+        for path in generation.manifest.objects.keys.sorted() {
+            await files.gather("\(path) of the current generation") { files in
+                let bytes = try await generation.object(named: path)
+                try files.add(object: bytes, named: path, below: "generation/", isAuthentic: true)
+            }
+        }
+    }
+
+    private func withholdHistory(from files: inout DumpFiles) async throws {
+        let history = try await repository.generations(of: name).history(limit: Self.historyLimit)
+        var seen: Set<String> = []
+        for generation in history {
+            for (path, digest) in generation.manifest.objects.sorted(by: <)
+            where path.hasPrefix("spec/") && seen.insert(digest).inserted {
+                await files.gather("\(path) of generation \(generation.number), whose values logs may quote") { files in
+                    var disclosure = Disclosure(of: path)
+                    _ = disclosure.shown(try JSONValue(parsing: await generation.object(named: path)))
+                    files.withheld.formUnion(disclosure.withheld)
+                }
+            }
+        }
     }
 
     private func addPlan(to files: inout DumpFiles) async throws {
-        let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
-        files.add(lines: [try await ClusterUpdate(request, in: world).plan().text], as: "plan.txt")
+        var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        request.withholdsFreeText = true
+        var plan = try await ClusterUpdate(request, in: world).plan()
+        // The attributes of cloud objects, such as user-data, are named without their values.
+        for (index, change) in plan.changes.enumerated() where !change.name.isEmpty {
+            plan.changes[index].details = change.details.map { $0.components(separatedBy: "  ")[0] }
+        }
+        files.add(lines: plan.text.components(separatedBy: "\n"), as: "plan.txt")
     }
 
     private func addValidation(to files: inout DumpFiles) async throws {

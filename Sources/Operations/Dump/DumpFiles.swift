@@ -8,15 +8,27 @@ struct DumpFiles: Sendable {
     var contents: [String: [UInt8]] = [:]
     /// What could not be gathered, and why.
     var omissions: [String] = []
+    /// The values that were left out of authentic specs and generations, to be left out of every other file too.
+    var withheld: Set<String> = []
 
-    /// Adds a text without control characters, which names in the store may have.
+    /// Adds lines that stay one line each, whatever the names in them are.
     mutating func add(lines: [String], as path: String) {
-        contents[path] = lines.flatMap { Array(($0.withoutControls + "\n").utf8) }
+        contents[path] = lines.flatMap { Array(($0.onOneLine + "\n").utf8) }
+    }
+
+    /// Adds the harmless part of a spec or another object of a generation, below a folder such as `generation/`.
+    mutating func add(object bytes: [UInt8], named name: String, below folder: String, isAuthentic: Bool) throws {
+        var disclosure = Disclosure(of: name)
+        let shown = (try? JSONValue(parsing: bytes)).map { disclosure.shown($0) }
+        contents[folder + name] = try (shown ?? .string(Redactor.mark)).encoded()
+        // Whoever can write to the store must not choose what is left out of other files.
+        if isAuthentic { withheld.formUnion(disclosure.withheld) }
     }
 
     mutating func add(_ other: Self) {
         contents.merge(other.contents) { _, new in new }
         omissions += other.omissions
+        withheld.formUnion(other.withheld)
     }
 
     /// Notes a failure and goes on, since dumps are taken of clusters in which something is broken.
@@ -30,15 +42,15 @@ struct DumpFiles: Sendable {
 
     /// The redacted files as an archive with one directory.
     func archive(named directory: String, modified: Date, _ redactor: Redactor) throws -> [UInt8] {
-        var redactor = redactor
-        let documents = contents.filter { $0.key.hasSuffix(".json") }.compactMapValues { try? JSONValue(parsing: $0) }
-        // Whoever can write to the store must not choose what is left out of other files.
-        for (path, document) in documents where !path.hasPrefix("unverified/") { redactor.learn(fieldsOf: document) }
         var archive = TarArchive(modified: modified)
         for (path, bytes) in contents.sorted(by: { $0.key < $1.key }) {
-            let redacted =
-                try documents[path].map { try redactor.redacted($0).encoded() }
-                ?? Array(redactor.redacted(text: String(decoding: bytes, as: UTF8.self)).utf8)
+            let text: String
+            if path.hasSuffix(".json"), let document = try? JSONValue(parsing: bytes) {
+                text = String(decoding: try redactor.redacted(document).encoded(), as: UTF8.self)
+            } else {
+                text = redactor.redacted(text: String(decoding: bytes, as: UTF8.self).withoutColors)
+            }
+            let redacted = Array(text.withoutControls.utf8)
             // Machines choose the names of their reports.
             archive.add(redacted, as: "\(directory)/\(path)".replacing(/[^A-Za-z0-9._\/-]/, with: "_"))
         }

@@ -10,7 +10,8 @@ struct Redactor {
 
     /// How the names of fields and settings with secret values end; `content` is that of files and user-data.
     private static let names =
-        #"(?:password|passwd|secret|token|signature|(?:access|api|private|report)[_-]?key|contents?|\bauth|\bsig)"#
+        #"(?:password|passwd|pwd|secret|token|signature|(?:access|account|api|private|report)[_-]?key|contents?"#
+        + #"|(?<!anonymous-)\bauth|\bsig)"#
 
     /// The last group of each is the secret.
     private static let shapes = [
@@ -28,12 +29,15 @@ struct Redactor {
 
     private let patterns: [NSRegularExpression]
     private let secretName: NSRegularExpression
+    /// The password in `curl -u user:password`.
+    private let login: NSRegularExpression
     /// The learned values in UTF-16, by their first units, so that the search takes one pass however many there are.
     private var values: [UInt64: Set<[UInt16]>] = [:]
 
     init() throws {
         patterns = try Self.shapes.map { try NSRegularExpression(pattern: $0) }
         secretName = try NSRegularExpression(pattern: Self.names + "$", options: .caseInsensitive)
+        login = try NSRegularExpression(pattern: #"(?:\s-u|--user)[ =]?[^\s:]{1,256}:(\S+)"#)
     }
 
     /// Learns a secret in the forms in which programs print it: in Base64, by lines, and by its texts if it is JSON.
@@ -45,6 +49,22 @@ struct Redactor {
         for text in lines + quoted + [Data(secret).base64EncodedString()] where text.utf16.count >= Self.shortest {
             let units = Array(text.utf16)
             values[Self.start(of: units, at: 0), default: []].insert(units)
+        }
+    }
+
+    /// Learns free text, and the words in it that may be secrets, since a shell or a program prints those alone.
+    mutating func learn(withheld text: String) {
+        let decoded = Data(base64Encoded: text).flatMap { String(data: $0, encoding: .utf8) }
+        for form in Set([text, text.removingPercentEncoding, decoded].compactMap(\.self)) {
+            let units = Array(form.utf16)
+            let found = (matches(in: form) + Self.ranges(of: login, in: form)).map {
+                String(decoding: units[$0], as: UTF16.self).trimmingCharacters(in: ["\"", "'", "\\"])
+            }
+            let all: [Substring] = form.split { $0.isWhitespace || "\"'`=&;,:@?()<>|".contains($0) }
+            let words: [String] = all.map { String($0) }.filter { word in
+                word.count >= 8 && word.contains(where: \.isNumber) && word.contains(where: \.isLetter)
+            }
+            for part in Set([form] + found + words) { learn(Array(part.utf8)) }
         }
     }
 
@@ -61,7 +81,7 @@ struct Redactor {
 
     func redacted(_ document: JSONValue) -> JSONValue {
         switch document {
-        case .string(let text): return .string(redacted(text: text))
+        case .string(let text): return .string(redacted(text: text).withoutControls)
         case .array(let elements): return .array(elements.map { redacted($0) })
         case .object(var members):
             for (name, member) in members {
@@ -97,7 +117,11 @@ struct Redactor {
     }
 
     private func matches(in text: String) -> [Range<Int>] {
-        patterns.flatMap { $0.matches(in: text, range: NSRange(location: 0, length: text.utf16.count)) }
+        patterns.flatMap { Self.ranges(of: $0, in: text) }
+    }
+
+    private static func ranges(of pattern: NSRegularExpression, in text: String) -> [Range<Int>] {
+        pattern.matches(in: text, range: NSRange(location: 0, length: text.utf16.count))
             .compactMap { Range($0.range(at: $0.numberOfRanges - 1)) }
     }
 

@@ -88,7 +88,7 @@ struct PastGeneration: Sendable {
         let today = try await repository.declared(cluster).sorted { $0.key < $1.key }
         for (name, object) in today where !object.isRejected && declared[name] ?? object.bytes != object.bytes {
             guard let published = try? await history.first?.object(named: name) else { continue }
-            discarded += UpdatePlan.difference(from: [name: published], to: [name: object.bytes])
+            discarded += ObjectDifference(from: [name: published], to: [name: object.bytes]).lines()
         }
         for (name, object) in today where declared[name] == nil {
             if Self.isPublished(name, object, in: history) {
@@ -145,6 +145,9 @@ struct PastGeneration: Sendable {
         }
         for (name, object) in today where obsolete.contains(name) {
             try await repository.store.remove(StoreKey("\(cluster)/\(name)"), when: .version(object.version))
+            guard let group = name.wholeMatch(of: /spec\/instancegroups\/([^\/]+)\.json/)?.1 else { continue }
+            // Under nobody's name, because whoever goes back need not know that a group goes too.
+            try await repository.noteDeletion(ofGroups: [String(group)], of: cluster, by: "revert")
         }
     }
 }

@@ -19,7 +19,8 @@ extension ClusterUpdate {
             details += objects.keys.sorted().map { "+ \($0)" }
             return ResourceChange(.create, "generation", details: details)
         }
-        details += try await UpdatePlan.difference(from: current.objects(), to: objects)
+        details += try await ObjectDifference(from: current.objects(), to: objects)
+            .lines(withholding: request.withholdsFreeText)
         if let keyring { details += Self.trustLines(from: current.manifest.trust, to: keyring.trust) }
         if details.isEmpty, keyring?.revision != current.manifest.keyringRevision { details.append("~ keyring") }
         let halfLife = now + GenerationManifest.lifetime / 2
@@ -37,6 +38,21 @@ extension ClusterUpdate {
             + new.filter { !old.contains($0) }.map { "+ signing key \($0.id)" }
     }
 
+    /// What `log` says about the next generation.
+    private func message(
+        for objects: [String: [UInt8]],
+        over standing: GenerationHealth,
+        _ keyring: Keyring
+    ) async throws -> String {
+        if let past = request.past { return past.message }
+        guard let current = standing.generation else {
+            return standing.place.number == 0 ? "create cluster" : "publish everything again"
+        }
+        let isRenewal = current.manifest.trust == keyring.trust && current.manifest.keyringRevision == keyring.revision
+        return try await ObjectDifference(from: current.objects(), to: objects).summary
+            ?? (isRenewal ? "renew" : "update the keyring")
+    }
+
     /// Publishes a generation if anything has changed, and returns its number.
     func publish(
         _ objects: [String: [UInt8]],
@@ -48,7 +64,7 @@ extension ClusterUpdate {
             throw GenerationError.keyExpired(cluster: cluster.name, key: key.id, notAfter: key.notAfter)
         }
         let writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
-        let message = request.past?.message ?? "update cluster"
+        let message = try await message(for: objects, over: standing, keyring)
         let published = try await writer.publish(objects: objects, over: standing.place, message: message, now: now)
         try await repository.remember(published.manifest)
         return published.manifest.generation

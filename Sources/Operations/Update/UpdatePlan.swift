@@ -8,7 +8,7 @@ import StateStore
 /// The changes that an update would make, and everything that is needed to make them.
 public struct UpdatePlan {
     /// What would be created, modified or deleted.
-    public let changes: [ResourceChange]
+    public internal(set) var changes: [ResourceChange]
     /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
     let missing: [String]
     /// Every download.
@@ -33,7 +33,7 @@ public struct UpdatePlan {
         ]
         let sections = parts.compactMap { actions, title -> String? in
             let lines = changes.filter { actions.contains($0.action) }.sorted().flatMap { change in
-                ["  \(change.resource)"] + change.details.map { "    \($0)" }
+                (["  \(change.resource)"] + change.details.map { "    \($0)" }).map(\.onOneLine)
             }
             return lines.isEmpty ? nil : ([title] + lines).joined(separator: "\n")
         }
@@ -49,20 +49,6 @@ public struct UpdatePlan {
         result.machines.removeAll { $0.role == .node && !existing.contains($0.name) }
         result.retained.formUnion(Set(removal.machines).subtracting(removal.controlPlanes))
         return result
-    }
-
-    /// One line per added (`+`), removed (`-`) or changed (`~`) object, the latter followed by the lines that differ.
-    package static func difference(from old: [String: [UInt8]], to new: [String: [UInt8]]) -> [String] {
-        Set(old.keys).union(new.keys).sorted().flatMap { name -> [String] in
-            guard let after = new[name] else { return ["- \(name)"] }
-            guard let before = old[name] else { return ["+ \(name)"] }
-            guard before != after else { return [] }
-            let lines = difference(
-                from: String(decoding: before, as: UTF8.self),
-                to: String(decoding: after, as: UTF8.self)
-            )
-            return ["~ \(name)"] + lines.map { "    \($0)" }
-        }
     }
 
     /// The lines that differ between two texts, without context; removed lines (`-`) come before added ones (`+`).

@@ -17,6 +17,8 @@ public struct UpdateRequest: Sendable {
     var past: PastGeneration?
     /// New specs that replace those in the store; `nil` for none.
     var edit: DeclarationEdit?
+    /// Whether the plan is for others to read, and so shows only the values that a ``Disclosure`` does.
+    var withholdsFreeText = false
     /// Whether adding and removing workers is left to a ``RollingUpdate``, which does so after the control plane.
     public var defersWorkers = false
     /// Whether to publish files whose digests have changed in the file repository.

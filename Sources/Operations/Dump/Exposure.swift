@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+
+/// How much of a field's value a dump shows; a field that is not listed here is withheld.
+enum Exposure {
+    case nothing
+    /// What this program has made from harmless fields.
+    case everything
+    /// A name, a number, an address, a path or a choice, unless it has signs that none of those has.
+    case word
+    /// Only numbers.
+    case numbers
+    /// All but the user and the query.
+    case url
+    /// The key of `key=value`, and the value if it is numbers.
+    case sysctl
+
+    /// The exposure of a field, given by the keys that lead to it in an object such as `spec/cluster.json`.
+    init(of names: [String], in object: String) {
+        let folders = object.split(separator: "/")
+        switch (folders.first, folders.dropFirst().first) {
+        case ("spec", "instancegroups"): self = .ofDocument(names[...], type: "instanceGroup")
+        case ("spec", "sshcredentials"): self = .ofDocument(names[...], type: "sshCredential")
+        case ("spec", _): self = .ofDocument(names[...], type: "cluster")
+        case ("nodes", _): self = .ofNodeConfig(names)
+        case ("addons", _): self = .everything
+        default: self = object == AssetLock.objectName ? .ofAsset(names) : .nothing
+        }
+    }
+
+    private static func ofDocument(_ names: ArraySlice<String>, type: String) -> Self {
+        switch (names.first, names.dropFirst().first) {
+        case ("spec", _): .ofSpec(names.dropFirst(), type: type)
+        case ("apiVersion", nil), ("kind", nil): .word
+        case ("metadata", "annotations"): names.last == Cluster.emulatedVersionAnnotation ? .word : .nothing
+        case ("metadata", "name"), ("metadata", "labels"), ("metadata", "creationTimestamp"): .word
+        case ("metadata", "generation"): .numbers
+        default: .nothing
+        }
+    }
+
+    private static func ofSpec(_ names: ArraySlice<String>, type: String) -> Self {
+        guard let name = names.first, let field = Schema.kops.types[type]?[name] else { return .nothing }
+        switch field.kind {
+        case .object, .list: return ofSpec(names.dropFirst(), type: field.type)
+        case .any, .anys: return .nothing
+        case .bool, .int, .textOrInt, .duration, .quantity: return .word
+        case .text, .texts, .map, .lists:
+            if name == "sysctlParameters" { return .sysctl }
+            return words.contains(name) ? .word : urls.contains(name) ? .url : .nothing
+        }
+    }
+
+    private static func ofNodeConfig(_ names: [String]) -> Self {
+        switch names.first {
+        case "assets": .ofAsset(names)
+        case "files": names.last == "path" || names.last == "mode" ? .word : .nothing
+        case "sysctls": .numbers
+        case "flags": names.count == 3 ? .ofFlag(names[2], of: names[1]) : .nothing
+        default: madeForNodes.contains(names.first ?? "") ? .everything : .nothing
+        }
+    }
+
+    private static func ofAsset(_ names: [String]) -> Self { names.last == "sources" ? .url : .everything }
+
+    /// That of the field which sets the flag.
+    private static func ofFlag(_ flag: String, of program: String) -> Self {
+        guard flag != "emulated-version" else { return .word }
+        let types: [Component: String] = [
+            .kubelet: "kubelet", .proxy: "kubeProxy", .apiServer: "kubeAPIServer",
+            .controllerManager: "kubeControllerManager", .scheduler: "kubeScheduler",
+        ]
+        guard let component = Component(rawValue: program), let type = types[component],
+            let field = FlagTable.of(component).entries.first(where: { $0.value.flag == flag })?.key
+        else { return .nothing }
+        return ofSpec([field], type: type)
+    }
+
+    private static let madeForNodes = set(
+        """
+        assetsSealed certificateAuthorities cloud clusterName containerRuntime controlPlane hasMachineKeys instanceGroup
+        keysetRevisions kubeletSigner kubernetesVersion network nodeLabels packages role secretDigests secrets
+        signingPairs taints trustedPairs
+        """
+    )
+
+    private static let urls = set(
+        """
+        backupStore channel configBase configStore containerProxy containerRegistry fileRepository keyStore mirrors
+        oidcIssuerURL secretStore
+        """
+    )
+
+    private static let words = set(
+        """
+        additionalNetworkCIDRs additionalSans additionalSecurityGroups allowedUnsafeSysctls auditLogFormat auditLogPath
+        auditPolicyFile authorizationMode bastionPublicName cgroupDriver cidr class cloudLabels cloudProvider
+        clusterDNSDomain containerLogMaxSize containerRuntime controllers cpuCredits cpuManagerPolicy device
+        disableAdmissionPlugins dnsZone domain egress enableAdmissionPlugins enforceNodeAllocatable evictionHard
+        evictionMinimumReclaim evictionSoft evictionSoftGracePeriod featureGates filesystem httpTokens id image
+        instanceGroup instances ipvsExcludeCidrs ipvsScheduler kubeReserved kubeReservedCgroup kubernetesApiAccess
+        kubernetesVersion machineType masterInternalName masterPublicName masters maxPrice metricsBindAddress
+        minResyncPeriod mode name networkCIDR networkID nodeLabels nodePortAccess nodes nonMasqueradeCIDR
+        oidcGroupsClaim oidcGroupsPrefix oidcUsernameClaim oidcUsernamePrefix packages path podCIDR profile provider
+        proxyMode region resolvConf role roles rootVolumeType runtimeConfig securityGroupOverride serverIP
+        serviceClusterIPRange serviceNodePortRange sshAccess sshKeyName subnets systemReserved systemReservedCgroup
+        taints tenancy tlsCipherSuites tlsMinVersion topologyManagerPolicy type updatePolicy upstreamNameservers version
+        volumeType zone zones
+        """
+    )
+
+    private static func set(_ words: String) -> Set<String> {
+        Set(words.split(whereSeparator: \.isWhitespace).map(String.init))
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+
+/// What differs between the objects of two generations.
+package struct ObjectDifference {
+    private struct Entry {
+        let sign: Character
+        /// Such as `spec/cluster.json`.
+        let name: String
+        var fields: [FieldChange] = []
+    }
+
+    private let entries: [Entry]
+
+    package init(from old: [String: [UInt8]], to new: [String: [UInt8]]) {
+        entries = Set(old.keys).union(new.keys).sorted().compactMap { name -> Entry? in
+            guard let after = new[name] else { return Entry(sign: "-", name: name) }
+            guard let before = old[name] else { return Entry(sign: "+", name: name) }
+            guard before != after else { return nil }
+            let documents = [before, after].compactMap { try? JSONValue(parsing: $0) }
+                .map { name.hasPrefix("spec/") ? $0 : Self.keyed($0) }
+            guard documents.count == 2 else { return Entry(sign: "~", name: name) }
+            return Entry(sign: "~", name: name, fields: FieldChange.between(documents[0], and: documents[1]))
+        }
+    }
+
+    /// One line per added (`+`), removed (`-`) or changed (`~`) object, the latter followed by the fields that differ.
+    ///
+    /// With `withholding`, only values that a ``Disclosure`` shows are in them.
+    package func lines(withholding: Bool = false) -> [String] {
+        entries.flatMap { entry -> [String] in
+            var disclosure = Disclosure(of: entry.name)
+            let fields = withholding ? entry.fields.map { disclosure.shown($0) } : entry.fields
+            return ["\(entry.sign) \(entry.name)".onOneLine] + fields.flatMap(\.lines).map { "    \($0)" }
+        }
+    }
+
+    /// The change in a few words, such as `cluster: kubelet.maxPods; add group large`; `nil` if there is none.
+    ///
+    /// Machines read the message of a generation, so it has no values.
+    var summary: String? {
+        var parts = entries.filter { $0.name.hasPrefix("spec/") }.map(Self.summary)
+        if parts.isEmpty, !entries.isEmpty {
+            let fields = entries.filter { $0.name.hasPrefix("nodes/") }.flatMap(\.fields)
+            let topics = Set(fields.map { Self.topic(of: $0.path.names) })
+            parts = ["update " + (topics.isEmpty ? "add-ons" : topics.sorted().joined(separator: ", "))]
+        }
+        return parts.isEmpty ? nil : Self.list(parts, separator: "; ").onOneLine
+    }
+
+    private static func summary(of entry: Entry) -> String {
+        let parts = entry.name.dropLast(".json".count).split(separator: "/")
+        let subject = parts.count < 3 ? "cluster" : (parts[1] == "instancegroups" ? "group " : "SSH key ") + parts[2]
+        guard entry.sign == "~" else { return (entry.sign == "+" ? "add " : "delete ") + subject }
+        let names = entry.fields.map { $0.path.names.drop { $0 == "spec" }.prefix(2).joined(separator: ".") }
+        return names.isEmpty ? "rewrite \(subject)" : "\(subject): \(list(Set(names).sorted(), separator: ", "))"
+    }
+
+    /// What a field of a `NodeConfig` is about, if it changes although no spec does.
+    private static func topic(of names: [String]) -> String {
+        let keys = ["certificateAuthorities", "signingPairs", "trustedPairs", "keysetRevisions", "kubeletSigner"]
+        if names.first == "assets" { return "assets" }
+        return names.contains { keys.contains($0) || $0.hasPrefix("secret") || $0 == "backupRecipients" }
+            ? "keys and secrets" : "machine settings"
+    }
+
+    private static func list(_ parts: [String], separator: String) -> String {
+        let rest = parts.count > 3 ? ["\(parts.count - 3) more"] : []
+        return (parts.prefix(3) + rest).joined(separator: separator)
+    }
+
+    /// The document with lists of files and of Kubernetes objects as maps, so that they are compared one by one.
+    private static func keyed(_ value: JSONValue) -> JSONValue {
+        if let members = value.object { return .object(members.mapValues(keyed)) }
+        guard let elements = value.array, !elements.isEmpty, NamedParts(value) == nil else { return value }
+        let keys = elements.compactMap { element -> String? in
+            guard let kind = element["kind"]?.string else { return element["path"]?.string }
+            return element["metadata"]?["name"]?.string.map { "\(kind)/\($0)" }
+        }
+        return Set(keys).count == elements.count
+            ? .object(Dictionary(uniqueKeysWithValues: zip(keys, elements))) : value
+    }
+}
+
+extension SpecPath {
+    /// The keys on the path, without the positions in lists.
+    var names: [String] {
+        parts.compactMap { part in
+            if case .key(let name) = part { name } else { nil }
+        }
+    }
+}
