@@ -289,6 +289,31 @@ import Testing
         }
     }
 
+    /// A cluster with a worker that has been admitted, and its objects from before the answer.
+    private func admitted() async throws -> (bench: Bench, older: Objects) {
+        let bench = try await Bench.withGeneration()
+        let request = Admission.Request(recipient: ReaderKey(reader: .node).recipient, proof: [:])
+        try await bench.admission().ask(request)
+        let (older, keys) = try await (bench.store.objects, bench.keys(ofInstance: AdmissionTests.worker))
+        try await bench.admission().grant(keys, to: request)
+        try await bench.report(.sample(AdmissionTests.worker, .converged), with: keys.machine)
+        return (bench, older)
+    }
+
+    @Test func anAdmission() async throws {
+        let ((bench, older), others) = try await (admitted(), admitted().bench.store.objects)
+        let key = try ClusterLayout(clusterName: name).admission(of: AdmissionTests.worker)
+        var objects = await bench.store.objects
+        let answer = try #require(objects[key])
+        #expect(await !lines(of: bench).contains { $0.contains("\(key)") })
+        for mutation in Mutation.allCases {
+            let bytes = mutation.applied(to: answer, older: older[key], foreign: others[key])
+            objects[key] = bytes.map { StoredObject(bytes: $0, version: ObjectVersion("mutated")) }
+            await bench.store.restore(objects)
+            #expect(await lines(of: bench).contains { $0.contains("\(key)") }, "\(mutation)")
+        }
+    }
+
     @Test func aDeletedBackupIsNamedForAWeekButAnExpiredOneIsNot() async throws {
         try await Bench.withOwnKeyring { bench throws in
             try await report(generation: 1, address: "10.64.0.11", in: bench)

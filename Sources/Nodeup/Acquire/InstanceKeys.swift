@@ -4,6 +4,7 @@ import ClusterAPI
 import Core
 import FoundationEssentials
 import NodeOS
+import PKI
 import StateStore
 import SystemPackage
 
@@ -20,19 +21,21 @@ struct InstanceKeys {
 
     /// Does nothing in other clouds, or if the machine has its keys.
     ///
-    /// - Throws: ``Failure``, `not-admitted` (waiting) if the control plane does not answer.
+    /// - Throws: ``Failure``, `not-admitted` (waiting) if the control plane does not answer, `admission-forged`
+    ///   (waiting) if only somebody else does.
     func fetch(now: Date) async throws {
         guard let region = boot.awsRegion, try await node.status(of: FilePath(MachineKey.path)) == nil else { return }
         let client = AWSClient(ofMachineIn: region)
         let keys: Admission.Keys
         do {
-            if try await boot.configuration(in: store, after: nil, now: now).config.role == .controlPlane {
+            let config = try await boot.configuration(in: store, after: nil, now: now).config
+            if config.role == .controlPlane {
                 keys = try await client.roleKeys(of: boot.clusterName).keys(
                     ofInstance: boot.instance,
                     as: .controlPlane
                 )
             } else {
-                keys = try await admission(client)
+                keys = try await admission(under: config) { try await client.proof(of: $0) }
             }
         } catch {
             throw Failure(acquiringFrom: store.url, error)
@@ -43,19 +46,36 @@ struct InstanceKeys {
         try await node.write(keys.machine.encoded(), to: FilePath(MachineKey.path), attributes: attributes)
     }
 
-    private func admission(_ client: AWSClient) async throws -> Admission.Keys {
-        let admission = try Admission(
-            of: boot.instance,
-            in: store,
-            layout: ClusterLayout(clusterName: boot.clusterName)
-        )
+    /// Asks until the control plane of a signed configuration answers.
+    func admission(
+        under config: NodeConfig,
+        proof: (String) async throws -> [String: String]
+    ) async throws -> Admission.Keys {
+        let layout = ClusterLayout(clusterName: boot.clusterName)
+        let admission = try Admission(of: boot.instance, in: store, layout: layout)
         let key = ReaderKey(reader: .node)
-        let proof = try await client.proof(of: admission.subject(for: key.recipient))
-        try await admission.ask(Admission.Request(recipient: key.recipient, proof: proof))
+        var request = try await Admission.Request(
+            recipient: key.recipient,
+            proof: proof(admission.subject(for: key.recipient))
+        )
+        let forgery = "\(try layout.admission(of: boot.instance)) was answered by somebody else than the control plane"
+        try await admission.ask(request)
         Console.print("waiting for the control plane to admit \(boot.instance)")
         for _ in 0..<Int(Self.patience / Self.pause) {
             try await clock.sleep(for: Self.pause)
-            if let keys = try await admission.keys(openedWith: key) { return keys }
+            switch try await admission.reply(to: request, openedWith: key) {
+            case .pending: continue
+            case .keys(let keys) where isIssued(keys, under: config): return keys
+            case .keys:
+                if request.followsForgery == nil { Console.print("\(forgery); asking again") }
+                request.followsForgery = true
+            // The control plane may have answered the request of an earlier run.
+            case .displaced: break
+            }
+            try await admission.ask(request)
+        }
+        guard request.followsForgery == nil else {
+            throw Failure(.waiting, code: "admission-forged", forgery, hint: "find out who else writes to the store")
         }
         throw Failure(
             .waiting,
@@ -63,5 +83,14 @@ struct InstanceKeys {
             "waited \(Self.patience) for the control plane to admit \(boot.instance)",
             hint: "see what the control plane reports: `kopslite watch cluster \(boot.clusterName)`"
         )
+    }
+
+    /// The keys are sealed as a whole, so their sender had the private key of a certificate for this very node, which
+    /// only the cluster's CA issues.
+    private func isIssued(_ keys: Admission.Keys, under config: NodeConfig) -> Bool {
+        guard let pem = keys.machine.joinCertificate,
+            let authorities = config.certificateAuthorities[KeysetName.kubernetes]
+        else { return false }
+        return CertificateInspector.isJoinCertificate(pem, of: boot.instance, issuedByAnyOf: authorities)
     }
 }

@@ -50,11 +50,13 @@ package struct StoreAudit {
         guard let history = try? await repository.generations(of: cluster.name).history(limit: depth),
             let current = history.first, current.manifest.objects[AssetLock.objectName] != nil
         else { return ([], []) }
-        guard try await repository.keyringPlace(of: cluster.name).available() != nil else {
+        guard let keyring = try await repository.keyringPlace(of: cluster.name).available() else {
             return ([], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"])
         }
         var warnings = try await weaknesses() + missing() + certificates() + trust(current) + endpoints()
         warnings += try await etcd() + drift(observation) + lostBackups(observation)
+        warnings += try await AdmissionAudit(store: store, keyring: keyring)
+            .findings(beside: observation.board, isWhole: isWhole)
         var damage = try await damage(in: history)
         if cluster.isMetal {
             let metal = MetalAudit(cluster: cluster, store: store)

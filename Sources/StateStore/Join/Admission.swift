@@ -5,11 +5,14 @@ import FoundationEssentials
 /// How a worker that nobody has announced gets its keys from the control plane; see <doc:0020-autoscaled-machines>.
 ///
 /// - Shape: JSON, `<cluster>/admission/<instance>.json`: first `{"request": …}`, which `{"keys": …}` then replaces.
+///   The answer has a code by the machine's key, for operators.
 package struct Admission: Sendable {
     /// A public key, and the cloud's proof that it is the machine's.
-    package struct Request: Codable, Sendable {
+    package struct Request: Codable, Sendable, Equatable {
         package let recipient: RecipientKey
         package let proof: [String: String]
+        /// Whether the machine has refused an answer; it has no key yet with which it could report that.
+        package var followsForgery: Bool?
 
         package init(recipient: RecipientKey, proof: [String: String]) {
             self.recipient = recipient
@@ -26,6 +29,26 @@ package struct Admission: Sendable {
     private struct Document: Codable {
         var request: Request?
         var keys: SealedSecret?
+        var followsForgery: Bool?
+    }
+
+    /// What a machine finds where it has left its request.
+    package enum Reply: Sendable {
+        case pending
+        /// Anybody can seal keys to a request, so their sender is still to be checked.
+        case keys(Keys)
+        /// Neither the request nor keys for it.
+        case displaced
+    }
+
+    /// What an operator finds.
+    package enum State: Sendable {
+        case missing
+        case asked
+        case answered
+        /// The machine has refused an answer, and has asked again.
+        case contested
+        case forged
     }
 
     private let store: any StateStore
@@ -42,30 +65,42 @@ package struct Admission: Sendable {
     }
 
     /// Asks for keys, in place of any earlier request.
-    package func ask(_ request: Request) async throws { try await write(Document(request: request)) }
+    package func ask(_ request: Request) async throws {
+        try await store.write(encodeForStore(Document(request: request)), to: place, when: .always)
+    }
 
     /// The request, unless it is damaged or has been answered.
-    package func request() async throws -> Request? { try await read()?.request }
+    package func request() async throws -> Request? { try await Self.document(store.read(place))?.request }
 
     /// Answers a request whose proof has been verified.
     package func grant(_ keys: Keys, to request: Request) async throws {
         let sealed = try SealedSecret(encodeForStore(keys), at: place, to: [request.recipient])
-        try await write(Document(keys: sealed))
+        let answer = try encodeForStore(Document(keys: sealed, followsForgery: request.followsForgery))
+        try await store.write(ObjectAuthenticator(keys.machine).adding(to: answer, at: place), to: place, when: .always)
     }
 
-    /// The keys, once they have been sealed to this one.
-    package func keys(openedWith key: ReaderKey) async throws -> Keys? {
-        guard let sealed = try await read()?.keys, let bytes = try? sealed.open(at: place, with: key) else {
-            return nil
+    /// What has become of a request that was made with a key.
+    package func reply(to request: Request, openedWith key: ReaderKey) async throws -> Reply {
+        let document = try await Self.document(store.read(place))
+        if document?.request == request { return .pending }
+        guard let bytes = try? document?.keys?.open(at: place, with: key),
+            let keys = try? JSONDecoder().decodeBounded(Keys.self, from: bytes)
+        else { return .displaced }
+        return .keys(keys)
+    }
+
+    /// Judges the object by the keys that the control plane may have issued to the machine.
+    package func state(by authenticators: [ObjectAuthenticator]) async throws -> State {
+        guard let object = try await store.read(place) else { return .missing }
+        let document = Self.document(object)
+        if Authentication(by: authenticators).accepts(object.bytes, at: place) {
+            return document?.followsForgery == true ? .contested : .answered
         }
-        return try? JSONDecoder().decode(Keys.self, from: Data(bytes))
+        guard let request = document?.request else { return .forged }
+        return request.followsForgery == true ? .contested : .asked
     }
 
-    private func read() async throws -> Document? {
-        try await store.read(place).flatMap { try? JSONDecoder().decodeBounded(Document.self, from: $0.bytes) }
-    }
-
-    private func write(_ document: Document) async throws {
-        try await store.write(encodeForStore(document), to: place, when: .always)
+    private static func document(_ object: StoredObject?) -> Document? {
+        object.flatMap { try? JSONDecoder().decodeBounded(Document.self, from: $0.bytes) }
     }
 }
