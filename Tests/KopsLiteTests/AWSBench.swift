@@ -73,7 +73,7 @@ final class AWSWire: HTTPClient {
         }
     }
 
-    private static func refusal(_ status: Int, _ code: String) -> HTTPResponse {
+    static func refusal(_ status: Int, _ code: String) -> HTTPResponse {
         let xml = "<Response><Errors><Error><Code>\(code)</Code><Message>no</Message></Error></Errors></Response>"
         return HTTPResponse(status: status, body: Array(xml.utf8))
     }
