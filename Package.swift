@@ -190,7 +190,7 @@ let package = Package(
             "KopsLite",
             [
                 "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI",
-                "NodeBuilders",
+                "NodeBuilders", "NodeOS", "Protokube",
                 "Nodeup", "ObjectStores", "Operations", "PKI", "StateStore", argumentParser, subprocess, system,
             ],
             resources: [.copy("Golden")]

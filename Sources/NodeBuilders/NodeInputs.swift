@@ -23,6 +23,8 @@ public struct NodeInputs: Codable, Sendable, Equatable {
     public var joinCertificate: String?
     /// The key with which API servers encrypt Secrets, 32 bytes in Base64; `nil` on workers.
     public var encryptionKey: String?
+    /// The keys that have succeeded it in rotations, by the ID of their reader key; `nil` if there are none.
+    public var laterEncryptionKeys: [String: String]?
     /// The operators' secrets for machines of this role, by name.
     public var secrets: [String: [UInt8]]
     /// The addresses of the API server for the hosts file, which workers read from the store.
@@ -44,6 +46,7 @@ public struct NodeInputs: Codable, Sendable, Equatable {
         keysets: [String: Keyset],
         joinCertificate: String? = nil,
         encryptionKey: String? = nil,
+        laterEncryptionKeys: [String: String]? = nil,
         secrets: [String: [UInt8]] = [:],
         apiAddresses: [String],
         facts: NodeFacts
@@ -55,6 +58,7 @@ public struct NodeInputs: Codable, Sendable, Equatable {
         self.keysets = keysets
         self.joinCertificate = joinCertificate
         self.encryptionKey = encryptionKey
+        self.laterEncryptionKeys = laterEncryptionKeys
         self.secrets = secrets
         self.apiAddresses = apiAddresses
         self.facts = facts

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Core
 import NodeBuilders
+import SystemPackage
 import Testing
+
+@testable import NodeTasks
 
 /// How the hardened defaults combine with what a spec declares.
 @Suite struct HardeningTests {
@@ -28,6 +32,18 @@ import Testing
 
     @Test func secretsStayReadableWhenEncryptionIsTurnedOff() throws {
         #expect(try settings { $0.controlPlane?.encryptsSecrets = nil }.contains("encryption identity,secretbox"))
+    }
+
+    @Test(arguments: [(["first", "b"], ["kopslite", "a", "b"]), (["b", "a"], ["b", "kopslite", "a"])])
+    func everyEncryptionKeyReadsAndThePromotedOneWrites(trusted: [String], names: [String]) throws {
+        var inputs = Samples.inputs("1.34.0", .controlPlane)
+        (inputs.laterEncryptionKeys, inputs.config.readerKeys) = (["a": "1", "b": "2"], trusted)
+        let files = try NodeGraph.tasks(for: inputs).compactMap { $0 as? FileTask }
+        let file = try #require(files.first { $0.path.lastComponent == "encryption.yaml" })
+        let bytes: [UInt8] = if case .bytes(let bytes) = file.content { bytes } else { [] }
+        let providers = try JSONValue(parsing: bytes)["resources"]?.array?.first?["providers"]?.array ?? []
+        let keys = providers.flatMap { $0["secretbox"]?["keys"]?.array ?? [] }
+        #expect(keys.compactMap { $0["name"]?.string } == names)
     }
 
     @Test func kubeletsOfAnOlderReleaseStayReachable() throws {

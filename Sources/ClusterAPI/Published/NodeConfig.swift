@@ -62,6 +62,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     /// Whether every machine has its own key, so that kubelets and etcd's records can be verified; `nil` while machines
     /// of an older release remain.
     public var hasMachineKeys: Bool?
+    /// The IDs of the control plane's trusted reader keys, of which the first one writes; `nil` until they are rotated.
+    public var readerKeys: [String]?
     /// The configuration of the control plane; `nil` on workers.
     public var controlPlane: ControlPlaneConfig?
 

@@ -97,6 +97,7 @@ struct Acquisition {
             keysets: try await secrets.keysets(),
             joinCertificate: machineKey?.joinCertificate,
             encryptionKey: secrets.encryptionKey,
+            laterEncryptionKeys: secrets.laterEncryptionKeys,
             secrets: try await secrets.files(config.secrets),
             apiAddresses: try await apiAddresses(for: config, sealed: sealed, clock: clock),
             facts: facts

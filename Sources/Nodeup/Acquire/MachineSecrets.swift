@@ -35,8 +35,16 @@ struct MachineSecrets {
     }
 
     /// The key for Secrets in etcd; it is derived, so that it cannot be lost apart from the keyring.
-    var encryptionKey: String? {
-        role == .controlPlane ? key.derivedKey(for: "encryption at rest").base64EncodedString() : nil
+    var encryptionKey: String? { role == .controlPlane ? Self.encryptionKey(from: key.lineage[0]) : nil }
+
+    /// Its successors, by the ID of their reader key.
+    var laterEncryptionKeys: [String: String]? {
+        guard key.former != nil else { return nil }
+        return key.lineage.dropFirst().reduce(into: [String: String]()) { $0[$1.id] = Self.encryptionKey(from: $1) }
+    }
+
+    private static func encryptionKey(from key: ReaderKey) -> String {
+        key.derivedKey(for: "encryption at rest").base64EncodedString()
     }
 
     /// The operators' secrets with these names.

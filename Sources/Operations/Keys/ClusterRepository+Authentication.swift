@@ -110,7 +110,7 @@ extension ClusterRepository {
         }
     }
 
-    private func writtenByOperators(of cluster: String) async throws -> [StoreKey] {
+    func writtenByOperators(of cluster: String) async throws -> [StoreKey] {
         let layout = ClusterLayout(clusterName: cluster)
         let secrets = try SecretReader.allCases.map { try layout.secrets(for: $0) }
         var keys: [StoreKey] = []

@@ -56,16 +56,16 @@ extension ClusterRepository {
     /// The recovery keyring is always such a copy, and catches up instead; a preview leaves its file as it is.
     @discardableResult
     package func currentKeyring(of cluster: String, isPreview: Bool = false) async throws -> Keyring {
-        var keyring = try await keyringPlace(of: cluster).existing()
-        let newer = try await NodeReaderKeys(store: store, keyring: keyring).newer()
+        let own = try await keyringPlace(of: cluster).existing()
+        var keyring = own
+        for reader in ReaderKeyList.roles {
+            keyring = try await ReaderKeyList(reader: reader, store: store, keyring: keyring).newer() ?? keyring
+        }
         if keyring.isRecovering {
-            if let newer {
-                keyring.readers = keyring.readers.filter { $0.reader != .node } + newer
-                if !isPreview { try await changeKeyring(of: cluster) { $0.readers = keyring.readers } }
-            }
+            if keyring != own, !isPreview { try await changeKeyring(of: cluster) { $0.adoptReaders(of: keyring) } }
             return keyring
         }
-        guard try await newestKnown(of: cluster)?.keyringRevision ?? 0 <= keyring.revision ?? 0, newer == nil else {
+        guard try await newestKnown(of: cluster)?.keyringRevision ?? 0 <= keyring.revision ?? 0, keyring == own else {
             throw CommandFailure(
                 "this copy of the keyring of \(cluster) is older than the one that last changed its keys",
                 remedy: "get the current one from the operator who changed them"

@@ -25,6 +25,8 @@ struct PublishedKeys: Sendable, Equatable {
     var backupRecipients: [BackupRecipient] = []
     /// As in `NodeConfig`.
     var hasMachineKeys: Bool?
+    /// As in `NodeConfig`.
+    var readerKeys: [String]?
 }
 
 /// A cluster's keysets and secrets, opened with its keyring.
@@ -114,7 +116,7 @@ package struct ClusterSecrets {
 
     /// Whether the keyring belongs to another cluster or was replaced: there are secrets, but it opens none of them.
     package func isForeign() async throws -> Bool {
-        let mine = try keyring.key(of: .admin).id
+        let mine = try keyring.key(of: .admin).lineage.map(\.id)
         let store = ClusterRepository(store: store).authenticated.base
         var sealed = 0
         for reader in [SecretReader.controlPlane, .node] {
@@ -122,7 +124,7 @@ package struct ClusterSecrets {
                 guard let secret = try? JSONDecoder().decode(SealedSecret.self, from: Data(object.bytes)) else {
                     continue
                 }
-                if secret.boxes.contains(where: { $0.key == mine }) { return false }
+                if secret.boxes.contains(where: { mine.contains($0.key) }) { return false }
                 sealed += 1
             }
         }
@@ -176,8 +178,13 @@ package struct ClusterSecrets {
             keys.keysetRevisions[name] = keyset.revision
             if name == KeysetName.kubernetes { keys.kubeletSigner = keyset.primaryPair?.certificate }
         }
-        keys.backupRecipients = try [SecretReader.admin, .controlPlane].map { reader in
-            BackupRecipient(reader: reader.rawValue, publicKey: try keyring.key(of: reader).publicKey)
+        let trusted = keyring.keys(of: .controlPlane)
+        keys.backupRecipients = try ([keyring.key(of: .admin)] + trusted).map {
+            BackupRecipient(reader: $0.reader.rawValue, publicKey: $0.publicKey)
+        }
+        if try keyring.key(of: .controlPlane).former != nil {
+            let primary = try keyring.primaryKey(of: .controlPlane).id
+            keys.readerKeys = [primary] + trusted.map(\.id).filter { $0 != primary }
         }
         return keys
     }

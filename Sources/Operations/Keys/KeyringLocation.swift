@@ -77,9 +77,8 @@ package struct KeyringLocation: Sendable {
     private func ofMovedStore() async throws -> Found? {
         guard let paths = own?.allKeyrings, !paths.isEmpty else { return nil }
         let objects = try await store.read([layout.cluster(), layout.keyset(KeysetName.kubernetes)])
-        return try paths.compactMap { try? read(at: $0) }.first { found in
-            let authenticator = ObjectAuthenticator(try found.keyring.key(of: .admin))
-            return objects.contains { authenticator.accepts($1.bytes, at: $0) }
+        return paths.compactMap { try? read(at: $0) }.first { found in
+            objects.contains { found.keyring.authentication(by: .admin).accepts($1.bytes, at: $0) }
         }
     }
 
@@ -94,12 +93,12 @@ package struct KeyringLocation: Sendable {
     /// Throws if all specs and certificates were written with another keyring, so that they are not taken for forgeries.
     func refuseForeign(_ keyring: Keyring) async throws {
         guard keyring.requiresCodes == true else { return }
-        let authenticator = ObjectAuthenticator(try keyring.key(of: .admin))
+        let authentication = keyring.authentication(by: .admin)
         var hasOtherCodes = false
         for prefix in try [layout.declared(), layout.keysets()] {
             for key in try await store.list(prefix) {
                 guard let bytes = try await store.read(key)?.bytes, ObjectAuthenticator.hasCode(bytes) else { continue }
-                if authenticator.accepts(bytes, at: key) { return }
+                if authentication.accepts(bytes, at: key) { return }
                 hasOtherCodes = true
             }
         }

@@ -1,56 +1,122 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import StateStore
+package import StateStore
 
-/// The rotation of the workers' reader key, which only new machines get: nothing that the old key opens may carry it.
+/// The rotation of reader keys. Only new machines get a role's new key: nothing that the old one opens may carry it.
+///
+/// In each step the keyring changes after the store, which is readable with either state of it in between.
 extension KeysetChange {
-    /// Adds a key for the workers that are launched from now on, and returns its ID.
-    package func createReaderKey() async throws -> String {
+    /// Adds a key, and returns its ID.
+    package func createKey(of reader: SecretReader) async throws -> String {
         var id = ""
-        try await rotate { keyring in
-            let key = try keyring.nextKey(of: .node)
+        try await rotate(reader) { keyring in
+            if reader != .node { try refuseUnfinished(keyring, reader) }
+            let key = try keyring.nextKey(of: reader)
             keyring.readers.append(key)
             id = key.id
+            if reader == .controlPlane { keyring.pending = key.id }
+            // The operators' key is random, so nothing may depend on it before the keyring has it.
+            if reader != .admin { try await repository.reseal(for: reader, to: keyring) }
         }
         return id
     }
 
-    /// Revokes a key, and with it the machine keys of the workers that have it.
-    package func distrustReaderKey(_ id: String) async throws {
-        try await rotate { keyring in
-            let older = keyring.readers.filter { $0.reader == .node }.dropLast().map(\.id)
-            guard older.contains(id) else {
+    /// Lets the control plane write with its new key, which all of its machines must have.
+    package func promoteControlPlaneKey(_ id: String?) async throws {
+        try requireEveryControlPlane()
+        try await rotate(.controlPlane) { keyring in
+            guard let pending = keyring.pending, id ?? pending == pending else {
                 throw CommandFailure(
-                    "\(id) is not an older key of \(name)",
-                    remedy: older.isEmpty
-                        ? "create a newer one first with kopslite create keypair \(name) --name \(cluster.name)"
-                        : "older keys: \(older.joined(separator: ", "))"
+                    "\(name) has no new key\(id.map { " \($0)" } ?? "") to promote",
+                    remedy: "list the keys with kopslite get keypairs \(cluster.name)"
                 )
             }
-            keyring.readers.removeAll { $0.id == id }
-            let holders = isForced ? [] : try await repository.machines(of: cluster, unknownTo: keyring)
-            try MachineReplacement(of: holders, in: cluster.name)?.refuse("may still have key \(id)")
+            var future = keyring
+            for key in keyring.keys(of: .controlPlane).dropLast() { future.retire(key) }
+            let controlPlanes = cluster.machines.filter { $0.role == .controlPlane }.map(\.name)
+            let holders = try await repository.machines(of: cluster, unknownTo: future).filter(controlPlanes.contains)
+            try MachineReplacement(of: holders, in: cluster.name)?.refuse("may not have key \(pending)")
+            keyring.pending = nil
         }
     }
 
-    private func rotate(_ change: (inout Keyring) async throws -> Void) async throws {
+    /// Revokes a key; a role's takes the machine keys with it that were issued with it or by it.
+    package func distrustKey(_ id: String, of reader: SecretReader) async throws {
+        if reader == .controlPlane { try requireEveryControlPlane() }
+        try await rotate(reader) { keyring in
+            let key = try olderKey(id, of: reader, in: keyring)
+            keyring.retire(key)
+            if reader == .controlPlane || reader == .node && !isForced {
+                let holders = try await repository.machines(of: cluster, unknownTo: keyring)
+                try MachineReplacement(of: holders, in: cluster.name)?.refuse("may still have key \(id)")
+            }
+            try await repository.reseal(for: reader, to: keyring)
+            try await repository.replaceCodes(of: key, by: keyring)
+        }
+    }
+
+    private func olderKey(_ id: String, of reader: SecretReader, in keyring: Keyring) throws -> ReaderKey {
+        let older = keyring.keys(of: reader).dropLast()
+        guard let key = older.first(where: { $0.id == id }) else {
+            throw CommandFailure(
+                "\(id) is not an older key of \(name)",
+                remedy: older.isEmpty
+                    ? "create a newer one first with kopslite create keypair \(name) --name \(cluster.name)"
+                    : "older keys: \(older.map(\.id).joined(separator: ", "))"
+            )
+        }
+        guard reader != .controlPlane || keyring.pending == nil else {
+            throw CommandFailure(
+                "the control plane still writes with \(id)",
+                remedy: "promote its successor first with kopslite promote keypair \(name) --name \(cluster.name)"
+            )
+        }
+        return key
+    }
+
+    private func refuseUnfinished(_ keyring: Keyring, _ reader: SecretReader) throws {
+        guard keyring.requiresCodes == true, keyring.requiresMachineKeys == true else {
+            throw CommandFailure(
+                "\(name) cannot be rotated while \(cluster.name) has machines or objects of an older release",
+                remedy: "follow the warnings of kopslite update cluster \(cluster.name) --yes"
+            )
+        }
+        guard let older = keyring.keys(of: reader).dropLast().first else { return }
+        throw CommandFailure(
+            "the last rotation of \(name) is not finished",
+            remedy: "finish it with kopslite distrust keypair \(name) \(older.id) --name \(cluster.name)"
+        )
+    }
+
+    /// Not even `--force` lets members of etcd disagree on which records are authentic.
+    private func requireEveryControlPlane() throws {
+        guard !isForced else {
+            throw CommandFailure(
+                "--force is not valid for this step of \(name), since a machine left behind could not read etcd's records",
+                remedy: "leave it out, and repair or replace the machines that hold it up"
+            )
+        }
+        for group in cluster.groups where group.spec.role.role == .controlPlane {
+            guard !cluster.machines.contains(where: { $0.group == group.metadata.name }) else { continue }
+            throw CommandFailure(
+                "no machine of instance group \(group.metadata.name) is known, so one may be unaccounted for",
+                remedy: "see why with kopslite validate cluster \(cluster.name)"
+            )
+        }
+    }
+
+    private func rotate(_ reader: SecretReader, _ change: (inout Keyring) async throws -> Void) async throws {
         // Sealing an old copy again would make it look new.
         let standing = try await repository.standing(of: cluster.name)
         if let fault = standing.fault, !standing.isOnlyClaimedByWorkers { throw fault }
         if let replayed = try await ReplayCheck(of: cluster.name, in: repository).failure() { throw replayed }
         try await applyToKeyring { keyring in
+            let recovery = reader == .admin ? try RecoveryKeyring(at: recoveryFile, of: keyring) : nil
             try await change(&keyring)
-            try await repository.superseding(in: cluster.name) { try await reseal(to: keyring) }
+            try recovery?.adoptReaders(of: keyring)
         }
-        try await NodeReaderKeys(store: repository.store, keyring: repository.keyringPlace(of: cluster.name).existing())
-            .publish()
-    }
-
-    private func reseal(to keyring: Keyring) async throws {
-        let secrets = SecretStore(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
-        for name in try await secrets.names(for: .node) {
-            guard let found = try await secrets.read(name, of: .node, with: keyring.key(of: .admin)) else { continue }
-            try await secrets.write(found.bytes, as: name, for: .node, keyring: keyring, when: .version(found.version))
-        }
+        guard reader != .admin else { return }
+        let keyring = try await repository.keyringPlace(of: cluster.name).existing()
+        try await ReaderKeyList(reader: reader, store: repository.store, keyring: keyring).publish()
     }
 }

@@ -13,12 +13,14 @@ package struct KeysetChange {
     let now: Date
     /// Whether to continue even if machines or pods lose access.
     package var isForced = false
+    /// The file of the recovery keyring, which has to learn of the operators' keys.
+    package var recoveryFile: String?
 
     /// The keyset of the keys that sign generations; they are in the keyring.
     package static let signing = "signing"
-    /// The keyset of the keys that open the workers' secrets; they are in the keyring too.
-    package static let nodeReader = "node-reader"
-    package static let names = KeysetName.controlPlane + [signing, nodeReader]
+    /// The keysets of the keys that open secrets; they are in the keyring too.
+    package static let readers = SecretReader.allCases.map(\.keyset)
+    package static let names = KeysetName.controlPlane + [signing] + readers
 
     package init(_ name: String, of cluster: ResolvedCluster, in repository: ClusterRepository, now: Date) {
         self.repository = repository
@@ -28,7 +30,8 @@ package struct KeysetChange {
     }
 
     package var isSigning: Bool { name == Self.signing }
-    package var isNodeReader: Bool { name == Self.nodeReader }
+    /// Whose secrets the keyset opens; `nil` if it signs.
+    package var reader: SecretReader? { SecretReader.allCases.first { $0.keyset == name } }
 
     package func apply(_ step: KeysetStep) async throws {
         let secrets = try await repository.secrets(of: cluster.name)
@@ -146,7 +149,7 @@ package struct KeysetChange {
     private func isUnpublished(since current: Generation) async throws -> Bool {
         let secrets = try await repository.secrets(of: cluster.name)
         if isSigning { return secrets.keyring.trust != current.manifest.trust }
-        if isNodeReader { return secrets.keyring.revision != current.manifest.keyringRevision }
+        if reader != nil { return secrets.keyring.revision != current.manifest.keyringRevision }
         let keys = try await secrets.published()
         for group in cluster.groups where group.spec.role.role == .controlPlane {
             let bytes = try await current.object(named: "nodes/\(group.metadata.name).json")

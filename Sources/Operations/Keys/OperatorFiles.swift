@@ -6,7 +6,7 @@ import StateStore
 /// What an operator's own machine keeps about a cluster, out of reach of whoever can read or write the store.
 ///
 /// - Shape: `<directory>/<cluster>/<digest of the store's URL>.keyring.json`, since clusters in different stores may have
-///   the same name; and `<ID of the operators' key>.seen.json`, which stays valid if the store moves.
+///   the same name; and `<ID of the operators' first key>.seen.json`, which stays valid if the store moves.
 struct OperatorFiles: Sendable {
     private let directory: String
     private let store: Substring
@@ -66,7 +66,7 @@ struct OperatorFiles: Sendable {
     }
 
     private func seen(_ keyring: Keyring) throws -> PrivateFile {
-        PrivateFile("\(directory)/\(try keyring.key(of: .admin).id).seen.json")
+        PrivateFile("\(directory)/\(try keyring.key(of: .admin).lineage[0].id).seen.json")
     }
 
     /// Makes way for a new cluster of the same name, and returns where the keyring is kept for copies of the store.

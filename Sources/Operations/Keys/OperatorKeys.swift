@@ -39,11 +39,10 @@ actor OperatorKeys: AuthenticationKeys {
             let hasMachineKeys = await hasMachineKeys(keyring)
             let key = try keyring.key(of: .controlPlane)
             let isRequired = kind == .addresses || key.authenticatesEtcd == true || hasMachineKeys
-            return Authentication(by: [ObjectAuthenticator(key)], isRequired: isRequired)
-        case .rollout: return Authentication(by: [ObjectAuthenticator(try keyring.key(of: .admin))])
+            return keyring.authentication(by: .controlPlane, isRequired: isRequired)
+        case .rollout: return keyring.authentication(by: .admin)
         case .spec, .certificates, .secret:
-            return keyring.requiresCodes == true
-                ? Authentication(by: [ObjectAuthenticator(try keyring.key(of: .admin))]) : nil
+            return keyring.requiresCodes == true ? keyring.authentication(by: .admin) : nil
         }
     }
 
@@ -51,7 +50,7 @@ actor OperatorKeys: AuthenticationKeys {
         guard let keyring = try await required(for: cluster) else { return nil }
         switch kind {
         case .report(let machine): return try keyring.authenticators(ofMachine: machine).first
-        case .etcdRecord, .addresses: return ObjectAuthenticator(try keyring.key(of: .controlPlane))
+        case .etcdRecord, .addresses: return ObjectAuthenticator(try keyring.primaryKey(of: .controlPlane))
         case .certificates, .rollout: return ObjectAuthenticator(try keyring.key(of: .admin))
         case .spec, .secret:
             return try await ObjectAuthenticator(keyring.key(of: .admin), after: generation(signedWith: keyring))

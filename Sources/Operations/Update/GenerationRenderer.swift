@@ -60,6 +60,7 @@ struct GenerationRenderer {
         config.secretDigests = keys.secretDigests[role]
         if role == .controlPlane {
             config.keysetRevisions = keys.keysetRevisions
+            config.readerKeys = keys.readerKeys
             config.controlPlane = try controlPlane(config)
         }
         return config

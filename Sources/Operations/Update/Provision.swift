@@ -31,6 +31,7 @@ struct Provision {
         var names = Self.missing(from: keysets).map { "keyset/\($0)" }
         names += try await unpublished(keysets).map { "keyset/\($0.name) certificates" }
         if try await trust() != keyring.trust { names.append("keyset/signing certificates") }
+        names += try await ReaderKeyList.outdated(in: store, by: keyring).map { "keyset/\($0.reader.keyset) list" }
         if try await hasReplacedOlderMachines(keyring) { names.append("requirement of machine keys") }
         if try await !tokenless(keyring).isEmpty { names.append("secret/\(Self.token)") }
         if try await !endpoints().isPrepared() { names.append("discovery") }
@@ -51,6 +52,7 @@ struct Provision {
         for name in missing { try await Self.once { try await mine.write(try generate(name), when: .absent) } }
         // An interrupted run may have written only the sealed part of a keyset.
         for keyset in try await unpublished(mine.keysets()) { try await mine.publish(keyset) }
+        for list in try await ReaderKeyList.outdated(in: store, by: keyring) { try await list.publish() }
         for reader in try await tokenless(keyring) {
             try await mine.write(["token": "unused.0000000000000000"], as: Self.token, for: reader, when: .always)
         }

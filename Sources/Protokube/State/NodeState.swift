@@ -74,10 +74,17 @@ extension NodeState: AuthenticationKeys {
             if kind == .addresses || key.authenticatesEtcd == true { true } else {
                 try await inputs().config.hasMachineKeys == true
             }
-        return Authentication(by: [ObjectAuthenticator(key)], isRequired: isRequired)
+        return Authentication(by: try await authenticators(from: key), isRequired: isRequired)
     }
 
     func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator? {
-        kind == .etcdRecord || kind == .addresses ? try await readerKey().map { ObjectAuthenticator($0) } : nil
+        guard kind == .etcdRecord || kind == .addresses, let key = try await readerKey() else { return nil }
+        return try await authenticators(from: key).first
+    }
+
+    /// After a rotation, the generation says which of this machine's keys count.
+    private func authenticators(from key: ReaderKey) async throws -> [ObjectAuthenticator] {
+        let named = key.former == nil ? nil : try await inputs().config.readerKeys
+        return key.keys(named: named).map { ObjectAuthenticator($0) }
     }
 }

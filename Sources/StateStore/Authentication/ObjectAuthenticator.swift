@@ -39,6 +39,14 @@ public struct ObjectAuthenticator: Sendable {
         return HMAC<SHA256>.isValidAuthenticationCode(code, authenticating: Self.message(original, place), using: key)
     }
 
+    /// The object with this code in place of another key's, and as old as it was; `nil` if that key has not written it.
+    package func replacing(_ former: Self, in bytes: [UInt8], at place: StoreKey) -> [UInt8]? {
+        guard former.accepts(bytes, at: place) else { return nil }
+        var writer = self
+        writer.generation = Self.generation(of: bytes)
+        return writer.adding(to: bytes, at: place)
+    }
+
     /// Whether the object has any code, right or wrong.
     public static func hasCode(_ bytes: [UInt8]) -> Bool { split(bytes) != nil }
 

@@ -15,6 +15,10 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
     public private(set) var recovery: TrustedKey?
     /// The keys that open secrets, oldest first; a reader has several during a rotation.
     public var readers: [ReaderKey]
+    /// The distrusted keys of operators and the control plane, oldest first; old backups still need them.
+    package var retired: [ReaderKey]?
+    /// The ID of the control plane's new key until it is promoted, since not every machine has it.
+    package var pending: String?
     /// Whether specs, keysets and secrets need an authentication code; `nil` until an update has added them.
     public var requiresCodes: Bool?
     /// Whether reports need the code of their ``MachineKey``; `nil` while machines of an older release remain.
@@ -43,14 +47,6 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
     /// Whether it can sign with the recovery key.
     public var isRecovering: Bool { signing.contains { $0.id == recovery?.id } }
 
-    /// The successor of a reader's key; it is derived, so that an older copy of the keyring arrives at the same one.
-    ///
-    /// - Throws: ``KeyringError/damaged(reason:)``.
-    public func nextKey(of reader: SecretReader) throws -> ReaderKey {
-        let seed = try key(of: .admin).derivedKey(for: "successor of \(key(of: reader).id)")
-        return ReaderKey(reader: reader, key: try .init(rawRepresentation: seed))
-    }
-
     /// Decodes a keyring.
     ///
     /// - Throws: ``KeyringError``.
@@ -70,13 +66,15 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
         signing.map(\.trusted).filter { $0.id != recovery?.id } + [recovery].compactMap(\.self)
     }
 
-    /// A reader's newest key.
+    /// A reader's newest key, with which machines are launched; except for workers, it carries its predecessors.
     ///
     /// - Throws: ``KeyringError/damaged(reason:)`` if it is missing.
     public func key(of reader: SecretReader) throws(KeyringError) -> ReaderKey {
-        guard let key = readers.last(where: { $0.reader == reader }) else {
+        guard var key = readers.last(where: { $0.reader == reader }) else {
             throw .damaged(reason: "the \(reader.rawValue) key is missing")
         }
+        let former = ((retired ?? []) + readers).filter { $0.reader == reader }.dropLast()
+        if reader != .node, !former.isEmpty { key.former = Array(former) }
         return key
     }
 

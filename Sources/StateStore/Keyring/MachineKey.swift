@@ -26,7 +26,7 @@ public struct MachineKey: Codable, Sendable, Equatable, CustomStringConvertible,
 }
 
 extension ReaderKey {
-    /// The key that the control plane, whose reader key this is, issues to a machine that a cloud has launched.
+    /// The key that the operators or the control plane, whose reader key this is, issue to a machine.
     package func key(ofInstance name: String, with reader: ReaderKey) -> MachineKey {
         MachineKey(machine: name, reportKey: derivedKey(for: "reports \(reader.id) \(name)"))
     }
@@ -37,7 +37,9 @@ extension Keyring {
     ///
     /// - Throws: ``KeyringError/damaged(reason:)``.
     public func key(ofMachine name: String, with reader: ReaderKey) throws(KeyringError) -> MachineKey {
-        MachineKey(machine: name, reportKey: try key(of: .admin).derivedKey(for: "reports \(reader.id) \(name)"))
+        // Not the newest key of the operators, or its rotation would silence every machine.
+        let issuer = try key(of: .admin).keys(named: reader.issuer.map { [$0] })[0]
+        return issuer.key(ofInstance: name, with: reader)
     }
 
     /// The authenticators that a machine's reports may have been written with.
@@ -47,7 +49,9 @@ extension Keyring {
         let roles = readers.filter { $0.reader != .admin }
         var keys = try roles.map { try key(ofMachine: name, with: $0) }
         if AWSNames.isInstanceID(name) {
-            keys += try roles.map { try key(of: .controlPlane).key(ofInstance: name, with: $0) }
+            keys += self.keys(of: .controlPlane).flatMap { issuer in
+                roles.map { issuer.key(ofInstance: name, with: $0) }
+            }
         }
         return keys.map { ObjectAuthenticator($0) }
     }

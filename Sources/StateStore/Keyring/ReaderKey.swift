@@ -43,6 +43,10 @@ public struct ReaderKey: Codable, Sendable, Equatable, CustomStringConvertible, 
     public let publicKey: Data
     /// Whether the objects below `etcd/` have always carried a code made with this key; `nil` in older clusters.
     public let authenticatesEtcd: Bool?
+    /// The ID of the operators' key from which this one is derived; `nil` for the keys that a cluster starts with.
+    package var issuer: String?
+    /// The keys that this one has succeeded, oldest first, which still open old backups; `nil` if there are none.
+    package var former: [ReaderKey]?
 
     /// Where a machine finds the key of its role.
     public static let path = "/etc/kopslite/reader-key.json"
@@ -65,6 +69,15 @@ public struct ReaderKey: Codable, Sendable, Equatable, CustomStringConvertible, 
             info: Array("kopslite \(purpose)".utf8),
             outputByteCount: 32
         ).withUnsafeBytes { Data($0) }
+    }
+
+    /// The former keys and this one, oldest first.
+    package var lineage: [ReaderKey] { (former ?? []) + [self] }
+
+    /// Those of the lineage that a generation names, in its order; one from before any rotation names none.
+    package func keys(named ids: [String]?) -> [ReaderKey] {
+        let named = (ids ?? []).compactMap { id in lineage.first { $0.id == id } }
+        return named.isEmpty ? [lineage[0]] : named
     }
 
     /// The public half.

@@ -41,19 +41,21 @@ public struct SealedSecret: Codable, Sendable, Equatable {
         }
     }
 
-    /// Opens a secret that was stored at a place.
+    /// Opens a secret that was stored at a place, with a key or one that it has succeeded.
     ///
     /// - Throws: ``KeyringError/unopened(secret:key:reason:)``.
     public func open(at place: StoreKey, with key: ReaderKey) throws(KeyringError) -> [UInt8] {
         func failure(_ reason: String) -> KeyringError {
             .unopened(secret: place.description, key: key.description, reason: reason)
         }
-        guard let box = boxes.first(where: { $0.key == key.id }) else {
+        guard let opener = key.lineage.last(where: { known in boxes.contains { $0.key == known.id } }),
+            let box = boxes.first(where: { $0.key == opener.id })
+        else {
             throw failure("it is sealed to \(boxes.map(\.key).joined(separator: ", "))")
         }
         do {
             var recipient = try HPKE.Recipient(
-                privateKey: try Curve25519.KeyAgreement.PrivateKey(rawRepresentation: key.privateKey),
+                privateKey: try Curve25519.KeyAgreement.PrivateKey(rawRepresentation: opener.privateKey),
                 ciphersuite: Self.suite,
                 info: Self.info,
                 encapsulatedKey: box.encapsulated

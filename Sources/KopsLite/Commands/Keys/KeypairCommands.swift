@@ -11,7 +11,7 @@ struct CreateKeypairCommand: ContextCommand {
         commandName: "keypair",
         abstract: "Add a keypair to a keyset. It is trusted, but signs only once it is promoted.",
         discussion: "A new signing key needs no promotion: it signs all generations from the next one on, together with"
-            + " the old key. A new \(KeysetChange.nodeReader) key goes to the workers that are launched from then on."
+            + " the old key. A role's new reader key goes to the machines that are launched from then on."
     )
 
     @OptionGroup var options: KeypairOptions
@@ -23,17 +23,22 @@ struct CreateKeypairCommand: ContextCommand {
         guard (1...100).contains(years) else {
             throw ValidationError("--years must be between 1 and 100, not \(years)")
         }
-        guard ![KeysetName.serviceAccount, KeysetChange.nodeReader].contains(options.keyset) else {
+        guard !([KeysetName.serviceAccount] + KeysetChange.readers).contains(options.keyset) else {
             throw ValidationError("--years is not valid for \(options.keyset), whose keys do not expire; leave it out")
         }
     }
 
     func run(in context: CommandContext) async throws {
         let work = try await options.open(in: context)
-        if work.isNodeReader {
-            let next = "Only new workers get it: replace each worker, then distrust the old keypair."
+        if let reader = work.reader {
+            let next =
+                switch reader {
+                case .admin: "Once every operator has it, distrust the old keypair."
+                case .controlPlane: "Only new machines get it: replace each control-plane machine, then promote it."
+                case .node: "Only new workers get it: replace each worker, then distrust the old keypair."
+                }
             return work.tell(
-                "Created keypair \(work.name)/\(try await work.createReaderKey())",
+                "Created keypair \(work.name)/\(try await work.createKey(of: reader))",
                 consequence: next,
                 context.console
             )
@@ -70,7 +75,12 @@ struct PromoteKeypairCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let work = try await options.open(in: context)
-        guard !work.isSigning, !work.isNodeReader else {
+        if work.reader == .controlPlane {
+            try await work.promoteControlPlaneKey(id)
+            let next = "Once that is applied, write every Secret again, and distrust the old keypair."
+            return work.tell("Promoted keypair \(work.name)", consequence: next, context.console)
+        }
+        guard !work.isSigning, work.reader == nil else {
             throw CommandFailure(
                 "\(work.name) keys are not promoted: each is used as soon as it is created",
                 remedy: "to retire the old one: kopslite distrust keypair \(work.name) ID --name \(work.cluster.name)"
@@ -102,9 +112,9 @@ struct TrustKeypairCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let work = try await options.open(in: context)
-        guard !work.isSigning, !work.isNodeReader else {
+        guard !work.isSigning, work.reader == nil else {
             throw CommandFailure(
-                "a distrusted \(work.name) key is deleted and cannot be trusted again",
+                "a distrusted \(work.name) key cannot be trusted again",
                 remedy: "create a new one with kopslite create keypair \(work.name) --name \(work.cluster.name)"
             )
         }
@@ -135,8 +145,8 @@ struct DistrustKeypairCommand: ContextCommand {
         let work = try await options.open(in: context)
         if work.isSigning {
             try await work.distrustSigningKey(id)
-        } else if work.isNodeReader {
-            try await work.distrustReaderKey(id)
+        } else if let reader = work.reader {
+            try await work.distrustKey(id, of: reader)
         } else {
             try await work.checkTokens(of: id, context.world)
             try await work.apply(.distrust(id))
@@ -173,8 +183,10 @@ struct GetKeypairs: ContextCommand {
         }
         rows += secrets.keyring.signing.map { [KeysetChange.signing, $0.id, "signs", $0.notAfter] }
         if let recovery = secrets.keyring.recovery { rows.append(["recovery", recovery.id, "trusted", "-"]) }
-        rows += secrets.keyring.readers.filter { $0.reader == .node }.map {
-            [KeysetChange.nodeReader, $0.id, "opens", "-"]
+        for reader in SecretReader.allCases {
+            rows += secrets.keyring.keys(of: reader).map {
+                [reader.keyset, $0.id, $0.id == secrets.keyring.pending ? "trusted" : "opens", "-"]
+            }
         }
         context.console.output(Table(["KEYSET", "ID", "STATE", "EXPIRES"], rows: rows, isSorted: false).text)
         if let progress = try await FollowProgress(of: cluster, in: repository) {

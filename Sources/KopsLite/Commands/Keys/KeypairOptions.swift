@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import Operations
+import StateStore
 
 /// The options of all keypair commands.
 struct KeypairOptions: ParsableArguments {
@@ -11,6 +12,13 @@ struct KeypairOptions: ParsableArguments {
     @OptionGroup var state: StateOption
     @Flag(help: "Continue even if machines or pods have not picked up the last change of keys.")
     var force = false
+    @Option(help: ArgumentHelp("The recovery keyring, which a change to admin-reader updates too.", valueName: "file"))
+    var recovery: String?
+
+    func validate() throws {
+        guard recovery != nil, keyset != SecretReader.admin.keyset else { return }
+        throw ValidationError("--recovery is valid only for \(SecretReader.admin.keyset); leave it out")
+    }
 
     /// Opens the keyset, and checks that machines have applied its last change.
     func open(in context: CommandContext) async throws -> KeysetChange {
@@ -25,6 +33,7 @@ struct KeypairOptions: ParsableArguments {
         let cluster = try await repository.resolved(try nameOption.resolve(nil, in: context))
         var work = KeysetChange(keyset, of: cluster, in: repository, now: context.world.now)
         work.isForced = force
+        work.recoveryFile = recovery
         let progress = try await work.progress()
         if let progress { context.console.note(progress.text) }
         try await work.checkFollowed(progress)
@@ -37,7 +46,8 @@ extension KeysetChange {
     func tell(_ done: String, consequence: String? = nil, _ console: Console) {
         console.line(done)
         console.line()
-        if isSigning || isNodeReader { console.line("The keyring has changed: replace your other copies of it.") }
+        if isSigning || reader != nil { console.line("The keyring has changed: replace your other copies of it.") }
+        if recoveryFile != nil { console.line("So has the recovery keyring: replace its copies, and move it offline.") }
         if let consequence { console.line(consequence) }
         console.line("To apply the change, run: kopslite update cluster \(cluster.name) --yes")
         console.line(

@@ -108,9 +108,16 @@ struct APIServerPolicies {
     /// The first provider writes and all of them read, so encryption can be turned on and off one API server at a time.
     private func encryption() throws -> [UInt8]? {
         guard let key = context.inputs.encryptionKey else { return nil }
-        var providers: [JSONValue] = [
-            ["secretbox": ["keys": [["name": "kopslite", "secret": .string(key)]]]], ["identity": [:]],
-        ]
+        // So it is with keys. None is ever left out, since a restored backup may need it.
+        let (later, writer) = (context.inputs.laterEncryptionKeys ?? [:], context.config.readerKeys?.first)
+        func entry(_ name: String, _ secret: String) -> JSONValue {
+            ["name": .string(name), "secret": .string(secret)]
+        }
+        var keys = [entry("kopslite", key)]
+        for name in later.keys.sorted() {
+            keys.insert(entry(name, later[name] ?? ""), at: name == writer ? 0 : keys.count)
+        }
+        var providers: [JSONValue] = [["secretbox": ["keys": .array(keys)]], ["identity": [:]]]
         if context.config.controlPlane?.encryptsSecrets != true { providers.reverse() }
         let document: JSONValue = [
             "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
