@@ -79,7 +79,7 @@ final class AWSWire: HTTPClient {
         return request.url.contains("byname") ? "ListHostedZonesByName" : request.method == "GET" ? "GetHostedZone" : ""
     }
 
-    private static func refusal(_ status: Int, _ code: String) -> HTTPResponse {
+    static func refusal(_ status: Int, _ code: String) -> HTTPResponse {
         let xml = "<Response><Errors><Error><Code>\(code)</Code><Message>no</Message></Error></Errors></Response>"
         return HTTPResponse(status: status, body: Array(xml.utf8))
     }

@@ -26,6 +26,7 @@ struct AWSNetworkTests {
             try await bench.succeed("create cluster --zones us-east-1a --topology private --bastion")
             try await bench.counted("update cluster --yes", atMost: 160)
             #expect(try await bench.counted("update cluster", atMost: 30) == Self.unchanged)
+            #expect(try await bench.server().hasSuffix(".elb.amazonaws.com:443"))
             try await bench.counted("delete cluster --yes", atMost: 75)
             #expect(try await bench.left() == [])
         }
@@ -46,11 +47,7 @@ struct AWSNetworkTests {
             #expect(try await bench.succeed("update cluster") == Self.unchanged)
             #expect(try await bench.left().filter { $0.hasSuffix(".example.com.") }.count == 2)
             #expect(try await bench.succeed("get instances").matches(of: /running/).count == 5, "no bastion")
-            #expect(
-                try await bench.succeed("export kubeconfig --admin --kubeconfig -").contains(
-                    "https://api.demo.example.com:443"
-                )
-            )
+            #expect(try await bench.server() == "https://api.demo.example.com:443")
 
             for (object, old, new) in Self.changes {
                 let edit = try await bench.edit(object, old, new)
@@ -191,6 +188,14 @@ extension AWSBench {
         print("AWS: \(line): \(calls.count) calls of \(limit), \(calls.count(where: AWSWire.isWrite)) of them writes")
         #expect(calls.count <= limit, "\(calls)")
         return output
+    }
+
+    /// The server in an exported kubeconfig.
+    fileprivate func server() async throws -> String {
+        let file = NSTemporaryDirectory() + "kubeconfig-\(UUID())"
+        defer { try? FileManager.default.removeItem(atPath: file) }
+        try await succeed("export kubeconfig --admin --kubeconfig \(file)")
+        return String(try #require(String(contentsOfFile: file, encoding: .utf8).firstMatch(of: /https:[\w.\/:-]+/)).0)
     }
 
     fileprivate func createHostedZone(_ name: String) async throws -> String {
