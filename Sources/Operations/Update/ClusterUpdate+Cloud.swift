@@ -20,7 +20,8 @@ extension ClusterUpdate {
         let desired = request.defersWorkers ? plan.withoutResizing(desired) : desired
         var first = desired
         first.retained.formUnion(removal.retained)
-        try await apply(first)
+        // An autoscaling group takes its machine with it, so on AWS nothing changes before the members have left.
+        if !cluster.cluster.isAWS || removal.departures.isEmpty || removal.retained.isEmpty { try await apply(first) }
         if !removal.departures.isEmpty, !removal.retained.isEmpty {
             try await MemberRemovalWait(
                 clusterName: cluster.name,

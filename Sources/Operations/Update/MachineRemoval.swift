@@ -140,6 +140,17 @@ extension ClusterUpdate {
         )
     }
 
+    /// On AWS members leave before the cloud changes, so those that should join first would have no machines yet.
+    private func refuseExchange(in sight: EtcdClusterState, for declared: [String]) throws {
+        let joining = declared.filter { name in !sight.members.contains { $0.name == name } }
+        guard cluster.cluster.isAWS, !joining.isEmpty else { return }
+        throw CommandFailure(
+            "on AWS, members cannot leave etcd \(sight.etcdCluster) of \(cluster.name) while others have yet to join:"
+                + " \(joining.joined(separator: ", "))",
+            remedy: "add members in one update, and remove members in another"
+        )
+    }
+
     private func removal(
         _ launched: [CloudInventory.Machine],
         _ inForce: CurrentConfiguration?
@@ -179,7 +190,9 @@ extension ClusterUpdate {
                 commands: commands,
                 published: sight.members.allSatisfy { known.contains($0.name) } ? inForce?.number : nil
             )
-            if let departure = try plan.departure() { removal.departures.append(departure) }
+            guard let departure = try plan.departure() else { continue }
+            try refuseExchange(in: sight, for: names)
+            removal.departures.append(departure)
         }
         return removal
     }
