@@ -35,6 +35,8 @@ public enum NodePaths {
     /// The administrator's kubeconfig on a control-plane machine.
     public static let adminKubeconfig: FilePath = "/etc/kubernetes/admin.conf"
 
+    /// On AWS, kube-proxy's hosts file, which `nodeup network` keeps equal to the machine's.
+    package static let hostsCopy: FilePath = "/run/kopslite-hosts"
     /// Where root's kubectl looks.
     package static let rootKubeconfig: FilePath = "/root/.kube/config"
 

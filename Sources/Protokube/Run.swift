@@ -62,7 +62,7 @@ struct Run: Sendable {
             let etcd = places.map { etcdSteps($0, store, reporter) }
             let keeper = SharedValue<AddressKeeper>()
             let address = blueprint.apiAddress == nil ? [] : [addressStep(found, keeper, recess, places)]
-            // With several control planes, the machine that holds the API address decides.
+            // The machine that holds the API address decides; without such an address, as on AWS, every machine does.
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
             let server = apiServerSteps(reporter, places.first, recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })

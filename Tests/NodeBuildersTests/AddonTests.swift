@@ -53,6 +53,16 @@ import Testing
         )
     }
 
+    @Test(arguments: ["aws", "local", "metal"])
+    func kubeProxyFollowsTheHostsFileOnlyOnAWS(cloud: String) throws {
+        var config = Samples.config("1.30.0", .controlPlane)
+        config.cloud = cloud
+        let pod = try AddonSet.manifests(for: config)[1].objects.last?["spec"]?["template"]?["spec"]
+        let mounts = try #require(pod?["containers"]?[0]?["volumeMounts"]?.array)
+        #expect(mounts.contains { $0["mountPath"]?.string == "/etc/hosts" } == (cloud == "aws"))
+        #expect(mounts.map { $0["name"]?.string } == pod?["volumes"]?.array?.map { $0["name"]?.string })
+    }
+
     @Test func kubeProxysFlagsBecomeFields() throws {
         var config = Samples.config("1.30.0", .controlPlane)
         config.flags["kube-proxy"] = [

@@ -13,8 +13,6 @@ package struct EC2Instance: Sendable, Equatable {
     package let isRunning: Bool
     /// In ISO 8601.
     package let launched: String
-    /// Whether EC2 drops packets from and to other addresses, such as those of pods.
-    package let checksAddresses: Bool
 
     /// Returns `nil` for an instance of no group.
     init?(_ answer: AWSAnswer, account: String) {
@@ -28,6 +26,5 @@ package struct EC2Instance: Sendable, Equatable {
         publicAddress = answer["ipAddress"].isEmpty ? nil : answer["ipAddress"]
         isRunning = ["pending", "running"].contains(answer["instanceState", "name"])
         launched = answer["launchTime"]
-        checksAddresses = answer["sourceDestCheck"] != "false"
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import SystemPackage
 
 /// kube-proxy on every node, configured by a ConfigMap.
 ///
@@ -125,6 +126,20 @@ struct KubeProxyAddon {
             command.append(.string("--master=https://\(address):\(config.network.apiPort)"))
         }
         if let verbosity = config.flags["kube-proxy"]?[Self.verbosity] { command.append(.string("--v=\(verbosity)")) }
+        var mounts: [JSONValue] = [
+            ["name": "config", "mountPath": "/var/lib/kube-proxy", "readOnly": true],
+            ["name": "xtables-lock", "mountPath": "/run/xtables.lock"],
+            ["name": "modules", "mountPath": "/lib/modules", "readOnly": true],
+        ]
+        var volumes: [JSONValue] = [
+            ["name": "config", "configMap": ["name": "kube-proxy"]],
+            Manifest.hostPath("xtables-lock", "/run/xtables.lock", type: "FileOrCreate"),
+            Manifest.hostPath("modules", "/lib/modules", type: "DirectoryOrCreate"),
+        ]
+        if config.isAWS {
+            mounts.append(["name": "hosts", "mountPath": "/etc/hosts", "readOnly": true])
+            volumes.append(Manifest.hostPath("hosts", NodePaths.hostsCopy.string, type: "File"))
+        }
         let container: JSONValue = [
             "name": "kube-proxy",
             "image": .string(AddonSet.image(of: "kube-proxy", in: config, release)),
@@ -133,11 +148,7 @@ struct KubeProxyAddon {
             "env": [Manifest.nodeName],
             "resources": ["requests": ["cpu": "100m"]],
             "securityContext": ["privileged": true],
-            "volumeMounts": [
-                ["name": "config", "mountPath": "/var/lib/kube-proxy", "readOnly": true],
-                ["name": "xtables-lock", "mountPath": "/run/xtables.lock"],
-                ["name": "modules", "mountPath": "/lib/modules", "readOnly": true],
-            ],
+            "volumeMounts": .array(mounts),
         ]
         return [
             "containers": [container],
@@ -146,11 +157,7 @@ struct KubeProxyAddon {
             "serviceAccountName": "kube-proxy",
             "nodeSelector": ["kubernetes.io/os": "linux"],
             "tolerations": Manifest.tolerateAll,
-            "volumes": [
-                ["name": "config", "configMap": ["name": "kube-proxy"]],
-                Manifest.hostPath("xtables-lock", "/run/xtables.lock", type: "FileOrCreate"),
-                Manifest.hostPath("modules", "/lib/modules", type: "DirectoryOrCreate"),
-            ],
+            "volumes": .array(volumes),
         ]
     }
 }

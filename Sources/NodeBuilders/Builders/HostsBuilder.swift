@@ -7,7 +7,7 @@ import NodeTasks
 struct HostsBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let host = context.network.apiHost
-        // A single control-plane machine uses its own API server and need not wait for another.
+        // Without a shared address, a control-plane machine uses its own API server and need not wait for another.
         let addresses =
             context.network.apiAddress.map { [$0] }
             ?? (context.isControlPlane ? [context.boot.address] : context.inputs.apiAddresses)

@@ -44,7 +44,7 @@ struct NodeContext: Sendable {
     var usesSystemdCgroups: Bool { facts.cgroupVersion == 2 }
     /// The name of the cgroup driver for kubelet and docker.
     var cgroupDriver: String { usesSystemdCgroups ? "systemd" : "cgroupfs" }
-    /// The API server for kubelet: its own on a single control-plane machine, otherwise the shared address, so that
+    /// The API server for kubelet: its own on a control-plane machine, unless there is a shared address, with which
     /// losing one API server does not take down a node.
     var apiURL: String {
         isControlPlane && network.apiAddress == nil ? ownAPIURL : "https://\(network.apiHost):\(network.apiPort)"

@@ -105,8 +105,8 @@ struct Acquisition {
 
     /// The addresses at which this machine reaches the API server.
     ///
-    /// Several control-plane machines share one address. A single one uses its own API server, and workers read its
-    /// endpoint record.
+    /// Several control-plane machines share one address, except on AWS. Without one, each uses its own API server, and
+    /// workers read their endpoint records.
     private func apiAddresses(
         for config: NodeConfig,
         sealed: NodeInputs?,

@@ -5,8 +5,9 @@ import Core
 import HTTP
 import NodeBuilders
 import NodeOS
+import SystemPackage
 
-/// `network` keeps up the pod network on a machine whose file repository has no image for it.
+/// `network` keeps up the pod network on a machine that is on AWS, or whose file repository has no image for it.
 struct NetworkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "network",
@@ -38,9 +39,14 @@ struct NetworkCommand: AsyncParsableCommand {
         guard let pods = IPv4CIDR(network.podCIDR) else {
             throw Failure(.permanent, code: "config-damaged", "\(network.podCIDR) is not a network")
         }
+        var podNetwork = PodNetwork(node: node, runner: SubprocessRunner(), pods: pods)
+        if inputs.config.isAWS, let address = IPv4Address(inputs.boot.address) {
+            podNetwork.tunnel = PodTunnel(runner: podNetwork.runner, address: address)
+            try HostsCopy(path: NodePaths.hostsCopy).write(try await node.read("/etc/hosts"))
+        }
         let nodes = try await LiveNodeRegistry(inputs: inputs, node: node, http: http).nodes()
         let routes = PodRoutes(nodes, of: inputs.boot.instance, in: pods)
-        try await PodNetwork(node: node, runner: SubprocessRunner(), pods: pods).converge(routes)
+        try await podNetwork.converge(routes)
         return routes.others.count
     }
 }

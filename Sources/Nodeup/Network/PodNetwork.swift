@@ -5,7 +5,7 @@ import NodeOS
 import NodeTasks
 import SystemPackage
 
-/// A bridge for this machine's pods, and a route to those of every other node on the same link.
+/// A bridge for this machine's pods, and a route to those of every other node, on the same link or through a tunnel.
 struct PodNetwork {
     static let bridge = "cni0"
     /// Marks the routes; no routing daemon uses this number.
@@ -17,6 +17,8 @@ struct PodNetwork {
     let runner: any CommandRunner
     /// The addresses of all pods.
     let pods: IPv4CIDR
+    /// `nil` if all nodes are on the same link.
+    var tunnel: PodTunnel?
 
     /// Sets up whatever is missing; a node that cannot be reached does not hold up the others.
     func converge(_ routes: PodRoutes) async throws {
@@ -25,20 +27,26 @@ struct PodNetwork {
         }
         try await rule("nat", ["POSTROUTING", "-s", "\(own)", "!", "-d", "\(pods)"], "MASQUERADE")
         for side in ["-s", "-d"] { try await rule("filter", ["FORWARD", side, "\(pods)"], "ACCEPT") }
+        let mtu = try await tunnel?.converge(own: own, among: pods)
+        if tunnel != nil {
+            // The answer to any other address would return outside the tunnel.
+            try await rule("nat", ["POSTROUTING", "!", "-s", "\(pods)", "-o", PodTunnel.link], "MASQUERADE")
+        }
         let file = NodePaths.cniConfiguration.appending("10-kopslite.conflist")
-        try await FileTask(file, content: .bytes(configuration(own).encoded()), attributes: Attributes(mode: 0o600))
-            .converge(on: node)
+        let content = try configuration(own, mtu: mtu).encoded()
+        try await FileTask(file, content: .bytes(content), attributes: Attributes(mode: 0o600)).converge(on: node)
         try await route(routes.others)
     }
 
     /// - Source: the CNI plugins `bridge`, `host-local` and `portmap`, v1.1.1.
-    private func configuration(_ own: IPv4CIDR) -> JSONValue {
+    private func configuration(_ own: IPv4CIDR, mtu: Int?) -> JSONValue {
         let addresses: JSONValue = [
             "type": "host-local", "ranges": [[["subnet": .string("\(own)")]]], "routes": [["dst": "0.0.0.0/0"]],
         ]
-        let bridge: JSONValue = [
+        var bridge: JSONValue = [
             "type": "bridge", "bridge": .string(Self.bridge), "isGateway": true, "hairpinMode": true, "ipam": addresses,
         ]
+        if let mtu { bridge["mtu"] = .int(mtu) }
         let ports: JSONValue = ["type": "portmap", "capabilities": ["portMappings": true]]
         return ["cniVersion": "0.4.0", "name": "kopslite", "plugins": [bridge, ports]]
     }
@@ -54,21 +62,31 @@ struct PodNetwork {
     }
 
     private func route(_ others: [IPv4CIDR: IPv4Address]) async throws {
-        func ip(_ words: [String]) async throws -> String {
-            try await runner.run(
-                Command("ip", ["route"] + words + ["proto", Self.routeProtocol]),
-                failing: "pod-route-failed",
-                hint: "all nodes have to be on the same link"
-            )
-        }
-        let wanted = others.sorted { $0.key < $1.key }.map { ["\($0)", "via", "\($1)"] }
+        let wanted = others.sorted { $0.key < $1.key }.map { (route: ["\($0)", "via", "\($1)"], peer: $1) }
         let found = try await ip(["show"]).table.map { Array($0.prefix(3)) }
         var failure: (any Error)?
-        for change in found.filter({ !wanted.contains($0) }).map({ ["delete"] + $0 })
-            + wanted.filter({ !found.contains($0) }).map({ ["replace"] + $0 })
-        {
-            do { _ = try await ip(change) } catch { failure = error }
+        for route in found where !wanted.contains(where: { $0.route == route }) {
+            do { try await ip(["delete"] + route) } catch { failure = error }
+            if let peer = route.last.flatMap({ IPv4Address($0) }), !others.values.contains(peer) {
+                await tunnel?.remove(peer)
+            }
+        }
+        for (route, peer) in wanted where !found.contains(route) {
+            do {
+                try await tunnel?.add(peer)
+                try await ip(["replace"] + route + (tunnel == nil ? [] : ["onlink"]))
+            } catch { failure = error }
         }
         if let failure { throw failure }
+    }
+
+    @discardableResult
+    private func ip(_ words: [String]) async throws -> String {
+        let link = tunnel == nil ? [] : ["dev", PodTunnel.link]
+        return try await runner.run(
+            Command("ip", ["route"] + words + link + ["proto", Self.routeProtocol]),
+            failing: "pod-route-failed",
+            hint: tunnel == nil ? "all nodes have to be on the same link" : "check the node's InternalIP"
+        )
     }
 }

@@ -8,7 +8,7 @@ struct NetworkRemoval {
     let runner: any CommandRunner
 
     func run() async throws {
-        for link in [PodNetwork.bridge, "kube-ipvs0"]
+        for link in [PodNetwork.bridge, PodTunnel.link, "kube-ipvs0"]
         where try await node.status(of: FilePath("/sys/class/net/\(link)")) != nil {
             try await runner.run(Command("ip", ["link", "delete", link]))
         }

@@ -32,12 +32,12 @@ struct AssetInventory {
             roles.flatMap(catalogue.requests) + [catalogue.agent(Self.agent)],
             with: resolver
         )
+        // Only nodeup's pod network has a tunnel.
+        let optional = AssetCatalogue.optionalImages.filter { $0 != "pod-network" || !cluster.cluster.isAWS }
         for role in roles {
             let required = catalogue.requests(for: role)
             // If a name occurs twice, a required file takes precedence over an optional image.
-            let images =
-                try resolver.lockedImages(AssetCatalogue.optionalImages)
-                + resolver.images(carrying: preloaded(on: role))
+            let images = try resolver.lockedImages(optional) + resolver.images(carrying: preloaded(on: role))
             for image in images where entries[image.name] == nil { entries[image.name] = image }
             for name in Set(required.map(\.name) + images.map(\.name)) { entries[name]?.roles.append(role) }
         }

@@ -10,6 +10,9 @@ import StateStore
 
 /// Follows the machines that autoscaling groups launch and terminate: lists them in the store, admits new workers, and
 /// cleans up after those that are gone.
+///
+/// Every control plane does so, without a leader: all of them derive the same changes from EC2's list, and two answers
+/// to one request for keys are equally good.
 struct InstancesStep: Step {
     let client: AWSClient
     let nodeState: NodeState
@@ -47,38 +50,17 @@ struct InstancesStep: Step {
         for node in nodes.subtracting(instances.map(\.id)) where AWSNames.isInstanceID(node) {
             _ = try await kube.delete("\(Self.nodes)/\(node)")
         }
-        try await retireControlPlanes(in: store, kube, besides: instances.map(\.id))
+        try await retireControlPlanes(in: store, besides: instances.map(\.id))
         try await record(instances, in: store)
-        // Pods' packets keep their own addresses.
-        for instance in instances.filter(\.checksAddresses).prefix(Self.limit) {
-            await observer.progress("")
-            let parameters: JSONValue = ["InstanceId": .string(instance.id), "SourceDestCheck": ["Value": false]]
-            try await client.call(.ec2, "ModifyInstanceAttribute", parameters)
-        }
         // A node is not admitted again, or a pod on its host's network could have its keys.
         try await admit(instances.filter { $0.role == .node && !nodes.contains($0.id) }, in: store, observer)
     }
 
-    /// Restarts the pods that have an earlier control plane's address in their hosts file.
-    ///
-    /// A kubelet learns of that only once its own machine has the new address.
-    private func retireControlPlanes(
-        in store: any StateStore,
-        _ kube: KubeClient,
-        besides existing: [String]
-    ) async throws {
+    /// Withdraws the API servers of terminated machines, so that workers stop trying them.
+    private func retireControlPlanes(in store: any StateStore, besides existing: [String]) async throws {
         let endpoints = try APIEndpoints(store: store, layout: layout)
-        // Anybody who can write to the store can change these records, so only a known machine's counts.
+        // Anybody who can write to the store can damage these records, which must not keep workers from being admitted.
         let gone = (try? await endpoints.records())?.keys.filter { !existing.contains($0) } ?? []
-        guard !gone.isEmpty else { return }
-        let known = try await MachineAddresses(store: AuthenticatedStore(store, keys: nodeState), layout: layout).all()
-        let pods = "/api/v1/namespaces/kube-system/pods"
-        for pod in gone.contains(where: known.keys.contains) ? try await kube.list(pods) : [] {
-            guard ["kube-proxy", "pod-network"].contains(pod["metadata"]?["labels"]?["k8s-app"]?.string ?? ""),
-                let name = pod["metadata"]?["name"]?.string
-            else { continue }
-            try await kube.delete("\(pods)/\(name)")
-        }
         for machine in gone { try await endpoints.remove(machine) }
     }
 

@@ -8,7 +8,7 @@ import NodeOS
 struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
     /// The etcd clusters that have a member on this machine, `main` first.
     var etcdClusters: [String]
-    /// The shared address of all API servers; `nil` if this machine runs the only one.
+    /// The shared address of all API servers; `nil` if there is none.
     var apiAddress: String?
 
     init(_ config: NodeConfig) {
