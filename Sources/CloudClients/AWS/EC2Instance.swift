@@ -14,8 +14,6 @@ package struct EC2Instance: Sendable, Equatable {
     package let isRunning: Bool
     /// In ISO 8601.
     package let launched: String
-    /// Whether EC2 drops packets from and to other addresses, such as those of pods.
-    package let checksAddresses: Bool
     /// The name of its instance profile.
     let profile: String?
 
@@ -33,6 +31,5 @@ package struct EC2Instance: Sendable, Equatable {
         isRunning = ["pending", "running"].contains(answer["instanceState", "name"])
         launched = answer["launchTime"]
         profile = answer["iamInstanceProfile", "arn"].split(separator: "/").last.map(String.init)
-        checksAddresses = answer["sourceDestCheck"] != "false"
     }
 }
