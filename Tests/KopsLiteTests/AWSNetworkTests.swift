@@ -4,6 +4,7 @@ import Core
 import Foundation
 import HTTP
 import ObjectStores
+import StateStore
 import Subprocess
 import SystemPackage
 import Testing
@@ -263,6 +264,6 @@ extension AWSBench {
             arguments: ["\(out)/kubernetes.json"],
             output: .string(limit: 1 << 20)
         )
-        #expect(lint.terminationStatus.isSuccess, "\(lint.standardOutput ?? "")")
+        #expect(lint.terminationStatus.isSuccess, "\(lint.standardOutput)")
     }
 }

@@ -53,7 +53,7 @@ extension AWSModel {
 
     /// A load balancer only reaches machines in its own zones, and costs money in each.
     private func balancer(of declared: DeclaredEntrance, record: DNSRecord?) -> LoadBalancer {
-        let zones = Set(declared.groups.flatMap(spec.subnets(of:)).map(\.zone))
+        let zones = Set(declared.groups.flatMap(spec.zones(of:)))
         let shared = declared.balancer.additionalSecurityGroups.map { Link<SecurityGroup>.shared(id: $0) }
         return LoadBalancer(
             name: declared.entrance.balancer(of: cluster.name),

@@ -19,7 +19,7 @@ extension AWSModel {
                 let group = cluster.groups.first { $0.metadata.name == member.instanceGroup }
                 return EBSVolume(
                     name: name,
-                    zone: group.flatMap { spec.zones(of: $0.spec).first } ?? "",
+                    zone: group.flatMap { spec.zones(of: $0).first } ?? "",
                     size: member.volumeSize ?? Cluster.standardVolumeSize,
                     settings: settings,
                     tags: tags(name).adding(own)

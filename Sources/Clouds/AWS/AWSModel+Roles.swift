@@ -59,7 +59,7 @@ extension AWSModel {
         let keys = spec.etcdClusters.flatMap(\.etcdMembers).compactMap { EBSSettings($0.awsSettings, .etcd).key }
         let statements = [
             Self.allowing(["ec2:DescribeInstances", "ec2:DescribeVolumes"], on: ["*"]),
-            Self.allowing(["ec2:AttachVolume", "ec2:ModifyInstanceAttribute"], on: ["*"], where: own),
+            Self.allowing(["ec2:AttachVolume"], on: ["*"], where: own),
             Self.allowing(["secretsmanager:GetSecretValue"], on: [secret]),
             // To learn which role a worker must have to be admitted.
             Self.allowing(["iam:GetInstanceProfile"], on: profiles),

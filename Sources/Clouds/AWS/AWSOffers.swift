@@ -38,7 +38,7 @@ actor AWSOffers {
     private func checkTypes(of cluster: ResolvedCluster, _ client: AWSClient) async throws {
         let (groups, spec) = (cluster.groups + cluster.bastions, cluster.cluster.spec)
         let names = Set(groups.flatMap(Self.types).map(\.name)).sorted()
-        let zones = Set(groups.flatMap { spec.zones(of: $0.spec) }).sorted()
+        let zones = Set(groups.flatMap { spec.zones(of: $0) }).sorted()
         var inZone = Self.filters(["location": zones, "instance-type": names])
         inZone["LocationType"] = "availability-zone"
         let offered = try await client.list("instanceTypeOfferingSet", .ec2, "DescribeInstanceTypeOfferings", inZone)
@@ -51,7 +51,7 @@ actor AWSOffers {
         for group in groups {
             for (field, name) in Self.types(of: group) {
                 let found = Set(offered.filter { $0["instanceType"] == name }.map { $0["location"] })
-                let lacking = spec.zones(of: group.spec).first { !found.contains($0) }
+                let lacking = spec.zones(of: group).first { !found.contains($0) }
                 guard lacking == nil, let type = types.first(where: { $0["instanceType"] == name }) else {
                     let place = lacking.map { "zone \($0)" } ?? client.region
                     throw Self.refusal(group, field, "\(place) has no instance type \(name)")

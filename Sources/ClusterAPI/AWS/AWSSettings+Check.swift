@@ -6,7 +6,7 @@ extension Cluster {
     var unsupportedFields: [SpecProblem] {
         guard !isAWS else { return reworded(written.problems) }
         let ofMembers = spec.membersWithPaths.flatMap { $0.awsSettings.refusals(at: $1) }
-        return reworded(written.problems + ofMembers + spec.awsSettings.refusals(at: SpecPath("spec")))
+        return reworded(written.problems + ofMembers + spec.awsSettings.refusals(at: SpecPath("spec"))) + vpcRefusals
     }
 }
 
@@ -65,10 +65,6 @@ extension GroupCheck {
             let message = "must have either loadBalancerName or targetGroupArn"
             problems.append(SpecProblem(path.key("externalLoadBalancers").index(number), message))
         }
-        if full.role.role == .controlPlane, cluster.spec.zones(of: full).count > 1 {
-            let message = "are in several zones, but the volumes of an etcd member stay in one"
-            problems.append(SpecProblem(path.key("subnets"), message, remedy: "name one subnet"))
-        }
         return problems + volumeProblems() + mixProblems()
     }
 
@@ -98,12 +94,5 @@ extension GroupCheck {
             )
         }
         return problems
-    }
-}
-
-extension ClusterSpec {
-    /// The zones of a completed group's subnets, sorted.
-    package func zones(of group: InstanceGroupSpec) -> [String] {
-        Set(subnets.filter { group.subnets.contains($0.name) }.map(\.zone)).sorted()
     }
 }

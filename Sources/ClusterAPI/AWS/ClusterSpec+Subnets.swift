@@ -10,6 +10,9 @@ extension ClusterSpec {
         subnets.filter { group.spec.subnets.contains($0.name) }
     }
 
+    /// The zones of a completed group, sorted.
+    package func zones(of group: InstanceGroup) -> [String] { Set(subnets(of: group).map(\.zone)).sorted() }
+
     /// The subnet of a zone for what faces the internet, or for an internal load balancer.
     package func subnet(in zone: String, facing scope: LoadBalancerSpec.Scope) -> SubnetSpec? {
         let kinds: [SubnetSpec.Kind] = scope == .public ? [.utility, .public] : [.private, .public, .utility]

@@ -10,7 +10,7 @@ extension GroupCheck {
         guard !completed.spec.subnets.isEmpty else { return [SpecProblem(path, "is empty", remedy: "name a subnet")] }
         let subnets = full.subnets(of: completed)
         var problems: [SpecProblem] = []
-        if role.role == .controlPlane, Set(subnets.map(\.zone)).count > 1 {
+        if role.role == .controlPlane, full.zones(of: completed).count > 1 {
             let message = "are in several zones, but etcd's volumes are in one"
             problems.append(SpecProblem(path, message, remedy: "name the subnets of one zone"))
         }

@@ -2,9 +2,8 @@
 import Core
 
 extension Cluster {
-    /// The fields that have no effect in this cluster's cloud.
-    var unsupportedFields: [SpecProblem] {
-        guard !isAWS else { return reworded(written.problems) }
+    /// One problem for each field that shapes a VPC, for a cloud that has none.
+    var vpcRefusals: [SpecProblem] {
         let (top, topology) = (SpecPath("spec"), SpecPath("spec", "topology"))
         var stated = [
             (top.key("api").key("loadBalancer"), spec.api?.loadBalancer != nil),
@@ -22,8 +21,7 @@ extension Cluster {
                 (path.key("type"), subnet.type != .public),
             ]
         }
-        return reworded(written.problems)
-            + stated.filter(\.1).map { SpecProblem($0.0, "is only supported on AWS", remedy: "remove it") }
+        return stated.filter(\.1).map { SpecProblem($0.0, "is only supported on AWS", remedy: "remove it") }
     }
 }
 
