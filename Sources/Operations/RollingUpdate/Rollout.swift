@@ -134,14 +134,17 @@ final class Rollout {
             missing.removeFirst(batch.count)
         }
         try await reload(group.outdated.filter { $0.cost < .restart })
-        try await endDepartedTurns(of: group)
         var waiting = group.outdated.filter { $0.cost >= .restart }[...]
+        // A successor that does not work has its own turn first.
+        if waiting.allSatisfy(\.isHealthy) { try await endDepartedTurns(of: group) }
         let turns = RolloutStep.lanes(group.width) { [self] lane, hasCompany in
             guard !waiting.isEmpty, isProven || !hasCompany, try await mayContinue() else { return nil }
             return turn(of: waiting.removeFirst(), maySurge: lane < group.surge)
         }
         try await watch.complete(turns)
-        if lease.record.request == nil { try await retire(group.surplus) }
+        guard lease.record.request == nil else { return }
+        try await endDepartedTurns(of: group)
+        try await retire(group.surplus)
     }
 
     private func mayContinue() async throws -> Bool {
