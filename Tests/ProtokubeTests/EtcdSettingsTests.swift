@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import EtcdManager
+import NodeOS
+import SystemPackage
+import Testing
+
+@testable import Protokube
+
+/// What a generation says about etcd reaches its unit and its backups.
+@Suite struct EtcdSettingsTests {
+    private let scene = WakeSignalTests()
+
+    @Test func backupsFollowTheDeclaredSchedule() async throws {
+        var config = Fixture.config()
+        try await scene.fixture.seal(config)
+        #expect(try await scene.site.backupPolicy() == .standard)
+        config.controlPlane?.etcdClusters[0].backupInterval = 3600
+        config.controlPlane?.etcdClusters[0].backupRetentionDays = 3
+        try await scene.fixture.seal(config)
+        let policy = try await scene.site.backupPolicy()
+        #expect(policy.interval == 3600 && policy.retention == Retention(hourly: 72, daily: 3, monthly: 0))
+        #expect(try await scene.site.spec().backupInterval == 3600)
+    }
+
+    @Test func theUnitHasTheDeclaredRequests() async throws {
+        var config = Fixture.config()
+        config.controlPlane?.etcdClusters[0].milliCPU = 200
+        config.controlPlane?.etcdClusters[0].memoryBytes = 1 << 20
+        try await scene.fixture.seal(config)
+        let volume = MemberVolume(
+            node: scene.fixture.node,
+            directory: "/",
+            source: .labelledDirectory(try EtcdMembership(label: "a/a", of: "a")),
+            probe: scene.site.probe
+        )
+        let place = EtcdAgent.Place(machine: "m", member: "a", address: "10.3.0.2", clientURL: "https://10.3.0.2:2379")
+        let supervisor = try await scene.site.supervisor(on: volume, of: place) as? AddressReleasingEtcd
+        let unit = (supervisor?.etcd as? EtcdService)?.unit
+        #expect(unit?.requests == ResourceRequests(milliCPU: 200, memoryBytes: 1 << 20))
+    }
+}
