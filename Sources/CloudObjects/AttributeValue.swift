@@ -23,10 +23,27 @@ public enum AttributeValue: Sendable, Equatable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .text(let text): text
-        case .list(let values): values.map(\.description).joined(separator: " ")
-        case .map(let values): values.map { "\($0.key)=\($0.value)" }.sorted().joined(separator: " ")
+        case .list, .map: Self.joined(members)
         case .reference(let reference): reference.name
         }
+    }
+
+    /// The members of a list or map that another value lacks, as a plan shows them; `nil` if there are none.
+    func description(besides other: Self) -> String? {
+        let rest = members.filter { !other.members.contains($0) }
+        return rest.isEmpty ? nil : Self.joined(rest)
+    }
+
+    private var members: [String] {
+        switch self {
+        case .list(let values): values.map(\.description)
+        case .map(let values): values.map { "\($0.key)=\($0.value)" }.sorted()
+        case .text, .reference: [description]
+        }
+    }
+
+    private static func joined(_ members: [String]) -> String {
+        members.joined(separator: members.contains { $0.contains(" ") } ? ", " : " ")
     }
 
     var references: [ObjectReference] {

@@ -77,11 +77,21 @@ struct ObjectTask<Object: CloudObject>: ConvergentTask {
         guard let step = try plan(from: snapshot).first else { return nil }
         let exists = snapshot?.object.isComplete == true
         let action: ResourceChange.Action = deletes ? .delete : exists ? Object.action(changing: step.fields) : .create
-        var change = ResourceChange(action, Object.kind, object.name, details: step.changes.map(\.description))
+        var change = ResourceChange(action, Object.kind, object.name, details: step.changes.map(detail))
         change.approves = step.changes
         change.cost = Object.cost(of: action, changing: step.fields)
         if change.cost != .nothing { change.details.append("cost: \(change.cost)") }
         return change
+    }
+
+    /// A change as a plan shows it: of a list or a map, only what differs.
+    private func detail(of change: Change) -> String {
+        guard !deletes, let old = snapshot?.attributes[change.field], let new = object.attributes[change.field] else {
+            return change.description
+        }
+        let (gone, come) = (old.description(besides: new), new.description(besides: old))
+        guard gone != nil || come != nil else { return change.description }
+        return Change(change.field, from: gone.map { .text($0) }, to: come.map { .text($0) }).description
     }
 }
 

@@ -200,11 +200,10 @@ extension AWSBench {
     }
 
     fileprivate func createHostedZone(_ name: String) async throws -> String {
-        let xml =
-            "<CreateHostedZoneRequest><Name>\(name)</Name><CallerReference>a</CallerReference></CreateHostedZoneRequest>"
+        let fields = "<Name>\(name)</Name><CallerReference>a</CallerReference>"
+        let xml = #"<CreateHostedZoneRequest xmlns="https://route53.amazonaws.com/doc/2013-04-01/">\#(fields)</CreateHostedZoneRequest>"#
         let headers = [
-            ("Authorization", "AWS4-HMAC-SHA256 Credential=a/1/us-east-1/route53/aws4_request"), ("User-Agent", "Boto"),
-            ("Content-Type", "text/xml"),
+            ("Authorization", "AWS4-HMAC-SHA256 Credential=a/1/us-east-1/route53/aws4_request"), ("Content-Type", "text/xml"),
         ]
         let response = try await CurlClient().send(
             HTTPRequest(

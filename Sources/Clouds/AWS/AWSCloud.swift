@@ -39,8 +39,10 @@ package struct AWSCloud: Cloud {
     package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
         let found = try await look(at: clusterName)
         try found.ownership.check(store: store, target: nil)
+        // Other rules go with their security group.
+        let obstacles = found.objects.filter { ($0 as? Ingress)?.admitsGroups != false }
         for isMachines in [true, false] {
-            let objects = found.objects.filter { ($0 is AutoscalingGroup || $0 is DetachedInstance) == isMachines }
+            let objects = obstacles.filter { ($0 is AutoscalingGroup || $0 is DetachedInstance) == isMachines }
             let target = try AWSSnapshot.Target(declared: [], found: objects)
             try await run(target, in: found.account, approved: target.changes, progress)
         }

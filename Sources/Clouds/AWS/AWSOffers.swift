@@ -15,10 +15,8 @@ actor AWSOffers {
 
     /// The image of each group, by its name in the spec.
     ///
-    /// - Throws: `Failure` `aws-not-offered` if AWS lacks an image, or has no usable instance type in a group's zones.
+    /// - Throws: `Failure` `aws-not-offered` if AWS lacks an image.
     func images(of cluster: ResolvedCluster, _ client: AWSClient) async throws -> [String: Image] {
-        if !hasCheckedTypes { try await checkTypes(of: cluster, client) }
-        hasCheckedTypes = true
         for group in cluster.groups + cluster.bastions {
             guard let name = group.spec.image, images[name] == nil else { continue }
             let parts = name.split(separator: "/", maxSplits: 1).map(String.init)
@@ -35,7 +33,9 @@ actor AWSOffers {
         return images
     }
 
-    private func checkTypes(of cluster: ResolvedCluster, _ client: AWSClient) async throws {
+    /// Throws `Failure` `aws-not-offered` unless each group's instance types are usable in its zones.
+    func checkTypes(of cluster: ResolvedCluster, _ client: AWSClient) async throws {
+        guard !hasCheckedTypes else { return }
         let (groups, spec) = (cluster.groups + cluster.bastions, cluster.cluster.spec)
         let names = Set(groups.flatMap(Self.types).map(\.name)).sorted()
         let zones = Set(groups.flatMap { spec.zones(of: $0) }).sorted()
@@ -59,6 +59,7 @@ actor AWSOffers {
                 try Self.check(type, in: field, of: group)
             }
         }
+        hasCheckedTypes = true
     }
 
     private static func types(of group: InstanceGroup) -> [(field: String, name: String)] {

@@ -96,6 +96,7 @@ struct AWSSnapshot: CloudSnapshot {
         let declared = resources.map { $0.erased } + [model.secret.erased]
         // Also for a template, since this refuses what must not be changed.
         let direct = try target(declared: declared, found: managed(besides: declared), retaining: desired.retained)
+        if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }
         guard let files = try cloud.target.files(for: resources, of: account) else { return (direct, nil) }
         return (try Target(declared: [model.secret], found: objects.filter { $0 is KeySecret }), files)
     }

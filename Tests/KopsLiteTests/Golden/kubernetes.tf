@@ -14,10 +14,16 @@ provider "aws" {
 }
 
 resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-com" {
-  max_size            = 1
-  min_size            = 1
-  name                = "control-plane-us-east-1c.masters.demo.example.com"
-  vpc_zone_identifier = [aws_subnet.us-east-1c-demo-example-com.id]
+  capacity_rebalance    = false
+  load_balancers        = []
+  max_instance_lifetime = 0
+  max_size              = 1
+  min_size              = 1
+  name                  = "control-plane-us-east-1c.masters.demo.example.com"
+  protect_from_scale_in = false
+  suspended_processes   = []
+  target_group_arns     = []
+  vpc_zone_identifier   = [aws_subnet.us-east-1c-demo-example-com.id]
 
   launch_template {
     id      = aws_launch_template.control-plane-us-east-1c-masters-demo-example-com.id
@@ -49,6 +55,12 @@ resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-
   }
 
   tag {
+    key                 = "kopslite.io/launched-from"
+    propagate_at_launch = true
+    value               = "additionalUserData=44136fa3 disk=afa07184 image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=7efab66f"
+  }
+
+  tag {
     key                 = "kubernetes.io/cluster/demo.example.com"
     propagate_at_launch = true
     value               = "owned"
@@ -62,10 +74,16 @@ resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-
 }
 
 resource "aws_autoscaling_group" "nodes-demo-example-com" {
-  max_size            = 2
-  min_size            = 2
-  name                = "nodes.demo.example.com"
-  vpc_zone_identifier = [aws_subnet.us-east-1c-demo-example-com.id]
+  capacity_rebalance    = false
+  load_balancers        = []
+  max_instance_lifetime = 0
+  max_size              = 2
+  min_size              = 2
+  name                  = "nodes.demo.example.com"
+  protect_from_scale_in = false
+  suspended_processes   = []
+  target_group_arns     = []
+  vpc_zone_identifier   = [aws_subnet.us-east-1c-demo-example-com.id]
 
   launch_template {
     id      = aws_launch_template.nodes-demo-example-com.id
@@ -97,6 +115,12 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
   }
 
   tag {
+    key                 = "kopslite.io/launched-from"
+    propagate_at_launch = true
+    value               = "additionalUserData=44136fa3 disk=38a1183f image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=7efab66f"
+  }
+
+  tag {
     key                 = "kubernetes.io/cluster/demo.example.com"
     propagate_at_launch = true
     value               = "owned"
@@ -113,7 +137,9 @@ resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
   availability_zone = "us-east-1c"
   encrypted         = true
   final_snapshot    = true
+  iops              = 3000
   size              = 20
+  throughput        = 125
   type              = "gp3"
 
   tags = {
@@ -131,7 +157,9 @@ resource "aws_ebs_volume" "c-etcd-main-demo-example-com" {
   availability_zone = "us-east-1c"
   encrypted         = true
   final_snapshot    = true
+  iops              = 3000
   size              = 20
+  throughput        = 125
   type              = "gp3"
 
   tags = {
@@ -218,13 +246,15 @@ resource "aws_launch_template" "control-plane-us-east-1c-masters-demo-example-co
     ebs {
       delete_on_termination = true
       encrypted             = true
+      iops                  = 3000
+      throughput            = 125
       volume_size           = 64
       volume_type           = "gp3"
     }
   }
 
   iam_instance_profile {
-    name = aws_iam_instance_profile.masters-demo-example-com.name
+    name = aws_iam_instance_profile.masters-demo-example-com.id
   }
 
   metadata_options {
@@ -275,13 +305,15 @@ resource "aws_launch_template" "nodes-demo-example-com" {
     ebs {
       delete_on_termination = true
       encrypted             = true
+      iops                  = 3000
+      throughput            = 125
       volume_size           = 128
       volume_type           = "gp3"
     }
   }
 
   iam_instance_profile {
-    name = aws_iam_instance_profile.nodes-demo-example-com.name
+    name = aws_iam_instance_profile.nodes-demo-example-com.id
   }
 
   metadata_options {
@@ -387,15 +419,6 @@ resource "aws_security_group_rule" "masters-demo-example-com-egress" {
   type              = "egress"
 }
 
-resource "aws_security_group_rule" "masters-demo-example-com-tcp-1-2378-from-100-96-0-0-11" {
-  cidr_blocks       = ["100.96.0.0/11"]
-  from_port         = 1
-  protocol          = "tcp"
-  security_group_id = aws_security_group.masters-demo-example-com.id
-  to_port           = 2378
-  type              = "ingress"
-}
-
 resource "aws_security_group_rule" "masters-demo-example-com-tcp-1-2378-from-nodes-demo-example-com" {
   from_port                = 1
   protocol                 = "tcp"
@@ -403,15 +426,6 @@ resource "aws_security_group_rule" "masters-demo-example-com-tcp-1-2378-from-nod
   source_security_group_id = aws_security_group.nodes-demo-example-com.id
   to_port                  = 2378
   type                     = "ingress"
-}
-
-resource "aws_security_group_rule" "masters-demo-example-com-tcp-2384-65535-from-100-96-0-0-11" {
-  cidr_blocks       = ["100.96.0.0/11"]
-  from_port         = 2384
-  protocol          = "tcp"
-  security_group_id = aws_security_group.masters-demo-example-com.id
-  to_port           = 65535
-  type              = "ingress"
 }
 
 resource "aws_security_group_rule" "masters-demo-example-com-tcp-2384-65535-from-nodes-demo-example-com" {
@@ -432,15 +446,6 @@ resource "aws_security_group_rule" "masters-demo-example-com-tcp-443-from-0-0-0-
   type              = "ingress"
 }
 
-resource "aws_security_group_rule" "masters-demo-example-com-udp-1-65535-from-100-96-0-0-11" {
-  cidr_blocks       = ["100.96.0.0/11"]
-  from_port         = 1
-  protocol          = "udp"
-  security_group_id = aws_security_group.masters-demo-example-com.id
-  to_port           = 65535
-  type              = "ingress"
-}
-
 resource "aws_security_group_rule" "masters-demo-example-com-udp-1-65535-from-nodes-demo-example-com" {
   from_port                = 1
   protocol                 = "udp"
@@ -448,15 +453,6 @@ resource "aws_security_group_rule" "masters-demo-example-com-udp-1-65535-from-no
   source_security_group_id = aws_security_group.nodes-demo-example-com.id
   to_port                  = 65535
   type                     = "ingress"
-}
-
-resource "aws_security_group_rule" "nodes-demo-example-com-all-from-100-96-0-0-11" {
-  cidr_blocks       = ["100.96.0.0/11"]
-  from_port         = 0
-  protocol          = "-1"
-  security_group_id = aws_security_group.nodes-demo-example-com.id
-  to_port           = 0
-  type              = "ingress"
 }
 
 resource "aws_security_group_rule" "nodes-demo-example-com-all-from-masters-demo-example-com" {
@@ -496,6 +492,7 @@ resource "aws_subnet" "us-east-1c-demo-example-com" {
     "Name"                                   = "us-east-1c.demo.example.com"
     "SubnetType"                             = "Public"
     "kubernetes.io/cluster/demo.example.com" = "owned"
+    "kubernetes.io/role/elb"                 = "1"
     "team"                                   = "a"
   }
 }
@@ -506,6 +503,7 @@ resource "aws_vpc" "demo-example-com" {
   tags = {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "demo.example.com"
+    "kopslite.io/store"                      = "s3://state/team"
     "kopslite.io/target"                     = "terraform"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"

@@ -25,8 +25,8 @@ struct Ingress: AWSObject {
 
         var attribute: AttributeValue {
             switch source {
-            case .network(let network): .list([.text("\(traffic) from"), .text(network)])
-            case .group(let name): .list([.text("\(traffic) from"), SecurityGroup.reference(name)])
+            case .network(let network): .list([.text(traffic), .text("from"), .text(network)])
+            case .group(let name): .list([.text(traffic), .text("from"), SecurityGroup.reference(name)])
             }
         }
     }
@@ -38,6 +38,9 @@ struct Ingress: AWSObject {
     let rules: Set<Rule>
 
     var sortedRules: [Rule] { rules.sorted { $0.attribute.description < $1.attribute.description } }
+
+    /// Whether a rule names a security group, which then cannot be deleted.
+    var admitsGroups: Bool { rules.contains { if case .group = $0.source { true } else { false } } }
 
     var attributes: [String: AttributeValue] {
         ["group": SecurityGroup.reference(name), "rules": .list(sortedRules.map(\.attribute))]
