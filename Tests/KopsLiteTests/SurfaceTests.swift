@@ -44,7 +44,8 @@ struct SurfaceTests {
         "featureGates": [["A": "true"]], "kubeReserved": [["cpu": "1"]], "systemReserved": [["cpu": "1"]],
         "evictionHard": ["pid.available<1"], "evictionMinimumReclaim": ["pid.available=1"],
         "evictionSoftGracePeriod": ["pid.available=1s"], "containerLogMaxSize": ["7Mi"], "minResyncPeriod": ["7h"],
-        "metricsBindAddress": ["0.0.0.0"], "serviceNodePortRange": ["28000-32767"],
+        "runtimeConfig": [["api/all": "true"]], "metricsBindAddress": ["0.0.0.0"],
+        "serviceNodePortRange": ["28000-32767"],
         "sysctlParameters": [["vm.max_map_count=262144"]], "taints": [["a=b:NoSchedule"]],
         "upstreamNameservers": [["10.0.0.1"]], "version": ["3.5.9"], "volumeSize": [5], "zones": [["local-a"], ["b"]],
     ]

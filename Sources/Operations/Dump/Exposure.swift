@@ -78,9 +78,9 @@ enum Exposure {
 
     private static let madeForNodes = set(
         """
-        assetsSealed certificateAuthorities cloud clusterName containerRuntime controlPlane hasMachineKeys instanceGroup
-        keysetRevisions kubeletSigner kubernetesVersion network nodeLabels packages role secretDigests secrets
-        signingPairs taints trustedPairs
+        assetsSealed certificateAuthorities cloud clusterName containerRuntime controlPlane hasMachineKeys
+        instanceGroup keysetRevisions kubeletSigner kubernetesVersion network nodeLabels packages readerKeys role
+        secretDigests secrets signingPairs taints trustedPairs
         """
     )
 
@@ -93,19 +93,20 @@ enum Exposure {
 
     private static let words = set(
         """
-        additionalNetworkCIDRs additionalSans additionalSecurityGroups allowedUnsafeSysctls auditLogFormat auditLogPath
-        auditPolicyFile authorizationMode bastionPublicName cgroupDriver cidr class cloudLabels cloudProvider
-        clusterDNSDomain containerLogMaxSize containerRuntime controllers cpuCredits cpuManagerPolicy device
-        disableAdmissionPlugins dnsZone domain egress enableAdmissionPlugins enforceNodeAllocatable evictionHard
-        evictionMinimumReclaim evictionSoft evictionSoftGracePeriod featureGates filesystem httpTokens id image
-        instanceGroup instances ipvsExcludeCidrs ipvsScheduler kubeReserved kubeReservedCgroup kubernetesApiAccess
-        kubernetesVersion machineType masterInternalName masterPublicName masters maxPrice metricsBindAddress
-        minResyncPeriod mode name networkCIDR networkID nodeLabels nodePortAccess nodes nonMasqueradeCIDR
-        oidcGroupsClaim oidcGroupsPrefix oidcUsernameClaim oidcUsernamePrefix packages path podCIDR profile provider
-        proxyMode region resolvConf role roles rootVolumeType runtimeConfig securityGroupOverride serverIP
-        serviceClusterIPRange serviceNodePortRange sshAccess sshKeyName subnets systemReserved systemReservedCgroup
-        taints tenancy tlsCipherSuites tlsMinVersion topologyManagerPolicy type updatePolicy upstreamNameservers version
-        volumeType zone zones
+        additionalNetworkCIDRs additionalSans additionalSecurityGroups allowedUnsafeSysctls auditLogFormat
+        auditLogPath auditPolicyFile authorizationMode bastionPublicName cgroupDriver cidr class cloudLabels
+        cloudProvider clusterDNSDomain containerLogMaxSize containerRuntime controllers cpuCredits cpuManagerPolicy
+        device disableAdmissionPlugins dnsZone domain egress enableAdmissionPlugins enforceNodeAllocatable
+        evictionHard evictionMinimumReclaim evictionSoft evictionSoftGracePeriod externalPolicies featureGates
+        filesystem httpTokens id image instanceGroup instanceInterruptionBehavior instances ipvsExcludeCidrs
+        ipvsScheduler kmsKeyId kubeReserved kubeReservedCgroup kubernetesApiAccess kubernetesVersion machineType
+        masterInternalName masterPublicName masters maxPrice metricsBindAddress minResyncPeriod mode name networkCIDR
+        networkID nodeLabels nodePortAccess nodes nonMasqueradeCIDR oidcGroupsClaim oidcGroupsPrefix oidcUsernameClaim
+        oidcUsernamePrefix onDemandAllocationStrategy packages path permissionsBoundary podCIDR profile provider
+        proxyMode region resolvConf role roles rootVolumeEncryptionKey rootVolumeType runtimeConfig
+        securityGroupOverride serverIP serviceClusterIPRange serviceNodePortRange spotAllocationStrategy sshAccess
+        sshKeyName subnets suspendProcesses systemReserved systemReservedCgroup taints tenancy tlsCipherSuites
+        tlsMinVersion topologyManagerPolicy type updatePolicy upstreamNameservers version volumeType zone zones
         """
     )
 

@@ -59,7 +59,9 @@ package struct ObjectDifference {
 
     /// What a field of a `NodeConfig` is about, if it changes although no spec does.
     private static func topic(of names: [String]) -> String {
-        let keys = ["certificateAuthorities", "signingPairs", "trustedPairs", "keysetRevisions", "kubeletSigner"]
+        let keys = [
+            "certificateAuthorities", "signingPairs", "trustedPairs", "keysetRevisions", "kubeletSigner", "readerKeys",
+        ]
         if names.first == "assets" { return "assets" }
         return names.contains { keys.contains($0) || $0.hasPrefix("secret") || $0 == "backupRecipients" }
             ? "keys and secrets" : "machine settings"
