@@ -96,10 +96,7 @@ struct AutoscalingGroup: AWSObject {
         }
         try await retag(from: found.tags, account)
         // Before the group's own setting, which tells a later run whether this is done.
-        if protectsMachines != found.protectsMachines {
-            let protection: JSONValue = ["ProtectedFromScaleIn": .bool(protectsMachines)]
-            try await call("SetInstanceProtection", "InstanceIds", Set(found.machines), with: protection, account)
-        }
+        if protectsMachines != found.protectsMachines { try await found.protect(protectsMachines, account) }
         let oldTargets = try await found.targetGroups.ids(in: account)
         let lists = [
             (
@@ -119,7 +116,14 @@ struct AutoscalingGroup: AWSObject {
     }
 
     func remove(in account: AWSAccount) async throws {
+        if protectsMachines { try await protect(false, account) }
         try await call("DeleteAutoScalingGroup", ["ForceDelete": true], account)
+    }
+
+    /// Changes the protection of this found group's machines.
+    private func protect(_ isOn: Bool, _ account: AWSAccount) async throws {
+        let protection: JSONValue = ["ProtectedFromScaleIn": .bool(isOn)]
+        try await call("SetInstanceProtection", "InstanceIds", Set(machines), with: protection, account)
     }
 
     /// What both creating and updating set.
