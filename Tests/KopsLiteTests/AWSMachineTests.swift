@@ -106,7 +106,7 @@ struct AWSMachineTests {
                 "boundary=\(policy)", #"permissions_boundary = "\#(policy)""#, "ecr:BatchGetImage"
             ),
             (
-                .cluster, "externalPolicies: {node: [\"\(policy)\"]}", "attached=\(policy)",
+                .cluster, "externalPolicies: {master: [\"\(policy)\"], node: [\"\(policy)\"]}", "attached=\(policy)",
                 #"policy_arn = "\#(policy)""#, #""ManagedPolicyArns": ["\#(policy)"]"#
             ),
             (
@@ -170,33 +170,42 @@ struct AWSMachineTests {
             try await templates(of: rounds, bench, declare)
 
             var before: [Row] = []
-            for rows in rounds + [[]] {
+            for rows in rounds {
                 try await declare(rows)
-                Self.expect(try await bench.succeed("update cluster"), shows: (before + rows).map(\.plan))
-                try await converge(bench)
+                try await converge(bench, showing: (before + rows).map(\.plan))
                 if rows.contains(where: { $0.plan == Self.profile }) { try await admissions(bench) }
                 before = rows
             }
-            _ = bench.wire.takeCalls()
-            #expect(try await bench.succeed("update cluster") == Self.unchanged)
-            print("AWS: with a key pair, no changes: \(bench.wire.takeCalls().count) calls")
+            // Protected machines, too, go with the cluster.
+            try await declare(rounds[0].filter { $0.field.hasPrefix("instanceProtection") })
+            try await bench.succeed("delete sshpublickey --yes")
+            // Only the key changes for the control plane, whose group notes that its machines need replacing.
+            let withoutKey = ["\(Self.keyPair) - key-pair", "autoscaling-group/control-plane"]
+            try await converge(bench, showing: before.map(\.plan) + withoutKey)
+            try await bench.succeed("set cluster spec.sshKeyName=their-key")
+            Self.expect(try await bench.succeed("update cluster"), shows: ["key-pair none -> their-key"])
 
             try await bench.succeed("replace --force -f specs.yaml", input: plain)
             #expect(await bench.run("update cluster").notes.contains("kmsKeyId in spec.etcdClusters cannot be changed"))
-            try await declare(rounds[0])
-            try await bench.succeed("delete sshpublickey --yes")
-            try await bench.succeed("set cluster spec.sshKeyName=their-key")
-            Self.expect(try await converge(bench), shows: ["delete key-pair \(Self.keyPair)"])
             try await bench.succeed("delete cluster --yes")
-            #expect(try await bench.left() == others)
+            #expect(try await bench.left().filter { !$0.hasPrefix("vol-") } == others)
+            // Only the volumes that are not deleted on termination.
+            let volumes = try await client(bench).list("volumeSet", .ec2, "DescribeVolumes", [:])
+            #expect(Set(volumes.map { $0["volumeType"] }) == ["st1"])
         }
     }
 
-    @discardableResult
-    private func converge(_ bench: AWSBench) async throws -> String {
-        let output = try await bench.succeed("update cluster --yes")
+    private func converge(_ bench: AWSBench, showing parts: [String]) async throws {
+        // A plan also shows the changes to the specs, which prove nothing.
+        let plan = try await bench.succeed("update cluster").split(separator: "\n").filter { !$0.contains(" spec.") }
+        Self.expect(plan.joined(separator: "\n"), shows: parts)
+        try await bench.succeed("update cluster --yes")
         #expect(try await bench.succeed("update cluster") == Self.unchanged)
-        return output
+    }
+
+    private func client(_ bench: AWSBench, _ variables: [String: String] = [:]) -> AWSClient {
+        let environment = bench.environment.merging(variables) { $1 }
+        return AWSClient(region: "us-east-1", context: StoreContext(http: CurlClient(), environment: environment))
     }
 
     private func tool(_ name: String, _ arguments: [String]) async throws -> String {
@@ -237,25 +246,26 @@ struct AWSMachineTests {
 
     /// A worker with the operator's profile is admitted with that profile's role, and with no other.
     private func admissions(_ bench: AWSBench) async throws {
-        func client(_ variables: [String: String] = [:]) -> AWSClient {
-            let environment = bench.environment.merging(variables) { $1 }
-            return AWSClient(region: "us-east-1", context: StoreContext(http: CurlClient(), environment: environment))
-        }
         // The autoscaling group has that name too, but neither a role nor a profile.
         #expect(try await bench.left().count { $0 == "nodes.demo.example.com" } == 1)
-        let old = try #require(try await client().instances(of: "demo.example.com").first { $0.role == .node })
-        try await client().call(.ec2, "TerminateInstances", ["InstanceId": [.string(old.id)]])
-        let worker = try #require(try await client().instances(of: "demo.example.com").first { $0.profile == "theirs" })
+        let old = try #require(try await client(bench).instances(of: "demo.example.com").first { $0.role == .node })
+        try await client(bench).call(.ec2, "TerminateInstances", ["InstanceId": [.string(old.id)]])
+        let worker = try #require(
+            try await client(bench).instances(of: "demo.example.com").first { $0.profile == "theirs" }
+        )
         for role in ["their-role", "nodes.demo.example.com"] {
             let session: JSONValue = [
                 "RoleArn": "arn:aws:iam::\(worker.account):role/\(role)", "RoleSessionName": .string(worker.id),
             ]
-            let keys = try await client().call(.sts, "AssumeRole", session).part("Credentials")
-            let proof = try await client([
-                "AWS_ACCESS_KEY_ID": keys["AccessKeyId"], "AWS_SECRET_ACCESS_KEY": keys["SecretAccessKey"],
-                "AWS_SESSION_TOKEN": keys["SessionToken"],
-            ]).proof(of: "key")
-            let isAdmitted = try await client().verify(proof, of: "key", by: worker, in: "demo.example.com")
+            let keys = try await client(bench).call(.sts, "AssumeRole", session).part("Credentials")
+            let proof = try await client(
+                bench,
+                [
+                    "AWS_ACCESS_KEY_ID": keys["AccessKeyId"], "AWS_SECRET_ACCESS_KEY": keys["SecretAccessKey"],
+                    "AWS_SESSION_TOKEN": keys["SessionToken"],
+                ]
+            ).proof(of: "key")
+            let isAdmitted = try await client(bench).verify(proof, of: "key", by: worker, in: "demo.example.com")
             #expect(isAdmitted == (role == "their-role"))
         }
     }
