@@ -93,8 +93,9 @@ import Testing
         }
         try expectGolden(text, "cluster-api.txt")
         bench.cloud = TestCloud()
-        try await bench.succeed("delete -f batch.yaml --yes")
-        #expect(try await bench.repository.groups(of: "demo.example.com").map(\.metadata.name) == ["control"])
+        bench.files["web.yaml"] = Self.deployment.replacing("batch", with: "web")
+        try await bench.succeed("create -f web.yaml", "delete -f batch.yaml --yes")
+        #expect(try await bench.repository.groups(of: "demo.example.com").map(\.metadata.name) == ["control", "web"])
     }
 
     @Test("what cannot be translated or used is refused at its own line and path") func refusals() async throws {

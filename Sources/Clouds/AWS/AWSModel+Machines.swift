@@ -110,7 +110,9 @@ extension AWSModel {
         let userData = Array(declaration.userData[group.metadata.name, default: ""].utf8)
         guard userData.count > Self.userDataLimit else { return userData }
         let reason = "the user-data would have \(userData.count) bytes, but AWS allows \(Self.userDataLimit)"
-        throw group.refusal("user-data-too-large", "additionalUserData", reason, hint: "move files to spec.fileAssets")
+        let canCompress = group.spec.compressUserData != true && !group.spec.role.isBastion
+        let hint = "move files to spec.fileAssets" + (canCompress ? ", or set spec.compressUserData" : "")
+        throw group.refusal("user-data-too-large", "additionalUserData", reason, hint: hint)
     }
 
     private func autoscalingGroup(_ name: String, of group: InstanceGroup, _ tags: Tags) throws -> AutoscalingGroup {
@@ -135,7 +137,9 @@ extension AWSModel {
             rebalances: settings.flag("capacityRebalance") ?? false,
             protectsMachines: settings.flag("instanceProtection") ?? false,
             lifetime: settings.seconds("maxInstanceLifetime") ?? 0,
-            tags: tags.adding(group.spec.role.isBastion ? [:] : TemplateTag.tags(for: declaration.template(of: group, images: images)))
+            tags: tags.adding(
+                group.spec.role.isBastion ? [:] : TemplateTag.tags(for: declaration.template(of: group, images: images))
+            )
         )
     }
 }

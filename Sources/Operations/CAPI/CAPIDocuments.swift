@@ -30,6 +30,7 @@ package struct CAPIDocuments {
             document[nested: CAPIKind.selector + [name]] = value
             document[nested: CAPIKind.machineLabels + [name]] = value
         }
+        guard !group.spec.role.isBastion else { return document }
         for (name, version) in cluster.capiVersions where name == "kubelet" || group.spec.role.role == .controlPlane {
             document[nested: CAPIKind.machine + ["versions", name]] = .string(version.description)
         }

@@ -27,7 +27,9 @@ struct CAPIReader {
 
     /// A field without an equivalent, which may only have the value that asks for nothing.
     mutating func allow(_ path: [String], only neutral: JSONValue) {
-        if value(path) ?? neutral != neutral { refused.append(Self.unsupported(location(of: path))) }
+        guard value(path) ?? neutral != neutral else { return }
+        let text = String(decoding: (try? neutral.encoded(pretty: false)) ?? [], as: UTF8.self)
+        refuse(path, "can only be \(text)", remedy: "remove it")
     }
 
     /// Reads each element of a list with a reader of its own.
@@ -53,14 +55,12 @@ struct CAPIReader {
 
     private func unread(at path: [String]) -> [SpecProblem] {
         guard !known.contains(path), let value = document[nested: path] else { return [] }
-        guard known.contains(where: { $0.starts(with: path) }) else { return [Self.unsupported(location(of: path))] }
+        guard known.contains(where: { $0.starts(with: path) }) else {
+            return [SpecProblem(location(of: path), "has no equivalent in kops' objects", remedy: "remove it")]
+        }
         guard let members = value.object else { return [SpecProblem(location(of: path), "must be a map")] }
         return members.keys.sorted().flatMap { unread(at: path + [$0]) }
     }
 
     private func location(of path: [String]) -> SpecPath { path.reduce(root) { $0.key($1) } }
-
-    private static func unsupported(_ path: SpecPath) -> SpecProblem {
-        SpecProblem(path, "has no equivalent in kops' objects", remedy: "remove it")
-    }
 }

@@ -44,7 +44,7 @@ package struct CAPITranslation: Sendable {
         do throws(SpecError) {
             object = try APIObject(document: translated)
         } catch {
-            throw SpecError(subject: subject, problems: error.problems.map(kind.locating))
+            throw SpecError(subject: subject, problems: kind.locating(error.problems))
         }
         self.object = object
         self.kind = kind
@@ -53,7 +53,7 @@ package struct CAPITranslation: Sendable {
 
     /// An error of ``object`` in the terms of the document.
     package func locating(_ error: SpecError) -> SpecError {
-        SpecError(subject: subject, problems: error.problems.map(kind.locating))
+        SpecError(subject: subject, problems: kind.locating(error.problems))
     }
 
     /// Refuses releases other than the cluster's, since a group cannot have its own.
@@ -73,8 +73,15 @@ package struct CAPITranslation: Sendable {
 }
 
 extension CAPIKind {
-    /// Moves a problem from a field of kops to where this kind has it.
-    fileprivate func locating(_ problem: SpecProblem) -> SpecProblem {
+    /// Moves problems from the fields of kops to where this kind has them.
+    fileprivate func locating(_ problems: [SpecProblem]) -> [SpecProblem] {
+        // `replicas` sets both sizes, and is wrong only once.
+        let ofReplicas = problems.filter { $0.path == SpecPath("spec", "minSize") }.map(\.message)
+        return problems.filter { $0.path != SpecPath("spec", "maxSize") || !ofReplicas.contains($0.message) }
+            .map { locating($0) }
+    }
+
+    private func locating(_ problem: SpecProblem) -> SpecProblem {
         let places = fields.map { (kops: ["spec"] + $0.kops, capi: $0.capi) } + [(kops: ["spec"], capi: providerSpec)]
         let parts = problem.path.parts
         guard let place = places.first(where: { parts.starts(with: $0.kops.map(SpecPath.Part.key)) }) else {
