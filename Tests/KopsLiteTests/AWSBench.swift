@@ -47,11 +47,7 @@ final class AWSWire: HTTPClient {
         guard request.url.hasPrefix("http://127.0.0.1") else {
             return try RepositoryHTTP(lacking: ["/kopslite/"]).send(request)
         }
-        let target = request.headers.first { $0.name == "x-amz-target" }?.value.split(separator: ".").last
-        let field = String(decoding: request.body, as: UTF8.self).split(separator: "&").first {
-            $0.hasPrefix("Action=")
-        }
-        let action = String(target ?? field?.dropFirst("Action=".count) ?? Self.actionOfRoute53(request)[...])
+        let action = Self.action(of: request)
         let faults = state.withLock { state in
             state.calls.append(action)
             return state.faults
@@ -72,6 +68,14 @@ final class AWSWire: HTTPClient {
             state.listings[listing] = (response, 0)
             return response
         }
+    }
+
+    static func action(of request: HTTPRequest) -> String {
+        let target = request.headers.first { $0.name == "x-amz-target" }?.value.split(separator: ".").last
+        let field = String(decoding: request.body, as: UTF8.self).split(separator: "&").first {
+            $0.hasPrefix("Action=")
+        }
+        return String(target ?? field?.dropFirst("Action=".count) ?? actionOfRoute53(request)[...])
     }
 
     private static func actionOfRoute53(_ request: HTTPRequest) -> String {
@@ -158,8 +162,8 @@ struct AWSBench: World {
     }
 
     /// What moto has, by its own account.
-    func left() async throws -> [String] {
-        let response = try await CurlClient().send(HTTPRequest(url: "\(endpoint)/left"))
+    func left(withParts: Bool = false) async throws -> [String] {
+        let response = try await CurlClient().send(HTTPRequest(url: "\(endpoint)/left\(withParts ? "?parts" : "")"))
         try #require(response.status == 200)
         return String(decoding: response.body, as: UTF8.self).split(separator: "\n").map(String.init)
     }

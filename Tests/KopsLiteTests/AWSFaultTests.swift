@@ -13,7 +13,13 @@ import Testing
 
 /// Each call of creating and deleting a cluster fails once in each way; `make test` takes a sample.
 struct AWSFaultTests {
-    private static let shapes = ["--zones us-east-1c"]
+    private static let shapes = [
+        "--zones us-east-1c",
+        "--zones us-east-1a,us-east-1b,us-east-1c --control-plane-count 3 --topology private --bastion",
+    ]
+    private static let sample = ProcessInfo.processInfo.environment["TEST_FAULTS"].flatMap { Int($0) } ?? 1
+    /// Words of the faults to try, for replaying one.
+    private static let words = ProcessInfo.processInfo.environment["TEST_FAULT"] ?? " at "
     private static let (update, delete) = ("update cluster --yes", "delete cluster --yes")
 
     @Test("whichever call fails, a second run converges, and nothing is doubled or left", arguments: shapes)
@@ -22,11 +28,11 @@ struct AWSFaultTests {
             let whole = try await life(options, on: server.endpoint, faults: [nil, nil], expecting: nil)
             var random = Seeded(Seeded.seeds(1)[0])
             let faults = whole.calls.map { calls in
-                calls.filter { Seeded.isThorough || AWSWire.isWrite($0.action) }.sorted()
-                    .flatMap { call in AWSFault.Kind.allCases.map { AWSFault(kind: $0, call: call) } }
-                    .shuffled(using: &random)
+                AWSFault.all(at: calls, using: &random).filter { $0.description.contains(Self.words) }
             }
-            for index in 0..<(Seeded.isThorough ? faults.map(\.count).max() ?? 0 : 2) {
+            let count = faults.map(\.count).max() ?? 0
+            print("AWS: \(options): \(faults.map(\.count)) faults, \(random)")
+            for index in 0..<(Seeded.isThorough ? count : min(count, Self.sample)) {
                 let pair = faults.map { $0.dropFirst(index).first }
                 // One finding does not hide the others.
                 do { _ = try await life(options, on: server.endpoint, faults: pair, expecting: whole.census) } catch {
@@ -43,16 +49,18 @@ struct AWSFaultTests {
         faults: [AWSFault?],
         expecting expected: [String]?
     ) async throws -> (calls: [[AWSCall]], census: [String]) {
-        _ = try await CurlClient().send(HTTPRequest(method: "POST", url: "\(endpoint)/moto-api/reset"))
+        let reset = try await CurlClient().send(HTTPRequest(method: "POST", url: "\(endpoint)/moto-api/reset"))
+        try #require(reset.status == 200)
         let bench = AWSBench(endpoint: endpoint)
         let story = Comment(rawValue: faults.map { $0?.description ?? "no fault" }.joined(separator: ", then "))
+        print("AWS: \(options): \(story)")
         try await bench.succeed("create cluster \(options)")
         let creation = try await converge(Self.update, despite: faults[0], in: bench)
         #expect(try await bench.succeed("update cluster") == "No changes need to be applied\n", story)
-        let census = try await bench.left().map { $0.replacing(/-[0-9a-f]{8,}$/, with: "") }.sorted()
+        let census = try await bench.left(withParts: true).map { $0.replacing(/-[0-9a-f]{8,}$/, with: "") }.sorted()
         #expect(census == expected ?? census, story)
         let deletion = try await converge(Self.delete, despite: faults[1], in: bench)
-        #expect(try await bench.left() == [], story)
+        #expect(try await bench.left(withParts: true) == [], story)
         #expect(try await bench.store.list(ClusterLayout(clusterName: "demo.example.com").root()) == [], story)
         return ([creation, deletion], census)
     }
@@ -105,6 +113,18 @@ struct AWSFault: CustomStringConvertible {
     let kind: Kind
     let call: AWSCall
 
+    /// Every fault, shuffled; a sample from the front has each kind of write whose outcome is unknown, before all else.
+    static func all(at calls: [AWSCall], using random: inout Seeded) -> [Self] {
+        var seen: Set<String> = []
+        let faults = calls.sorted().flatMap { call in Kind.allCases.map { Self(kind: $0, call: call) } }
+        let ranked = faults.shuffled(using: &random).map { fault -> (rank: Int, fault: Self) in
+            let isUncertain = AWSWire.isWrite(fault.call.action) && [.lostResponse, .kill].contains(fault.kind)
+            let isNew = seen.insert("\(fault.kind) \(fault.call.permission)").inserted
+            return ((isNew ? 0 : 2) + (isUncertain ? 0 : 1), fault)
+        }
+        return ranked.sorted { $0.rank < $1.rank }.map(\.fault)
+    }
+
     var description: String { "\(kind) at call \(call.number) of \(call.permission)" }
 }
 
@@ -148,20 +168,12 @@ private final class FaultyProcess: World, HTTPClient, StateStore {
 
     private func note(_ request: HTTPRequest) -> AWSCall {
         let scope = request.headers.first { $0.name.lowercased() == "authorization" }?.value.split(separator: "/")
-        let (service, action) = (String(scope?.dropFirst(3).first ?? ""), Self.action(of: request))
+        let (service, action) = (String(scope?.dropFirst(3).first ?? ""), AWSWire.action(of: request))
         return state.withLock { state in
             let number = state.calls.count { $0.service == service && $0.action == action } + 1
             state.calls.append(AWSCall(service: service, action: action, number: number))
             return state.calls[state.calls.count - 1]
         }
-    }
-
-    private static func action(of request: HTTPRequest) -> String {
-        let target = request.headers.first { $0.name == "x-amz-target" }?.value.split(separator: ".").last
-        let field = String(decoding: request.body, as: UTF8.self).split(separator: "&").first {
-            $0.hasPrefix("Action=")
-        }
-        return String(target ?? field?.dropFirst("Action=".count) ?? "")
     }
 
     private func checkAlive() throws { if state.withLock({ $0.isKilled }) { throw CancellationError() } }
