@@ -41,7 +41,11 @@ struct AWSFleetWorld: World {
         )
         try await succeed("update cluster --yes")
         for name in EtcdClusterConfig.names {
-            try await EtcdScene.begin(EtcdPlace(Fleet.cluster, name, in: repository.store), members: zones)
+            try await EtcdScene.begin(
+                EtcdPlace(Fleet.cluster, name, in: repository.store),
+                members: zones,
+                at: now.formatted(.iso8601)
+            )
         }
         try await idle()
     }

@@ -6,7 +6,9 @@ import Testing
 
 /// Rolling updates against moto, of a ``Fleet`` that checks that neither its pods nor etcd get hurt.
 struct AWSRollingUpdateTests {
-    private static let roll = "rolling-update cluster --yes"
+    /// Each look at a cluster that does not get ready costs real calls.
+    private static let patience = "--validation-timeout 20s --drain-timeout 20s"
+    private static let roll = "rolling-update cluster --yes \(patience)"
     private static let workers = "\(roll) --force --instance-group nodes"
 
     @Test("machines are replaced only when they have to be, and drained before their groups let them go")
@@ -14,7 +16,7 @@ struct AWSRollingUpdateTests {
         try await AWSBench.run { bench in
             let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 2)
             try await world.edit("ig nodes", "role: Node", "role: Node\n  kubelet: {maxPods: 50}")
-            try await world.succeed("reconcile cluster --yes")
+            try await world.succeed("reconcile cluster --yes \(Self.patience)")
             #expect(await world.verbs == ["apply", "apply"])
 
             try await world.idle()
@@ -55,7 +57,7 @@ struct AWSRollingUpdateTests {
         try await AWSBench.run { bench in
             let world = try await AWSFleetWorld(bench, zones: ["a", "b", "c"], workers: 3)
             let (controlPlanes, workers) = await (world.machines(.controlPlane), world.machines(.node))
-            try await world.succeed("upgrade cluster --to 1.21.14 --yes")
+            try await world.succeed("upgrade cluster --to 1.21.14 --yes \(Self.patience)")
             let deleted = await world.fleet.log.filter { $0.hasPrefix("delete") }.map { String($0.dropFirst(7)) }
             #expect(Set(deleted.prefix(3)) == controlPlanes && Set(deleted.dropFirst(3)) == workers)
             try await world.expectTidy(workers: 3)
@@ -95,7 +97,11 @@ struct AWSRollingUpdateTests {
             bench.wire.inject(AWSWire.Faults(denied: "TerminateInstances"))
             #expect(await world.run(Self.workers).code != 0)
             bench.wire.inject(AWSWire.Faults())
-            #expect(try await world.succeed("\(Self.roll) --abort").contains("keeps running outside of its group"))
+            #expect(
+                try await world.succeed("rolling-update cluster --abort --yes").contains(
+                    "keeps running outside of its group"
+                )
+            )
             #expect(try await world.succeed("get instances").contains("Detached"))
             #expect(try await world.succeed("update cluster") == "No changes need to be applied\n")
             try await world.succeed("delete cluster --yes")

@@ -37,13 +37,17 @@ struct EtcdScene {
 
     func place(_ etcdCluster: String) -> EtcdPlace { EtcdPlace(Self.cluster, etcdCluster, in: bench.authenticated) }
 
-    static func begin(_ place: EtcdPlace, members: [String] = ["a", "b", "c"]) async throws {
+    static func begin(
+        _ place: EtcdPlace,
+        members: [String] = ["a", "b", "c"],
+        at time: String = "2023-11-14T22:00:00Z"
+    ) async throws {
         var record = ClusterRecord(
             clusterName: Self.cluster,
             etcdCluster: place.etcdCluster,
             id: "0123",
             founder: "a",
-            begun: "2023-11-14T22:00:00Z"
+            begun: time
         )
         for (number, name) in members.enumerated() {
             record.members[name] = MemberRecord(incarnation: number + 1, state: .voter, etcdID: UInt64(number + 1))

@@ -9,9 +9,9 @@ extension MachineRenderer {
     /// Any other field needs new machines, so that none is overlooked.
     private static let harmless: Set<String> = [
         "fileAssets", "kubelet", "nodeLabels", "packages", "sysctlParameters", "taints",
-        "autoscale", "capacityRebalance", "cloudLabels", "compressUserData", "externalLoadBalancers",
+        "capacityRebalance", "cloudLabels", "compressUserData", "externalLoadBalancers",
         "instanceProtection", "manager", "maxInstanceLifetime", "maxSize", "minSize", "role", "rollingUpdate",
-        "suspendProcesses", "warmPool",
+        "suspendProcesses",
         "image", "subnets", "zones",
     ]
 
@@ -21,9 +21,11 @@ extension MachineRenderer {
     }
 
     private func template(of group: InstanceGroup) throws -> [String: String] {
+        let spec = cluster.cluster.spec
         var parts: [String: [String: JSONValue]] = [
             "additionalUserData": [:], "disk": [:], "machine type": [:],
-            "setting": ["sshKeyName": cluster.cluster.document["spec"]?["sshKeyName"] ?? .null],
+            "setting": ["isPrivate": .bool(spec.subnets(of: group).contains { $0.type == .private })],
+            "SSH key": ["key": .string(spec.awsSettings.text("sshKeyName") ?? cluster.sshCredential?.line ?? "")],
             "nodeup": ["sha256": .string(nodeup?.sha256 ?? "")],
             "reader key": ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
         ]
