@@ -57,7 +57,7 @@ resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-
   tag {
     key                 = "kopslite.io/launched-from"
     propagate_at_launch = true
-    value               = "additionalUserData=44136fa3 disk=afa07184 image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=7efab66f"
+    value               = "SSH-key=0944d67c additionalUserData=44136fa3 disk=afa07184 image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=e64ad3dc"
   }
 
   tag {
@@ -117,7 +117,7 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
   tag {
     key                 = "kopslite.io/launched-from"
     propagate_at_launch = true
-    value               = "additionalUserData=44136fa3 disk=38a1183f image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=7efab66f"
+    value               = "SSH-key=0944d67c additionalUserData=44136fa3 disk=38a1183f image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=e64ad3dc"
   }
 
   tag {
