@@ -11,6 +11,15 @@ struct AWSRollingUpdateTests {
     private static let roll = "rolling-update cluster --yes \(patience)"
     private static let workers = "\(roll) --force --instance-group nodes"
 
+    /// Aborts a surge that could not terminate its machine.
+    private static func leaveDetached(in world: AWSFleetWorld) async throws {
+        world.bench.wire.inject(AWSWire.Faults(denied: "TerminateInstances"))
+        #expect(await world.run(workers).code != 0)
+        world.bench.wire.inject(AWSWire.Faults())
+        let output = try await world.succeed("rolling-update cluster --abort --yes")
+        #expect(output.contains("keeps running outside of its group"))
+    }
+
     @Test("machines are replaced only when they have to be, and drained before their groups let them go")
     func changes() async throws {
         try await AWSBench.run { bench in
@@ -49,6 +58,15 @@ struct AWSRollingUpdateTests {
             let worker = try #require(await world.machines(.node).first)
             try await world.succeed("delete instance \(worker) --yes")
             #expect(await world.verbs == ["delete", "launch"])
+
+            try await Self.leaveDetached(in: world)
+            try await world.succeed("create ig more --edit=false")
+            let lines = try await world.succeed("delete instancegroup nodes --yes").split(separator: "\n")
+            let order = ["drain i-", "delete autoscaling-group", "delete instance i-"].map { start in
+                lines.firstIndex { $0.hasPrefix(start) } ?? -1
+            }
+            #expect(order[0] >= 0 && order[0] < min(order[1], order[2]), "\(lines)")
+            #expect(await !world.fleet.machines.values.contains { $0.found.instanceGroup == "nodes" })
         }
     }
 
@@ -94,14 +112,7 @@ struct AWSRollingUpdateTests {
                 if !isKilled { break }
             }
 
-            bench.wire.inject(AWSWire.Faults(denied: "TerminateInstances"))
-            #expect(await world.run(Self.workers).code != 0)
-            bench.wire.inject(AWSWire.Faults())
-            #expect(
-                try await world.succeed("rolling-update cluster --abort --yes").contains(
-                    "keeps running outside of its group"
-                )
-            )
+            try await Self.leaveDetached(in: world)
             #expect(try await world.succeed("get instances").contains("Detached"))
             #expect(try await world.succeed("update cluster") == "No changes need to be applied\n")
             try await world.succeed("delete cluster --yes")
