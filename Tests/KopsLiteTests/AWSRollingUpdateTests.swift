@@ -6,15 +6,26 @@ import Testing
 
 /// Rolling updates against moto, of a ``Fleet`` that checks that neither its pods nor etcd get hurt.
 struct AWSRollingUpdateTests {
-    private static let roll = "rolling-update cluster --yes"
+    /// Each look at a cluster that does not get ready costs real calls.
+    private static let patience = "--validation-timeout 20s --drain-timeout 20s"
+    private static let roll = "rolling-update cluster --yes \(patience)"
     private static let workers = "\(roll) --force --instance-group nodes"
+
+    /// Aborts a surge that could not terminate its machine.
+    private static func leaveDetached(in world: AWSFleetWorld) async throws {
+        world.bench.wire.inject(AWSWire.Faults(denied: "TerminateInstances"))
+        #expect(await world.run(workers).code != 0)
+        world.bench.wire.inject(AWSWire.Faults())
+        let output = try await world.succeed("rolling-update cluster --abort --yes")
+        #expect(output.contains("keeps running outside of its group"))
+    }
 
     @Test("machines are replaced only when they have to be, and drained before their groups let them go")
     func changes() async throws {
         try await AWSBench.run { bench in
             let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 2)
             try await world.edit("ig nodes", "role: Node", "role: Node\n  kubelet: {maxPods: 50}")
-            try await world.succeed("reconcile cluster --yes")
+            try await world.succeed("reconcile cluster --yes \(Self.patience)")
             #expect(await world.verbs == ["apply", "apply"])
 
             try await world.idle()
@@ -47,6 +58,15 @@ struct AWSRollingUpdateTests {
             let worker = try #require(await world.machines(.node).first)
             try await world.succeed("delete instance \(worker) --yes")
             #expect(await world.verbs == ["delete", "launch"])
+
+            try await Self.leaveDetached(in: world)
+            try await world.succeed("create ig more --edit=false")
+            let lines = try await world.succeed("delete instancegroup nodes --yes").split(separator: "\n")
+            let order = ["drain i-", "delete autoscaling-group", "delete instance i-"].map { start in
+                lines.firstIndex { $0.hasPrefix(start) } ?? -1
+            }
+            #expect(order[0] >= 0 && order[0] < min(order[1], order[2]), "\(lines)")
+            #expect(await !world.fleet.machines.values.contains { $0.found.instanceGroup == "nodes" })
         }
     }
 
@@ -55,7 +75,7 @@ struct AWSRollingUpdateTests {
         try await AWSBench.run { bench in
             let world = try await AWSFleetWorld(bench, zones: ["a", "b", "c"], workers: 3)
             let (controlPlanes, workers) = await (world.machines(.controlPlane), world.machines(.node))
-            try await world.succeed("upgrade cluster --to 1.21.14 --yes")
+            try await world.succeed("upgrade cluster --to 1.21.14 --yes \(Self.patience)")
             let deleted = await world.fleet.log.filter { $0.hasPrefix("delete") }.map { String($0.dropFirst(7)) }
             #expect(Set(deleted.prefix(3)) == controlPlanes && Set(deleted.dropFirst(3)) == workers)
             try await world.expectTidy(workers: 3)
@@ -92,10 +112,7 @@ struct AWSRollingUpdateTests {
                 if !isKilled { break }
             }
 
-            bench.wire.inject(AWSWire.Faults(denied: "TerminateInstances"))
-            #expect(await world.run(Self.workers).code != 0)
-            bench.wire.inject(AWSWire.Faults())
-            #expect(try await world.succeed("\(Self.roll) --abort").contains("keeps running outside of its group"))
+            try await Self.leaveDetached(in: world)
             #expect(try await world.succeed("get instances").contains("Detached"))
             #expect(try await world.succeed("update cluster") == "No changes need to be applied\n")
             try await world.succeed("delete cluster --yes")
