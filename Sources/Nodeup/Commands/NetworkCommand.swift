@@ -16,8 +16,8 @@ struct NetworkCommand: AsyncParsableCommand {
     )
 
     func run() async throws {
-        let (node, http) = (LiveNode(), CurlClient())
-        var said = ""
+        let node = LiveNode()
+        var (http, said) = (CurlClient(), "")
         while true {
             let inputs = try await SealedInputs.required(on: node, by: "network", for: "there are no pods to connect")
             var (line, count) = ("", 0)
@@ -26,6 +26,8 @@ struct NetworkCommand: AsyncParsableCommand {
                 line = "routes lead to the pods of \(count) other nodes"
             } catch {
                 line = ErrorReport(error).text(usage: nil)
+                // libcurl would keep using its HTTP/2 connection to an API server that has vanished.
+                http = CurlClient()
             }
             if line != said { Console.print(line) }
             said = line
