@@ -50,6 +50,14 @@ extension ClusterUpdate {
         for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
     }
 
+    /// On AWS a control plane's kubelet knows only its own API server, which ends with its etcd member. So it has to be
+    /// drained before the generation without that member is published.
+    func drainDeparting(_ removal: MachineRemoval, progress: (String) -> Void) async throws {
+        let machines = removal.drained.filter(removal.controlPlanes.contains)
+        guard cluster.cluster.isAWS, !removal.departures.isEmpty, !machines.isEmpty else { return }
+        try await drain(machines, progress: progress)
+    }
+
     /// Empties nodes, unless Kubernetes does not answer: machines can be deleted from a cluster that is down.
     private func drain(_ machines: [String], progress: (String) -> Void) async throws {
         let (elapsed, names) = (world.stopwatch(), machines.joined(separator: ", "))

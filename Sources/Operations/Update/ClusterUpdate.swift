@@ -95,6 +95,7 @@ public struct ClusterUpdate: Sendable {
     }
 
     private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws {
+        try await drainDeparting(plan.removal, progress: progress)
         try await StoreMarker.ensure(in: store, now: now)
         if let edit = request.edit {
             try await edit.changes.apply(in: store)
