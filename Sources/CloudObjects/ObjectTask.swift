@@ -77,7 +77,7 @@ struct ObjectTask<Object: CloudObject>: ConvergentTask {
         guard let step = try plan(from: snapshot).first else { return nil }
         let exists = snapshot?.object.isComplete == true
         let action: ResourceChange.Action = deletes ? .delete : exists ? Object.action(changing: step.fields) : .create
-        var change = ResourceChange(action, Object.kind, object.name, details: step.changes.map(detail))
+        var change = ResourceChange(action, Object.kind, object.name, details: deletes ? [] : step.changes.map(detail))
         change.approves = step.changes
         change.cost = Object.cost(of: action, changing: step.fields)
         if change.cost != .nothing { change.details.append("cost: \(change.cost)") }
@@ -86,7 +86,7 @@ struct ObjectTask<Object: CloudObject>: ConvergentTask {
 
     /// A change as a plan shows it: of a list or a map, only what differs.
     private func detail(of change: Change) -> String {
-        guard !deletes, let old = snapshot?.attributes[change.field], let new = object.attributes[change.field] else {
+        guard let old = snapshot?.attributes[change.field], let new = object.attributes[change.field] else {
             return change.description
         }
         let (gone, come) = (old.description(besides: new), new.description(besides: old))

@@ -62,7 +62,7 @@ struct StrictnessTests {
         Case(
             path: ["spec", "subnets"],
             value: [["name": "a", "zone": "local-a", "type": "Private"]],
-            problem: "spec.subnets[0].type: must be \"Public\", found the text \"Private\""
+            problem: "spec.subnets[0].type: is only supported on AWS; remove it"
         ),
         Case(path: ["spec", "subnets"], value: [:], problem: "spec.subnets: must be a list, found a map"),
         Case(path: ["spec", "subnets"], value: [["zone": "local-a"]], problem: "spec.subnets[0].name: is missing"),

@@ -43,7 +43,9 @@ struct AWSNetworkTests {
             try await bench.succeed("set cluster spec.cloudLabels.team=a")
             try await bench.lintTemplate()
             var plans =
-                try await bench.succeed("update cluster --yes").split(separator: "\n").sorted().joined(separator: "\n")
+                try await bench.succeed("update cluster --yes").split(separator: "\n").filter {
+                    $0.hasPrefix("create ")
+                }.sorted().joined(separator: "\n")
                 + "\n"
             #expect(try await bench.succeed("update cluster") == Self.unchanged)
             #expect(try await bench.left().filter { $0.hasSuffix(".example.com.") }.count == 2)
@@ -201,9 +203,11 @@ extension AWSBench {
 
     fileprivate func createHostedZone(_ name: String) async throws -> String {
         let fields = "<Name>\(name)</Name><CallerReference>a</CallerReference>"
-        let xml = #"<CreateHostedZoneRequest xmlns="https://route53.amazonaws.com/doc/2013-04-01/">\#(fields)</CreateHostedZoneRequest>"#
+        let xml =
+            #"<CreateHostedZoneRequest xmlns="https://route53.amazonaws.com/doc/2013-04-01/">\#(fields)</CreateHostedZoneRequest>"#
         let headers = [
-            ("Authorization", "AWS4-HMAC-SHA256 Credential=a/1/us-east-1/route53/aws4_request"), ("Content-Type", "text/xml"),
+            ("Authorization", "AWS4-HMAC-SHA256 Credential=a/1/us-east-1/route53/aws4_request"),
+            ("Content-Type", "text/xml"),
         ]
         let response = try await CurlClient().send(
             HTTPRequest(

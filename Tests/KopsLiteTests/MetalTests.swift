@@ -9,7 +9,9 @@ import Testing
 @testable import Operations
 
 @Suite("bare metal") struct MetalTests {
-    @Test(arguments: ["ig nodes spec.machineType=big", "ig nodes spec.maxPrice=1", "cluster spec.subnets[0].egress=a"])
+    @Test(arguments: [
+        "ig nodes spec.machineType=big", "ig nodes spec.maxPrice=1", "cluster spec.subnets[0].publicIP=a",
+    ])
     func refusalsNameTheCloud(change: String) async throws {
         let bench = Bench()
         try await bench.succeed(Bench.createMetal)

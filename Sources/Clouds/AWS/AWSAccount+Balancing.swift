@@ -24,7 +24,7 @@ extension AWSAccount {
         return listed.compactMap { found in
             let (name, id) = (found["\(type)Name"], found["\(type)Arn"])
             guard let tags = described.first(where: { $0["ResourceArn"] == id })?.tags,
-                tags[AWSNames.clusterTag] == names.cluster
+                names.owns(tags)
             else { return nil }
             remember(id, as: kind, name)
             return (name, id, found, Tags(tags))

@@ -27,8 +27,8 @@ actor AWSAccount {
     ) async throws -> [(name: String, id: String, found: AWSAnswer)] {
         var all: [(name: String, id: String, found: AWSAnswer)] = []
         for found in try await client.tagged(names.cluster, set, action).sorted(by: { $0[id] < $1[id] }) {
-            // kops has given its tags to what it only borrows.
-            guard isThere(found), found.tags["kubernetes.io/cluster/\(names.cluster)"] != "shared" else { continue }
+            // What is found here may be deleted, which is too much to leave to a filter.
+            guard isThere(found), names.owns(found.tags) else { continue }
             var name = found.tags["Name"] ?? found[id]
             if all.contains(where: { $0.name == name }) { name += "\(Self.duplicateMark)\(found[id])" }
             remember(found[id], as: kind, name)

@@ -34,7 +34,7 @@ struct AWSModel {
 
     func tags(_ name: String) -> Tags {
         Tags(spec.cloudLabels).adding([
-            "Name": name, AWSNames.clusterTag: cluster.name, "kubernetes.io/cluster/\(cluster.name)": "owned",
+            "Name": name, AWSNames.clusterTag: cluster.name, names.ownershipTag: "owned",
         ])
     }
 }

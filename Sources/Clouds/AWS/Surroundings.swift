@@ -43,8 +43,7 @@ struct Surroundings: Sendable {
 
     private static func check(_ vpc: AWSAnswer?, is id: String, of cluster: ResolvedCluster, in region: String) throws {
         guard let vpc else { throw refusal("networkID", "\(region) has no VPC \(id)") }
-        if vpc.tags[AWSNames.clusterTag] == cluster.name, vpc.tags["kubernetes.io/cluster/\(cluster.name)"] != "shared"
-        {
+        if AWSNames(cluster.name).owns(vpc.tags) {
             throw refusal(
                 "networkID",
                 "\(id) has the cluster's own tag",
@@ -58,9 +57,7 @@ struct Surroundings: Sendable {
     }
 
     private static func check(_ existing: [AWSAnswer], in vpc: String, of cluster: ResolvedCluster) throws {
-        let foreign = existing.filter {
-            $0.tags[AWSNames.clusterTag] != cluster.name || $0.tags["kubernetes.io/cluster/\(cluster.name)"] == "shared"
-        }
+        let foreign = existing.filter { !AWSNames(cluster.name).owns($0.tags) }
         for (number, subnet) in cluster.cluster.spec.subnets.enumerated() {
             let path = "subnets[\(number)]"
             guard let id = subnet.id else {

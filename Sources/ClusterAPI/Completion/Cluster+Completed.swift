@@ -33,6 +33,7 @@ extension ClusterSpec {
         var reach = topology ?? TopologySpec()
         reach.dns = reach.dns ?? TopologySpec.DNSTopology()
         reach.dns?.type = topology?.dns?.type ?? .public
+        if !hasPrivateSubnets { (reach.masters, reach.nodes) = (reach.masters ?? .public, reach.nodes ?? .public) }
         topology = reach
     }
 
