@@ -28,6 +28,10 @@ struct AWSNetworkTests {
             try await bench.counted("update cluster --yes", atMost: 160)
             #expect(try await bench.counted("update cluster", atMost: 30) == Self.unchanged)
             #expect(try await bench.server().hasSuffix(".elb.amazonaws.com:443"))
+            try await neighbours(of: bench)
+            let address = try #require(await bench.left().first { $0.hasPrefix("eipalloc-") })
+            try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
+            #expect(await bench.run("update cluster --yes").notes.contains("but that is the cluster's own"))
             try await bench.counted("delete cluster --yes", atMost: 75)
             #expect(try await bench.left() == [])
         }
@@ -67,6 +71,15 @@ struct AWSNetworkTests {
             try await bench.succeed("delete cluster --yes")
             #expect(try await bench.left() == [])
         }
+    }
+
+    /// Another cluster plans no change to this one, and cannot have the names of its load balancers.
+    private func neighbours(of bench: AWSBench) async throws {
+        try await bench.succeed("create cluster --name demo-example.com --zones us-east-1a")
+        let plan = try await bench.succeed("update cluster --name demo-example.com")
+        #expect(!plan.contains("Will delete") && !plan.contains("Will modify"), "\(plan)")
+        try #require(await bench.edit("cluster --name demo-example.com", "dns: {}", "loadBalancer: {}").code == 0)
+        #expect(await bench.run("update cluster --name demo-example.com").notes.contains("belongs to somebody else"))
     }
 
     private static let changes = [
@@ -143,7 +156,7 @@ struct AWSNetworkTests {
         for options in [
             "--bastion", "--topology hidden", "--network-id vpc-1", "--subnets subnet-1", "--subnets subnet-1,subnet-2",
             "--control-plane-zones us-east-1b", "--dns private", "--dns none --dns-zone example.com",
-            "--topology private --network-cidr 10.0.0.0/24",
+            "--topology private --network-cidr 10.0.0.0/24", "--network-cidr 10.0.0.0/24 --node-count 28",
         ] {
             text +=
                 "$ create cluster \(options)\n" + (await bench.run("create cluster --zones us-east-1a \(options)").text)
@@ -156,6 +169,8 @@ struct AWSNetworkTests {
             ("cluster", "172.20.64.0/19", "172.20.32.0/20"),
             ("cluster", "nodes: private", "nodes: public"), ("cluster", "loadBalancer:", "dns: {}\n    loadBalancer:"),
             ("ig control-plane-us-east-1a", "  - us-east-1a", "  - us-east-1a\n  - us-east-1b"),
+            ("ig control-plane-us-east-1a", "maxSize: 1", "maxSize: 1\n  maxInstanceLifetime: 48h"),
+            ("ig control-plane-us-east-1a", "maxSize: 1", "maxSize: 1\n  mixedInstancesPolicy: {onDemandAboveBase: 0}"),
             ("ig bastions", "role: Bastion", "role: Bastion\n  taints: [a=b:NoSchedule]"),
         ] {
             text += "# \(new)\n" + (try await bench.edit(object, old, new).text)

@@ -55,11 +55,22 @@ struct AWSError: Error {
         let text =
             "\(service.name):\(action) failed: \(reason.isEmpty ? "unusable response with status \(status)" : reason)"
         if isPremature || isUncertain { return Failure(.transient, code: "aws-unavailable", text, hint: "try again") }
+        // These are how an address says that its NAT gateway has not quite gone.
+        if action == "ReleaseAddress", ["AuthFailure", "InvalidNetworkInterfaceID.NotFound"].contains(code) {
+            return Failure(.waiting, code: "aws-in-use", text, hint: "try again")
+        }
         if isAbsence { return Failure(.permanent, code: Failure.awsAbsence, text) }
         switch code {
         case "DependencyViolation", "VolumeInUse", "ResourceInUse", "ScalingActivityInProgress", "IncorrectState",
             "InvalidIPAddress.InUse":
             return Failure(.waiting, code: "aws-in-use", text, hint: "delete what still uses it, and try again")
+        case "DeleteConflict":
+            return Failure(
+                .permanent,
+                code: "aws-in-use",
+                text,
+                hint: "remove what others have added to it, and try again"
+            )
         case "UnauthorizedOperation", "AccessDenied", "AccessDeniedException":
             let statement = #"{"Effect": "Allow", "Action": "\#(service.name):\#(action)", "Resource": "*"}"#
             return Failure(.permanent, code: "aws-denied", text, hint: "add this to the caller's policy: \(statement)")

@@ -25,7 +25,10 @@ extension AWSAccount {
             let (name, id) = (found["\(type)Name"], found["\(type)Arn"])
             guard let tags = described.first(where: { $0["ResourceArn"] == id })?.tags,
                 names.owns(tags)
-            else { return nil }
+            else {
+                takenNames.insert(name)
+                return nil
+            }
             remember(id, as: kind, name)
             return (name, id, found, Tags(tags))
         }

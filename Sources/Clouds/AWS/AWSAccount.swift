@@ -11,6 +11,8 @@ actor AWSAccount {
     private var objectNames: [String: (kind: String, name: String)] = [:]
     /// The objects whose deletion AWS has accepted.
     private(set) var deleted: Set<ObjectReference> = []
+    /// Names that the cluster would use, but that somebody else's load balancers or target groups have.
+    var takenNames: Set<String> = []
 
     init(client: AWSClient, cluster: String) {
         self.client = client

@@ -38,6 +38,7 @@ extension AWSCloud: Autoscaling {
         let client = try await client(clusterName)
         let groups = try await client.autoscalingGroups(of: clusterName)
         guard let member = Membership(of: machine, among: groups), !member.isLeaving else { return }
+        try member.requireSuccessor()
         let tags = Tags([DetachedInstance.tag: member.group["AutoScalingGroupName"]])
         try await client.call(.ec2, "CreateTags", ["ResourceId": [.string(machine)], "Tag": tags.list()])
         let parameters: JSONValue = [
@@ -64,6 +65,7 @@ extension AWSCloud: Autoscaling {
             return
         }
         guard !member.isLeaving else { return }
+        if !shrinking { try member.requireSuccessor() }
         if shrinking, let size = Int(member.group["DesiredCapacity"]), size > 0, Int(member.group["MinSize"]) == size {
             let limit: JSONValue = ["AutoScalingGroupName": member.groupName, "MinSize": .int(size - 1)]
             try await client.call(.autoscaling, "UpdateAutoScalingGroup", limit)
@@ -89,6 +91,17 @@ private struct Membership {
 
     var groupName: JSONValue { .string(group["AutoScalingGroupName"]) }
     var isLeaving: Bool { state.hasPrefix("Terminat") || state.hasPrefix("Detach") }
+
+    /// Throws if the group would launch nothing in this instance's place.
+    func requireSuccessor() throws {
+        guard group.list("SuspendedProcesses").contains(where: { $0["ProcessName"] == "Launch" }) else { return }
+        throw Failure(
+            .permanent,
+            code: "aws-launch-suspended",
+            "\(group["AutoScalingGroupName"]) cannot replace a machine, because its process Launch is suspended",
+            hint: "take Launch out of the group's spec.suspendProcesses, update the cluster, and try again"
+        )
+    }
 }
 
 extension AWSClient {

@@ -54,7 +54,8 @@ actor AWSOffers {
                 let lacking = spec.zones(of: group).first { !found.contains($0) }
                 guard lacking == nil, let type = types.first(where: { $0["instanceType"] == name }) else {
                     let place = lacking.map { "zone \($0)" } ?? client.region
-                    throw Self.refusal(group, field, "\(place) has no instance type \(name)")
+                    let hint = "check the names of the type and the zone, or choose another type"
+                    throw group.refusal("aws-not-offered", field, "\(place) has no instance type \(name)", hint: hint)
                 }
                 try Self.check(type, in: field, of: group)
             }

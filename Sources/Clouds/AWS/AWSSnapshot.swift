@@ -92,47 +92,14 @@ struct AWSSnapshot: CloudSnapshot {
             surroundings: try await Surroundings(of: declaration.cluster, account.client)
         )
         let resources = try model.resources()
-        try await refuseTakenNames(of: resources.compactMap { $0 as? DNSRecord })
+        try await refuseOwnIDs(in: resources)
+        try await refuseTakenNames(of: resources)
         let declared = resources.map { $0.erased } + [model.secret.erased]
         // Also for a template, since this refuses what must not be changed.
         let direct = try target(declared: declared, found: managed(besides: declared), retaining: desired.retained)
         if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }
         guard let files = try cloud.target.files(for: resources, of: account) else { return (direct, nil) }
         return (try Target(declared: [model.secret], found: objects.filter { $0 is KeySecret }), files)
-    }
-
-    /// What an update may change or delete: never the VPC, or a volume that has left the spec.
-    private func managed(besides declared: [Target.Object]) throws -> [Target.Object] {
-        let references = Set(declared.map { $0.reference })
-        let surplus = objects.filter { !references.contains($0.reference) }
-        if let stranger = surplus.first(where: { $0 is VPC || $0.name.contains(AWSAccount.duplicateMark) })?.reference {
-            throw Failure(
-                .permanent,
-                code: "aws-unexpected-object",
-                "\(stranger) has the tag of \(account.names.cluster), but its spec has no such \(stranger.kind), or has another",
-                hint: "undo the change to the spec or to the tag Name, or remove the tag \(AWSNames.clusterTag) from it"
-            )
-        }
-        let wanted = declared.compactMap { ($0 as? Subnet).flatMap { IPv4CIDR($0.cidr) } }
-        for case let subnet as Subnet in surplus {
-            guard let cidr = IPv4CIDR(subnet.cidr) else { continue }
-            if let machine = inventory.machines.first(where: { IPv4Address($0.address).map(cidr.contains) == true }) {
-                let hint = "put it back, move the groups to other subnets, and replace their machines first"
-                throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but \(machine.name) runs in it", hint)
-            }
-            guard wanted.contains(where: cidr.overlaps) else { continue }
-            let hint = "a subnet cannot be renamed; remove it in one update, and add the new one in the next"
-            throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but still has \(cidr)", hint)
-        }
-        return objects.filter { !($0 is EBSVolume) || references.contains($0.reference) }
-    }
-
-    private func refuseTakenNames(of records: [DNSRecord]) async throws {
-        for record in records where !objects.contains(where: { $0.reference == record.reference }) {
-            guard try await record.namesake(in: account) != nil else { continue }
-            let hint = "delete that record, or choose another name"
-            throw Surroundings.refusal("dnsZone", "\(record.host) already leads to something else", hint)
-        }
     }
 }
 

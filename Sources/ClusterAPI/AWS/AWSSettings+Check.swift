@@ -65,7 +65,21 @@ extension GroupCheck {
             let message = "must have either loadBalancerName or targetGroupArn"
             problems.append(SpecProblem(path.key("externalLoadBalancers").index(number), message))
         }
-        return problems + volumeProblems() + mixProblems()
+        return problems + volumeProblems() + mixProblems() + quorumProblems()
+    }
+
+    /// What lets AWS replace all control planes at the same time.
+    private func quorumProblems() -> [SpecProblem] {
+        guard group.spec.role.role == .controlPlane else { return [] }
+        let mix = settings.part("mixedInstancesPolicy")
+        let hasSpotShare = mix?.number("onDemandAboveBase") ?? 100 < 100 && mix?.number("onDemandBase") ?? 0 == 0
+        let risks = [
+            (SpecPath("spec", "maxInstanceLifetime"), settings.seconds("maxInstanceLifetime") ?? 0 > 0),
+            (SpecPath("spec", "mixedInstancesPolicy", "onDemandAboveBase"), hasSpotShare),
+        ]
+        return risks.filter(\.1).map {
+            SpecProblem($0.0, "lets AWS replace control planes without regard to etcd's quorum", remedy: "remove it")
+        }
     }
 
     private func volumeProblems() -> [SpecProblem] {

@@ -14,6 +14,12 @@ extension GroupCheck {
             let message = "are in several zones, but etcd's volumes are in one"
             problems.append(SpecProblem(path, message, remedy: "name the subnets of one zone"))
         }
+        // AWS keeps five addresses of each subnet.
+        let room = subnets.map { $0.cidr.map { max(0, Int($0.count) - 5) } ?? 1000 }.reduce(0, +)
+        if let size = completed.spec.minSize, size > room, !subnets.isEmpty {
+            let message = "have \(room) addresses, but minSize is \(size)"
+            problems.append(SpecProblem(path, message, remedy: "use larger subnets"))
+        }
         if Set(subnets.map { $0.type == .private }).count > 1 {
             problems.append(SpecProblem(path, "are both public and private", remedy: "use a group for each kind"))
         }

@@ -170,7 +170,7 @@ struct RolloutPlanner {
         if change.cost == .drain { return change.reason }
         if machine.isDetached { return "it has been detached from its group" }
         if machine.state != "running" { return "it is \(machine.state)" }
-        return target.hasZone(of: machine) ? nil : "its group has left the zone \(machine.zone)"
+        return target.hasSubnet(of: machine) ? nil : "its group has left its subnet in \(machine.zone)"
     }
 
     private func forcing(_ machine: String) -> String? {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
+import Core
 import Foundation
 import StateStore
 
@@ -39,9 +40,12 @@ struct RolloutTarget: Sendable {
         templates?[place.group] ?? machines.first { $0.name == place.name }?.template ?? [:]
     }
 
-    /// Whether a machine is in one of the zones of its group.
-    func hasZone(of machine: CloudInventory.Machine) -> Bool {
+    /// Whether a machine is in one of the subnets of its group; one whose network is not known counts by its zone.
+    func hasSubnet(of machine: CloudInventory.Machine) -> Bool {
         let subnets = cluster.groups.first { $0.metadata.name == machine.instanceGroup }?.spec.subnets ?? []
-        return cluster.cluster.spec.subnets.contains { subnets.contains($0.name) && $0.zone == machine.zone }
+        return cluster.cluster.spec.subnets.contains { subnet in
+            let isInside = IPv4Address(machine.address).flatMap { subnet.cidr?.contains($0) } ?? true
+            return subnets.contains(subnet.name) && subnet.zone == machine.zone && isInside
+        }
     }
 }

@@ -73,6 +73,12 @@ struct LoadBalancer: AWSObject {
         try await account.retag(balancing: found.id, from: found.tags, to: tags)
         let id = JSONValue.string(found.id)
         if changed.contains("subnets") {
+            // A zone has to give up its subnet before it can take another.
+            let kept = Links(found.subnets.all.filter(self.subnets.all.contains))
+            if !kept.all.isEmpty, kept != found.subnets, kept != self.subnets {
+                let ids = JSONValue.array(try await kept.ids(in: account))
+                try await account.balancing("SetSubnets", ["LoadBalancerArn": id, "Subnets": ids])
+            }
             try await account.balancing("SetSubnets", ["LoadBalancerArn": id, "Subnets": subnets])
         }
         if changed.contains("security-groups") {

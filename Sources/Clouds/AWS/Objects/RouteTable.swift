@@ -103,7 +103,11 @@ struct RouteTable: AWSObject {
     }
 
     func remove(in account: AWSAccount) async throws {
-        try await disassociate(Set(associations.keys), in: account)
+        if let other = associations.keys.filter({ !subnets.contains($0) }).min() {
+            let hint = "associate that subnet with another route table, and try again"
+            throw Failure(.permanent, code: "aws-in-use", "\(other), which is not the cluster's, uses it", hint: hint)
+        }
+        try await disassociate(subnets, in: account)
         try await account.ec2("DeleteRouteTable", ["RouteTableId": .string(id)])
     }
 

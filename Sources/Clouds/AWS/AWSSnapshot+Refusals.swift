@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import ClusterAPI
+import Core
+
+extension AWSSnapshot {
+    /// What an update may change or delete: never the VPC, or a volume that has left the spec.
+    func managed(besides declared: [Target.Object]) throws -> [Target.Object] {
+        let references = Set(declared.map { $0.reference })
+        let surplus = objects.filter { !references.contains($0.reference) }
+        if let stranger = surplus.first(where: { $0 is VPC || $0.name.contains(AWSAccount.duplicateMark) })?.reference {
+            throw Failure(
+                .permanent,
+                code: "aws-unexpected-object",
+                "\(stranger) has the tag of \(account.names.cluster), but its spec has no such \(stranger.kind), or has another",
+                hint: "undo the change to the spec or to the tag Name, or remove the tag \(AWSNames.clusterTag) from it"
+            )
+        }
+        let wanted = declared.compactMap { ($0 as? Subnet).flatMap { IPv4CIDR($0.cidr) } }
+        for case let subnet as Subnet in surplus {
+            guard let cidr = IPv4CIDR(subnet.cidr) else { continue }
+            if let machine = inventory.machines.first(where: { IPv4Address($0.address).map(cidr.contains) == true }) {
+                let hint = "put it back, move the groups to other subnets, and replace their machines first"
+                throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but \(machine.name) runs in it", hint)
+            }
+            guard wanted.contains(where: cidr.overlaps) else { continue }
+            let hint = "a subnet cannot be renamed; remove it in one update, and add the new one in the next"
+            throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but still has \(cidr)", hint)
+        }
+        return objects.filter { !($0 is EBSVolume) || references.contains($0.reference) }
+    }
+
+    /// What the spec names by its ID counts as somebody else's, so the cluster's own would be deleted as surplus.
+    func refuseOwnIDs(in resources: [any AWSResource]) async throws {
+        for resource in resources {
+            for id in resource.attributes.values.flatMap(\.texts) {
+                let name = await account.name(of: id)
+                guard name != id else { continue }
+                throw Failure(
+                    .permanent,
+                    code: "aws-unfit",
+                    "the spec names \(id) for \(resource.reference), but that is the cluster's own \(name)",
+                    hint: "remove it from the spec, or make it yours by removing its tag \(AWSNames.clusterTag)"
+                )
+            }
+        }
+    }
+
+    func refuseTakenNames(of resources: [any AWSResource]) async throws {
+        let taken = await account.takenNames
+        if let rival = resources.first(where: { taken.contains($0.name) })?.reference {
+            throw Failure(
+                .permanent,
+                code: "aws-unfit",
+                "metadata.name: the cluster would need \(rival), which belongs to somebody else",
+                hint: "choose a name that differs from those of other clusters in more than dots and dashes"
+            )
+        }
+        for case let record as DNSRecord in resources
+        where !objects.contains(where: { $0.reference == record.reference }) {
+            guard try await record.namesake(in: account) != nil else { continue }
+            let hint = "delete that record, or choose another name"
+            throw Surroundings.refusal("dnsZone", "\(record.host) already leads to something else", hint)
+        }
+    }
+}
+
+extension AttributeValue {
+    /// The texts outside of maps, which hold tags and settings.
+    fileprivate var texts: [String] {
+        switch self {
+        case .text(let text): [text]
+        case .list(let values): values.flatMap(\.texts)
+        case .map, .reference: []
+        }
+    }
+}
