@@ -50,8 +50,9 @@ extension ClusterUpdate {
         for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
     }
 
-    /// On AWS a control plane's kubelet knows only its own API server, which ends with its etcd member. So it has to be
-    /// drained before the generation without that member is published.
+    /// On AWS, drains control planes before the generation without their etcd members is published.
+    ///
+    /// Their kubelets know only their own API servers, which end with those members.
     func drainDeparting(_ removal: MachineRemoval, progress: (String) -> Void) async throws {
         let machines = removal.drained.filter(removal.controlPlanes.contains)
         guard cluster.cluster.isAWS, !removal.departures.isEmpty, !machines.isEmpty else { return }
