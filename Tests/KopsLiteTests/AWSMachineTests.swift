@@ -119,7 +119,7 @@ struct AWSMachineTests {
             (
                 .nodes,
                 "mixedInstancesPolicy: {instances: [m5.large, c5.large], onDemandAboveBase: 0, spotInstancePools: 3}",
-                "mixed-instances=m5.large c5.large OnDemandAllocationStrategy=prioritized OnDemandBaseCapacity=0 OnDemandPercentageAboveBaseCapacity=0",
+                "mixed-instances=m5.large, c5.large, OnDemandAllocationStrategy=prioritized OnDemandBaseCapacity=0 OnDemandPercentageAboveBaseCapacity=0",
                 #"override { instance_type = "m5.large" } override { instance_type = "c5.large" }"#,
                 #""SpotInstancePools": 3"#
             ),
@@ -180,7 +180,7 @@ struct AWSMachineTests {
             try await declare(rounds[0].filter { $0.field.hasPrefix("instanceProtection") })
             try await bench.succeed("delete sshpublickey --yes")
             // Only the key changes for the control plane, whose group notes that its machines need replacing.
-            let withoutKey = ["\(Self.keyPair) - key-pair", "autoscaling-group/control-plane"]
+            let withoutKey = ["Will delete items: key-pair/\(Self.keyPair)", "autoscaling-group/control-plane"]
             try await converge(bench, showing: before.map(\.plan) + withoutKey)
             try await bench.succeed("set cluster spec.sshKeyName=their-key")
             Self.expect(try await bench.succeed("update cluster"), shows: ["key-pair none -> their-key"])

@@ -38,7 +38,6 @@ package struct AWSCloud: Cloud {
     /// Machines go first, since they hold on to most other things.
     package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
         let found = try await look(at: clusterName)
-        try found.ownership.check(store: store, target: nil)
         // Other rules go with their security group.
         let obstacles = found.objects.filter { ($0 as? Ingress)?.admitsGroups != false }
         for isMachines in [true, false] {
@@ -60,8 +59,11 @@ package struct AWSCloud: Cloud {
             .address.name
     }
 
+    /// Throws if what has the cluster's tag is not this cluster.
     private func look(at cluster: String) async throws -> AWSSnapshot {
-        try await AWSSnapshot(of: AWSAccount(client: client(cluster), cluster: cluster), in: self)
+        let found = try await AWSSnapshot(of: AWSAccount(client: client(cluster), cluster: cluster), in: self)
+        try found.ownership.check(store: store, target: nil)
+        return found
     }
 
     private func run(

@@ -39,7 +39,9 @@ package struct AWSNames: Sendable {
     package var ownershipTag: String { "kubernetes.io/cluster/\(cluster)" }
 
     /// Whether a resource with these tags is the cluster's own; kops also gives its tags to what it only borrows.
-    package func owns(_ tags: [String: String]) -> Bool { tags[Self.clusterTag] == cluster && tags[ownershipTag] != "shared" }
+    package func owns(_ tags: [String: String]) -> Bool {
+        tags[Self.clusterTag] == cluster && tags[ownershipTag] != "shared"
+    }
 
     /// The region of a zone such as `us-east-1c`; `nil` for other names, and outside of the partition `aws`.
     package static func region(ofZone zone: String) -> String? {
