@@ -39,6 +39,9 @@ private typealias Graph = NodeTaskGraph
         #expect(Set(own).symmetricDifference(external) == ["service:nodeup-network.service", "package:iproute2"])
         let plugins = try #require(tasks.first { ($0 as? ArchiveTask)?.path == NodePaths.cniBinaries })
         #expect(tasks.first { $0.id == "service:kubelet.service" }?.after.contains(plugins.id) == true)
+        // There, kube-proxy cannot start without the hosts file that this service writes.
+        inputs.config.cloud = "aws"
+        #expect(try Graph(try NodeGraph.tasks(for: inputs)).ids.contains("service:nodeup-network.service"))
     }
 
     @Test(arguments: InstanceRole.allCases)

@@ -22,8 +22,15 @@ struct NetworkCommand: AsyncParsableCommand {
             let inputs = try await SealedInputs.required(on: node, by: "network", for: "there are no pods to connect")
             var (line, count) = ("", 0)
             do {
-                count = try await converge(inputs, on: node, http)
-                line = "routes lead to the pods of \(count) other nodes"
+                if inputs.config.isAWS {
+                    try HostsCopy(path: NodePaths.hostsCopy).write(try await node.read("/etc/hosts"))
+                }
+                if inputs.config.network.hasExternalCNI == true {
+                    line = "the pod network is the operator's, so only kube-proxy's hosts file is kept up"
+                } else {
+                    count = try await converge(inputs, on: node, http)
+                    line = "routes lead to the pods of \(count) other nodes"
+                }
             } catch {
                 line = ErrorReport(error).text(usage: nil)
                 // libcurl would keep using its HTTP/2 connection to an API server that has vanished.
@@ -44,7 +51,6 @@ struct NetworkCommand: AsyncParsableCommand {
         var podNetwork = PodNetwork(node: node, runner: SubprocessRunner(), pods: pods)
         if inputs.config.isAWS, let address = IPv4Address(inputs.boot.address) {
             podNetwork.tunnel = PodTunnel(runner: podNetwork.runner, address: address)
-            try HostsCopy(path: NodePaths.hostsCopy).write(try await node.read("/etc/hosts"))
         }
         let nodes = try await LiveNodeRegistry(inputs: inputs, node: node, http: http).nodes()
         let routes = PodRoutes(nodes, of: inputs.boot.instance, in: pods)

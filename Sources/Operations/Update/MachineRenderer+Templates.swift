@@ -29,7 +29,6 @@ extension MachineRenderer {
             "nodeup": ["sha256": .string(nodeup?.sha256 ?? "")],
             "reader key": ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
         ]
-        parts["setting"]?["sshPublicKey"] = cluster.sshCredential?.keyBytes.map { .string($0.sha256) }
         for (field, value) in group.document["spec"]?.object ?? [:] where !Self.harmless.contains(field) {
             parts[Self.part(with: field)]?[field] = value
         }
