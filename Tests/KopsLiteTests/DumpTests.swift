@@ -57,6 +57,12 @@ import Testing
         )
     }
 
+    @Test("a withheld ARN does not take its region out of a dump") func region() throws {
+        var redactor = try Redactor()
+        redactor.learn(withheld: "arn:aws:kms:us-east-1:123456789012:key/a1b2c3d4")
+        #expect(redactor.redacted(text: "us-east-1c key/a1b2c3d4") == "us-east-1c [redacted]")
+    }
+
     @Test func noPlantedSecretIsInTheArchive() async throws {
         try await Bench.withOwnKeyring { bench in
             let encoded = Data("planted-in-base64".utf8).base64EncodedString()

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Foundation
 
@@ -63,6 +64,8 @@ struct Redactor {
             let all: [Substring] = form.split { $0.isWhitespace || "\"'`=&;,:@?()<>|".contains($0) }
             let words: [String] = all.map { String($0) }.filter { word in
                 word.count >= 8 && word.contains(where: \.isNumber) && word.contains(where: \.isLetter)
+                    // Every ARN names a region, as do the zones and most groups.
+                    && AWSNames.region(ofZone: word + "a") == nil
             }
             for part in Set([form] + found + words) { learn(Array(part.utf8)) }
         }

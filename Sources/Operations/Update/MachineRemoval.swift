@@ -109,7 +109,7 @@ extension ClusterUpdate {
     /// it or is an old copy.
     private func refuseLostGroups(of surplus: [(group: String, name: String)]) throws {
         let deleted = request.edit?.deletedGroups ?? []
-        let known = Set(cluster.groups.map(\.metadata.name)).union(deleted)
+        let known = Set((cluster.groups + cluster.bastions).map(\.metadata.name)).union(deleted)
         let lost = Dictionary(grouping: surplus.filter { !known.contains($0.group) }, by: \.group)
         guard request.past == nil, !lost.isEmpty else { return }
         // All of them at once, since deleting one is refused while another is lost.
@@ -207,7 +207,8 @@ extension ClusterUpdate {
     /// The oldest machines of groups that exceed their new maximum, which the cloud would otherwise choose itself.
     private func excess(among launched: [CloudInventory.Machine]) async throws -> [CloudInventory.Machine] {
         let crowded = cluster.groups.filter { group in
-            launched.count { $0.instanceGroup == group.metadata.name } > group.spec.maxSize ?? .max
+            group.spec.awsSettings.flag("instanceProtection") != true
+                && launched.count { $0.instanceGroup == group.metadata.name } > group.spec.maxSize ?? .max
         }
         guard let cloud = cloud as? any Autoscaling, request.awsTarget == nil, !crowded.isEmpty else { return [] }
         let found = try await cloud.groups(of: cluster.name)

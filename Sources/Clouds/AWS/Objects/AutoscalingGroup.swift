@@ -84,6 +84,12 @@ struct AutoscalingGroup: AWSObject {
         return all
     }
 
+    /// Workers and bastions have the same kind of name, but a machine of the one would never become the other.
+    func check(against found: Self) throws {
+        func role(_ group: Self) -> String { group.tags.values[AWSNames.bastionTag] == nil ? "Node" : "Bastion" }
+        try refuseChange(of: "spec.role", from: role(found), to: role(self))
+    }
+
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
         var group = try await settings(over: found, in: account)
         let targets = try await targetGroups.ids(in: account)
