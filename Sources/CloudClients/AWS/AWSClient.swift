@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 package import Core
 import HTTP
 package import ObjectStores
@@ -167,10 +168,7 @@ package struct AWSClient: Sendable {
             case .array(let members):
                 let list = service == .ec2 ? path : path + ["member"]
                 return members.enumerated().flatMap { flattened($1, at: list + ["\($0 + 1)"]) }
-            case .string(let text): return [(name, text)]
-            case .int(let number): return [(name, "\(number)")]
-            case .double(let number): return [(name, "\(number)")]
-            case .bool(let flag): return [(name, "\(flag)")]
+            case .string, .int, .double, .bool: return [(name, value.scalarText ?? "")]
             case .null: return []
             }
         }
@@ -185,11 +183,7 @@ extension JSONValue {
         switch self {
         case .object(let members): members.sorted { $0.key < $1.key }.map { "<\($0)>\($1.xml)</\($0)>" }.joined()
         case .array(let members): members.map(\.xml).joined()
-        case .string(let text): text.map { $0 == "&" ? "&amp;" : $0 == "<" ? "&lt;" : String($0) }.joined()
-        case .int(let number): "\(number)"
-        case .double(let number): "\(number)"
-        case .bool(let flag): "\(flag)"
-        case .null: ""
+        default: (scalarText ?? "").map { $0 == "&" ? "&amp;" : $0 == "<" ? "&lt;" : String($0) }.joined()
         }
     }
 }

@@ -49,6 +49,9 @@ actor AWSAccount {
     /// The name of a resource; its ID if it is not the cluster's.
     func name(of id: String) -> String { objectNames[id]?.name ?? id }
 
+    /// The name of the cluster's own internet gateway, if one has been found.
+    var ownGateway: String? { objectNames.values.first { $0 == (InternetGateway.kind, names.cluster) }?.name }
+
     /// A link to the resource with an ID, whoever owns it.
     func link<Target>(to id: String) -> Link<Target> { objectNames[id].map { .own(name: $0.name) } ?? .shared(id: id) }
 

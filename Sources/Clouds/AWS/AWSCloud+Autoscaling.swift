@@ -105,7 +105,7 @@ private struct Membership {
 }
 
 extension AWSClient {
-    fileprivate func autoscalingGroups(of cluster: String) async throws -> [AWSAnswer] {
+    func autoscalingGroups(of cluster: String) async throws -> [AWSAnswer] {
         let filter: JSONValue = ["Name": "tag:\(AWSNames.clusterTag)", "Values": [.string(cluster)]]
         return try await list("AutoScalingGroups", .autoscaling, "DescribeAutoScalingGroups", ["Filters": [filter]])
             .filter { $0.tags[AWSNames.clusterTag] == cluster }

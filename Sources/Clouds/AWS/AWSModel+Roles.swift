@@ -6,14 +6,12 @@ extension AWSModel {
     /// How many characters IAM allows for the inline policies of a role.
     private static let policyLimit = 10240
 
-    /// Who gets into the machines, and what the machines get into.
     var roles: [any AWSResource] {
         get throws {
             let needed = InstanceRole.allCases.filter { $0.needsIAMRole(among: cluster.groups) }
-            let roles = try needed.flatMap { role -> [any AWSResource] in
+            return try needed.flatMap { role -> [any AWSResource] in
                 [try iamRole(role), InstanceProfile(name: names.role(role), role: names.role(role))]
             }
-            return keyPair.map { roles + [$0] } ?? roles
         }
     }
 

@@ -24,7 +24,8 @@ struct AWSModel {
     /// Everything but the ``secret``, which must stay out of templates.
     func resources() throws -> [any AWSResource] {
         let groups = try (cluster.groups + cluster.bastions).flatMap(machines)
-        return try [network, firewall, balancing(), roles, volumes, groups].flatMap(\.self)
+        let keyPairs: [any AWSResource] = keyPair.map { [$0] } ?? []
+        return try [network, firewall, balancing(), roles, keyPairs, volumes, groups].flatMap(\.self)
     }
 
     var secret: KeySecret {

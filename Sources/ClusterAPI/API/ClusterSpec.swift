@@ -99,9 +99,7 @@ extension ClusterSpec: SpecObject {
         fields.field("assets", &assets)
         fields.field("authorization", &authorization)
         awsSettings.walk(&fields, rules: SettingRule.cluster)
-        var named: String? = channel
-        fields.field("channel", &named)
-        channel = named ?? channel
+        fields.defaulted("channel", &channel)
         fields.field("cloudLabels", &cloudLabels)
         fields.required("cloudProvider", &cloudProvider, remedy: "use local")
         fields.field("clusterDNSDomain", &clusterDNSDomain)

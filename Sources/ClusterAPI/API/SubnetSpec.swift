@@ -50,9 +50,7 @@ extension SubnetSpec: SpecObject {
         fields.field("egress", &egress)
         fields.field("id", &id)
         fields.required("name", &name)
-        var stated: Kind? = type
-        fields.field("type", &stated)
-        type = stated ?? type
+        fields.defaulted("type", &type)
         fields.required("zone", &zone)
         fields.remedy = "remove it, the local cloud has no equivalent"
     }

@@ -6,7 +6,7 @@
 struct KubeletLayers {
     /// Each overrides those before it; the last is the group's.
     private let layers: [(section: String, flags: [String: FlagValue])]
-    private let merged: [String: FlagValue]
+    let merged: [String: FlagValue]
 
     init(of group: InstanceGroup, in cluster: Cluster) {
         let isControlPlane = group.spec.role.role == .controlPlane

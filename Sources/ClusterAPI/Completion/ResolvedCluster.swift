@@ -133,8 +133,7 @@ public struct ResolvedCluster: Sendable, Equatable {
     public func flags(for group: InstanceGroup) -> [String: [String: String]] {
         let isControlPlane = group.spec.role.role == .controlPlane
         let spec = cluster.spec
-        let kubelet = [spec.kubelet, isControlPlane ? spec.controlPlaneKubelet : [:], group.spec.kubelet]
-            .reduce(into: [String: FlagValue]()) { all, next in all.merge(next) { $1.over($0) } }
+        let kubelet = KubeletLayers(of: group, in: cluster).merged
         var fields: [Component: [String: FlagValue]] = [.kubelet: kubelet, .proxy: spec.kubeProxy]
         if isControlPlane {
             fields[.apiServer] = spec.kubeAPIServer

@@ -81,6 +81,13 @@ struct FieldWalker {
         }
     }
 
+    /// A field that keeps its value if it is absent, and is always written.
+    mutating func defaulted<Value: SpecValue>(_ name: String, _ value: inout Value) {
+        var stated: Value? = value
+        field(name, &stated)
+        value = stated ?? value
+    }
+
     /// A list that is omitted when empty.
     mutating func field<Element: SpecValue>(_ name: String, _ value: inout [Element]) {
         var optional: [Element]? = value.isEmpty ? nil : value

@@ -20,8 +20,10 @@ extension ClusterUpdate {
         let desired = request.defersWorkers ? plan.withoutResizing(desired) : desired
         var first = desired
         first.retained.formUnion(removal.retained)
-        // An autoscaling group takes its machine with it, so on AWS nothing changes before the members have left.
-        if !cluster.cluster.isAWS || removal.departures.isEmpty || removal.retained.isEmpty { try await apply(first) }
+        // An autoscaling group takes its machine with it, so there nothing changes before the members have left.
+        if !(cloud is any Autoscaling) || removal.departures.isEmpty || removal.retained.isEmpty {
+            try await apply(first)
+        }
         if !removal.departures.isEmpty, !removal.retained.isEmpty {
             try await MemberRemovalWait(
                 clusterName: cluster.name,

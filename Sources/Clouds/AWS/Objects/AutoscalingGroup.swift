@@ -49,15 +49,8 @@ struct AutoscalingGroup: AWSObject {
     }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
-        let filter: JSONValue = ["Name": "tag:\(AWSNames.clusterTag)", "Values": [.string(account.names.cluster)]]
-        let listed = try await account.client.list(
-            "AutoScalingGroups",
-            .autoscaling,
-            "DescribeAutoScalingGroups",
-            ["Filters": [filter]]
-        )
         var all: [Self] = []
-        for found in listed where found.tags[AWSNames.clusterTag] == account.names.cluster {
+        for found in try await account.client.autoscalingGroups(of: account.names.cluster) {
             let policy = found.part("MixedInstancesPolicy")
             let mixed = policy["LaunchTemplate", "LaunchTemplateSpecification", "LaunchTemplateName"]
             all.append(

@@ -36,7 +36,6 @@ struct LoadBalancer: AWSObject {
             "LoadBalancer",
             named: Entrance.allCases.map { $0.balancer(of: cluster) }
         )
-        let hasGateway = (try? await account.id(of: InternetGateway.kind, cluster)) != nil
         var all: [Self] = []
         for (name, id, found, tags) in listed {
             all.append(
@@ -45,7 +44,7 @@ struct LoadBalancer: AWSObject {
                     isInternal: found["Scheme"] == "internal",
                     subnets: await account.links(to: found.list("AvailabilityZones").map { $0["SubnetId"] }),
                     securityGroups: await account.links(to: found.list("SecurityGroups").map(\.text)),
-                    gateway: hasGateway ? cluster : nil,
+                    gateway: await account.ownGateway,
                     tags: tags,
                     id: id,
                     address: (found["DNSName"], found["CanonicalHostedZoneId"])

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudClients
 import CloudObjects
-import ClusterAPI
 import Core
 
 /// The way out of a zone's private subnets.
@@ -31,7 +30,6 @@ struct NATGateway: AWSObject {
         let listed = try await account.tagged(kind, "natGatewaySet", "DescribeNatGateways", id: "natGatewayId") {
             !["failed", "deleted"].contains($0["state"])
         }
-        let hasGateway = (try? await account.id(of: InternetGateway.kind, account.names.cluster)) != nil
         var all: [Self] = []
         for (name, id, found) in listed {
             all.append(
@@ -39,7 +37,7 @@ struct NATGateway: AWSObject {
                     name: name,
                     subnet: await account.link(to: found["subnetId"]),
                     address: await account.link(to: found.list("natGatewayAddressSet").first?["allocationId"] ?? ""),
-                    gateway: hasGateway ? account.names.cluster : nil,
+                    gateway: await account.ownGateway,
                     tags: Tags(found.tags),
                     isDeleting: found["state"] == "deleting",
                     id: id
@@ -58,7 +56,7 @@ struct NATGateway: AWSObject {
         try await awaitOutcome(of: made.part("natGateway"), account.client)
     }
 
-    /// Creation takes minutes, and may fail at any time.
+    /// Creation takes minutes, and may fail at any time; EC2 has no event to wait for.
     private func awaitOutcome(of made: AWSAnswer, _ client: AWSClient) async throws {
         let query: JSONValue = ["NatGatewayId": [.string(made["natGatewayId"])]]
         var gateway = made

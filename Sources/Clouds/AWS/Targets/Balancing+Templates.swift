@@ -7,7 +7,7 @@ private typealias CF = CloudFormationResource
 extension LoadBalancer: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
         let body: [String: HCL] = [
-            "name": .text(name), "load_balancer_type": "network", "internal": HCL(booleanLiteral: isInternal),
+            "name": .text(name), "load_balancer_type": "network", "internal": .flag(isInternal),
             "subnets": subnets.terraform, "security_groups": securityGroups.terraform, "tags": .map(tags.values),
         ]
         return [TF(Self.terraformType, name, body).after("aws_internet_gateway", gateway)]

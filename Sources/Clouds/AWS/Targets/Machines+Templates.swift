@@ -170,9 +170,7 @@ extension AutoscalingGroup: AWSResource {
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
-        let version: JSONValue = [
-            "Fn::GetAtt": [.string(CF.logicalID("EC2::LaunchTemplate", template)), "LatestVersionNumber"]
-        ]
+        let version = CF.attribute("EC2::LaunchTemplate", template, "LatestVersionNumber")
         let latest: JSONValue = ["LaunchTemplateId": CF.reference("EC2::LaunchTemplate", template), "Version": version]
         var properties: JSONValue = [
             "AutoScalingGroupName": .string(name), "MinSize": "\(minSize)", "MaxSize": "\(maxSize)",

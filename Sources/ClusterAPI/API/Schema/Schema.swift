@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 
 /// The fields of kops' v1alpha2 API and their types, as kops 1.5 to 1.36 accept them.
 ///
@@ -131,7 +131,7 @@ extension JSONValue {
     fileprivate var isInt: Bool { if case .int = self { true } else { false } }
 
     /// The text of a scalar; `nil` for other values.
-    var scalarText: String? {
+    package var scalarText: String? {
         switch self {
         case .string(let text): text
         case .int(let number): "\(number)"
