@@ -33,6 +33,7 @@ struct AWSNetworkTests {
             try await bench.succeed("set ig bastions spec.role=Node")
             #expect(await bench.run("update cluster").notes.contains("spec.role cannot be changed from Bastion"))
             try await bench.succeed("set ig bastions spec.role=Bastion")
+            try await ownResources(of: bench)
             let address = try #require(await bench.left().first { $0.hasPrefix("eipalloc-") })
             try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
             #expect(await bench.run("update cluster --yes").notes.contains("but that is the cluster's own"))
@@ -77,6 +78,23 @@ struct AWSNetworkTests {
         }
     }
 
+    /// A group cannot have what the cluster owns as if it were the operator's.
+    private func ownResources(of bench: AWSBench) async throws {
+        let original = try await bench.succeed("get ig nodes -o yaml")
+        let target = try #require(await bench.targetGroups().first)
+        let profiles = ["nodes", "masters"].map { "arn:aws:iam::123456789012:instance-profile/\($0).demo.example.com" }
+        for field in profiles.map({ "iam: {profile: \"\($0)\"}" }) + [
+            "externalLoadBalancers: [{targetGroupArn: \"\(target)\"}]"
+        ] {
+            try await bench.succeed(
+                "replace --force -f a.yaml",
+                input: original.replacing("role: Node", with: "role: Node\n  \(field)")
+            )
+            #expect(await bench.run("update cluster").notes.contains("but that is the cluster's own"), "\(field)")
+        }
+        try await bench.succeed("replace --force -f a.yaml", input: original)
+    }
+
     /// Another cluster plans no change to this one, and cannot have the names of its load balancers.
     private func neighbours(of bench: AWSBench) async throws {
         try await bench.succeed("create cluster --name demo-example.com --zones us-east-1a")
@@ -84,6 +102,16 @@ struct AWSNetworkTests {
         #expect(!plan.contains("Will delete") && !plan.contains("Will modify"), "\(plan)")
         try #require(await bench.edit("cluster --name demo-example.com", "dns: {}", "loadBalancer: {}").code == 0)
         #expect(await bench.run("update cluster --name demo-example.com").notes.contains("belongs to somebody else"))
+
+        let vpc = try #require(await bench.left().first { $0.hasPrefix("vpc-") })
+        try await bench.succeed(
+            "create cluster --name guest.example.com --zones us-east-1a --network-id \(vpc) --network-cidr 172.20.0.0/16"
+        )
+        #expect(await bench.run("update cluster --name guest.example.com").notes.contains("would lose its gateways"))
+
+        let abroad = AWSBench(endpoint: bench.endpoint, store: .init(url: "s3://state/abroad"))
+        try await abroad.succeed("create cluster --zones us-east-2a")
+        #expect(await abroad.run("update cluster").notes.contains("would need iam-role/"))
     }
 
     private static let changes = [
@@ -210,6 +238,10 @@ extension AWSBench {
         print("AWS: \(line): \(calls.count) calls of \(limit), \(calls.count(where: AWSWire.isWrite)) of them writes")
         #expect(calls.count <= limit, "\(calls)")
         return output
+    }
+
+    fileprivate func targetGroups() async throws -> [String] {
+        try await client.list("TargetGroups", .balancing, "DescribeTargetGroups", [:]).map { $0["TargetGroupArn"] }
     }
 
     /// The server in an exported kubeconfig.

@@ -5,8 +5,19 @@ package import StateStore
 
 /// The calls that both the CLI and the agents make.
 extension AWSClient {
-    /// The resources of EC2 that have a cluster's tag, and match further filters.
+    /// The resources of EC2 that a cluster owns, and that match further filters.
+    ///
+    /// What is found here may be deleted, which is too much to leave to the server's filter.
     package func tagged(
+        _ cluster: String,
+        _ set: String,
+        _ action: String,
+        where filters: [String: [String]] = [:]
+    ) async throws -> [AWSAnswer] {
+        try await filtered(cluster, set, action, where: filters).filter { AWSNames(cluster).owns($0.tags) }
+    }
+
+    private func filtered(
         _ cluster: String,
         _ set: String,
         _ action: String,
@@ -22,10 +33,11 @@ extension AWSClient {
     /// The machines of a cluster's instance groups that are not being terminated, sorted by ID.
     package func instances(of cluster: String) async throws -> [EC2Instance] {
         let states = ["instance-state-name": ["pending", "running", "stopping", "stopped"]]
-        return try await tagged(cluster, "reservationSet", "DescribeInstances", where: states)
+        return try await filtered(cluster, "reservationSet", "DescribeInstances", where: states)
             .flatMap { reservation in
                 reservation.list("instancesSet").compactMap { EC2Instance($0, account: reservation["ownerId"]) }
             }
+            .filter { AWSNames(cluster).owns($0.tags) }
             .sorted { $0.id < $1.id }
     }
 

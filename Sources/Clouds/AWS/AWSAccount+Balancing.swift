@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudClients
+import CloudObjects
 import ClusterAPI
 import Core
 
@@ -11,8 +12,8 @@ extension AWSAccount {
     }
 
     /// The resources of a type, such as `TargetGroup`, that have one of the names and the cluster's tag.
-    func balancing(
-        _ kind: String,
+    func balancing<Kind: AWSObject>(
+        _: Kind.Type,
         _ type: String,
         named wanted: [String]
     ) async throws -> [(name: String, id: String, found: AWSAnswer, tags: Tags)] {
@@ -26,10 +27,10 @@ extension AWSAccount {
             guard let tags = described.first(where: { $0["ResourceArn"] == id })?.tags,
                 names.owns(tags)
             else {
-                takenNames.insert(name)
+                note(taken: Kind.reference(name))
                 return nil
             }
-            remember(id, as: kind, name)
+            remember(id, as: Kind.kind, name)
             return (name, id, found, Tags(tags))
         }
     }

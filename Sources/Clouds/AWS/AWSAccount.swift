@@ -11,8 +11,8 @@ actor AWSAccount {
     private var objectNames: [String: (kind: String, name: String)] = [:]
     /// The objects whose deletion AWS has accepted.
     private(set) var deleted: Set<ObjectReference> = []
-    /// Names that the cluster would use, but that somebody else's load balancers or target groups have.
-    var takenNames: Set<String> = []
+    /// The objects that the cluster might need, but whose names somebody else's resources have.
+    private(set) var taken: [AttributeValue] = []
 
     init(client: AWSClient, cluster: String) {
         self.client = client
@@ -29,8 +29,7 @@ actor AWSAccount {
     ) async throws -> [(name: String, id: String, found: AWSAnswer)] {
         var all: [(name: String, id: String, found: AWSAnswer)] = []
         for found in try await client.tagged(names.cluster, set, action).sorted(by: { $0[id] < $1[id] }) {
-            // What is found here may be deleted, which is too much to leave to a filter.
-            guard isThere(found), names.owns(found.tags) else { continue }
+            guard isThere(found) else { continue }
             var name = found.tags["Name"] ?? found[id]
             if all.contains(where: { $0.name == name }) { name += "\(Self.duplicateMark)\(found[id])" }
             remember(found[id], as: kind, name)
@@ -63,6 +62,8 @@ actor AWSAccount {
         }
         return .string(id)
     }
+
+    func note(taken reference: AttributeValue) { taken.append(reference) }
 
     func note(_ object: ObjectReference, isDeleted: Bool) {
         if isDeleted { deleted.insert(object) } else { deleted.remove(object) }

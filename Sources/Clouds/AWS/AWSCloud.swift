@@ -38,6 +38,7 @@ package struct AWSCloud: Cloud {
     /// Machines go first, since they hold on to most other things.
     package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
         let found = try await look(at: clusterName)
+        for case let table as RouteTable in found.objects { try table.requireOwnSubnets() }
         // Other rules go with their security group.
         let obstacles = found.objects.filter { ($0 as? Ingress)?.admitsGroups != false }
         for isMachines in [true, false] {

@@ -32,28 +32,31 @@ extension AWSSnapshot {
 
     /// What the spec names by its ID counts as somebody else's, so the cluster's own would be deleted as surplus.
     func refuseOwnIDs(in resources: [any AWSResource]) async throws {
+        let profiles = (objects + resources.map { $0.erased }).compactMap { ($0 as? InstanceProfile)?.name }
         for resource in resources {
-            for id in resource.attributes.values.flatMap(\.texts) {
-                let name = await account.name(of: id)
+            let links = resource.attributes.filter { !$0.key.hasSuffix("tags") }.values
+            for id in links.flatMap(\.texts) {
+                let profile = profiles.first { id.contains(":instance-profile/") && id.hasSuffix("/\($0)") }
+                let name = if let profile { profile } else { await account.name(of: id) }
                 guard name != id else { continue }
                 throw Failure(
                     .permanent,
                     code: "aws-unfit",
                     "the spec names \(id) for \(resource.reference), but that is the cluster's own \(name)",
-                    hint: "remove it from the spec, or make it yours by removing its tag \(AWSNames.clusterTag)"
+                    hint: "remove it from the spec, or name a resource of your own"
                 )
             }
         }
     }
 
-    func refuseTakenNames(of resources: [any AWSResource]) async throws {
-        let taken = await account.takenNames
-        if let rival = resources.first(where: { taken.contains($0.name) })?.reference {
+    func refuseTakenNames(of resources: [Target.Object]) async throws {
+        let taken = await account.taken
+        if let rival = resources.first(where: { taken.contains(.reference($0.reference)) })?.reference {
             throw Failure(
                 .permanent,
                 code: "aws-unfit",
                 "metadata.name: the cluster would need \(rival), which belongs to somebody else",
-                hint: "choose a name that differs from those of other clusters in more than dots and dashes"
+                hint: "choose a name that no cluster in any region has, even with dashes for its dots"
             )
         }
         for case let record as DNSRecord in resources
@@ -66,12 +69,12 @@ extension AWSSnapshot {
 }
 
 extension AttributeValue {
-    /// The texts outside of maps, which hold tags and settings.
     fileprivate var texts: [String] {
         switch self {
         case .text(let text): [text]
         case .list(let values): values.flatMap(\.texts)
-        case .map, .reference: []
+        case .map(let values): values.values.flatMap(\.texts)
+        case .reference: []
         }
     }
 }

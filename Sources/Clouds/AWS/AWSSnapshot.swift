@@ -93,8 +93,8 @@ struct AWSSnapshot: CloudSnapshot {
         )
         let resources = try model.resources()
         try await refuseOwnIDs(in: resources)
-        try await refuseTakenNames(of: resources)
         let declared = resources.map { $0.erased } + [model.secret.erased]
+        try await refuseTakenNames(of: declared)
         // Also for a template, since this refuses what must not be changed.
         let direct = try target(declared: declared, found: managed(besides: declared), retaining: desired.retained)
         if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }

@@ -50,6 +50,10 @@ struct Surroundings: Sendable {
                 "remove the field, or the tag \(AWSNames.clusterTag)"
             )
         }
+        if let other = vpc.tags[AWSNames.clusterTag], AWSNames(other).owns(vpc.tags) {
+            let hint = "use a VPC that belongs to no cluster"
+            throw refusal("networkID", "\(id) would lose its gateways when the cluster \(other) is deleted", hint)
+        }
         let blocks = [vpc["cidrBlock"]] + vpc.list("cidrBlockAssociationSet").map { $0["cidrBlock"] }
         guard blocks.contains("\(cluster.networkCIDR)") else {
             throw refusal("networkCIDR", "\(cluster.networkCIDR) is not a network of \(id)", "use \(blocks[0])")

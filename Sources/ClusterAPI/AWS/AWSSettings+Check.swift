@@ -76,6 +76,7 @@ extension GroupCheck {
         let risks = [
             (SpecPath("spec", "maxInstanceLifetime"), settings.seconds("maxInstanceLifetime") ?? 0 > 0),
             (SpecPath("spec", "mixedInstancesPolicy", "onDemandAboveBase"), hasSpotShare),
+            (SpecPath("spec", "capacityRebalance"), settings.flag("capacityRebalance") == true),
         ]
         return risks.filter(\.1).map {
             SpecProblem($0.0, "lets AWS replace control planes without regard to etcd's quorum", remedy: "remove it")

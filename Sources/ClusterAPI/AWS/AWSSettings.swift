@@ -19,7 +19,7 @@ package struct AWSSettings: Sendable, Equatable {
 
     package func flag(_ field: String) -> Bool? { if case .bool(let flag) = values[field] { flag } else { nil } }
 
-    /// A duration in whole hours, minutes and seconds, such as `48h0m0s`, in seconds.
+    /// A duration of whole seconds, such as `48h0m0s`, in seconds.
     package func seconds(_ field: String) -> Int? { text(field).flatMap(Self.seconds(in:)) }
 
     /// The fields of a nested object.
@@ -28,17 +28,7 @@ package struct AWSSettings: Sendable, Equatable {
     /// The fields of each object in a list.
     package func parts(_ field: String) -> [Self] { values[field]?.array?.map { Self($0.object ?? [:]) } ?? [] }
 
-    static func seconds(in text: String) -> Int? {
-        var (rest, total) = (text[...], 0)
-        while !rest.isEmpty {
-            let digits = rest.prefix { $0.isNumber }
-            let unit = rest.dropFirst(digits.count).first
-            guard let number = Int32(digits), let unit, "hms".contains(unit) else { return nil }
-            total += Int(number) * (unit == "h" ? 3600 : unit == "m" ? 60 : 1)
-            rest = rest.dropFirst(digits.count + 1)
-        }
-        return total
-    }
+    static func seconds(in text: String) -> Int? { GoText.seconds(text).flatMap { Int(exactly: $0) } }
 
     mutating func walk(_ fields: inout FieldWalker, rules: [String: SettingRule]) {
         for name in rules.keys.sorted() {

@@ -49,7 +49,7 @@ indirect enum SettingRule: Sendable {
         "targetGroupArn": arn("a target group", "elasticloadbalancing:us-east-1:123456789012", "targetgroup/"),
     ])
     private static let lifetime = form("0 or from 1 to 365 days", example: "168h") { text in
-        text == "0" || AWSSettings.seconds(in: text).map { $0 == 0 || (86_400...31_536_000).contains($0) } == true
+        AWSSettings.seconds(in: text).map { $0 == 0 || (86_400...31_536_000).contains($0) } == true
     }
     private static let price = form("a price of more than 0.001 dollars an hour", example: "0.1") { text in
         text.allSatisfy { $0.isNumber || $0 == "." } && (Double(text) ?? 0) > 0.001

@@ -44,7 +44,11 @@ struct IAMRole: AWSObject {
         let role = try await account.client.unlessAbsent {
             try await $0.call(.iam, "GetRole", ["RoleName": .string(name)]).part("Role")
         }
-        guard let role, account.owns(global: role.tags) else { return nil }
+        guard let role else { return nil }
+        guard account.owns(global: role.tags) else {
+            await account.note(taken: reference(name))
+            return nil
+        }
         let policy = try await account.client.unlessAbsent {
             try await $0.call(.iam, "GetRolePolicy", ["RoleName": .string(name), "PolicyName": .string(name)])
         }

@@ -25,7 +25,10 @@ struct KeySecret: AWSObject {
         guard let found, found["DeletedDate"] ?? .null == .null else { return [] }
         let pairs = (found["Tags"]?.array ?? []).map { ($0["Key"]?.string ?? "", $0["Value"]?.string ?? "") }
         let tags = Tags(Dictionary(pairs) { $1 })
-        guard tags.values[AWSNames.clusterTag] == account.names.cluster else { return [] }
+        guard tags.values[AWSNames.clusterTag] == account.names.cluster else {
+            await account.note(taken: reference(name))
+            return []
+        }
         return [Self(name: name, summary: found["Description"]?.string ?? "", tags: tags)]
     }
 

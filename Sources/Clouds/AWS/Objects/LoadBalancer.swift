@@ -32,7 +32,7 @@ struct LoadBalancer: AWSObject {
     static func all(in account: AWSAccount) async throws -> [Self] {
         let cluster = account.names.cluster
         let listed = try await account.balancing(
-            kind,
+            Self.self,
             "LoadBalancer",
             named: Entrance.allCases.map { $0.balancer(of: cluster) }
         )

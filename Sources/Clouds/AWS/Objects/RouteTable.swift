@@ -102,11 +102,16 @@ struct RouteTable: AWSObject {
         }
     }
 
-    func remove(in account: AWSAccount) async throws {
+    /// Throws if deleting this found table would change the routes of somebody else's subnet.
+    func requireOwnSubnets() throws {
         if let other = associations.keys.filter({ !subnets.contains($0) }).min() {
             let hint = "associate that subnet with another route table, and try again"
-            throw Failure(.permanent, code: "aws-in-use", "\(other), which is not the cluster's, uses it", hint: hint)
+            throw Failure(.permanent, code: "aws-in-use", "somebody else's \(other) uses \(reference)", hint: hint)
         }
+    }
+
+    func remove(in account: AWSAccount) async throws {
+        try requireOwnSubnets()
         try await disassociate(subnets, in: account)
         try await account.ec2("DeleteRouteTable", ["RouteTableId": .string(id)])
     }

@@ -33,7 +33,7 @@ struct TargetGroup: AWSObject {
     static func all(in account: AWSAccount) async throws -> [Self] {
         let names = Entrance.allCases.map { $0.targetGroup(of: account.names.cluster) }
         var all: [Self] = []
-        for (name, id, found, tags) in try await account.balancing(kind, "TargetGroup", named: names) {
+        for (name, id, found, tags) in try await account.balancing(Self.self, "TargetGroup", named: names) {
             let settings = try await account.details("DescribeTargetGroupAttributes", ["TargetGroupArn": .string(id)])
                 .list("Attributes").map { ($0["Key"], $0["Value"]) }.filter { standardSettings[$0.0] != nil }
             all.append(
