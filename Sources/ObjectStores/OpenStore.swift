@@ -4,7 +4,7 @@ public import StateStore
 /// Creates the store for a URL, without accessing it.
 ///
 /// - Shape: `file:///dir`; `s3://bucket/prefix?endpoint=…&region=…&style=…&sse=…&kms-key=…&acl=…&requester=yes`;
-///   `gs://bucket/prefix?endpoint=…`; `https://host/dir`, read-only.
+///   `gs://bucket/prefix?endpoint=…`; `https://host/dir`, read-only without a token.
 /// - Throws: ``StoreError/badURL(_:reason:)``.
 public func openStore(_ url: String, context: StoreContext = .live) throws -> any StateStore {
     switch url.firstRange(of: "://").map({ url[..<$0.lowerBound] }) ?? "" {

@@ -64,7 +64,7 @@ struct ToolboxPolicy: ContextCommand {
         else {
             throw CommandFailure(
                 "this policy format does not apply to \(repository.store.url)",
-                remedy: "use aws for s3:// stores, gcs for gs:// stores"
+                remedy: "use aws for s3:// stores, gcs for gs:// stores; an https:// store needs no policy"
             )
         }
         let document = location.policy(for: access)

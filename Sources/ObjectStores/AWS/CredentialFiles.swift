@@ -11,11 +11,14 @@ struct CredentialFiles: CredentialProvider {
 
     var name: String { "\(Self.machine), ~/.aws/credentials, ~/.aws/config" }
 
+    /// This project's own file.
+    static func own(in context: StoreContext) -> String { context.variable("KOPSLITE_CREDENTIALS") ?? machine }
+
     func find(_ context: StoreContext) throws -> AWSCredentials? {
         let profile = context.variable("AWS_PROFILE", "AWS_DEFAULT_PROFILE") ?? "default"
         let home = context.variable("HOME") ?? "/root"
         let places = [
-            (context.variable("KOPSLITE_CREDENTIALS") ?? Self.machine, "default"),
+            (Self.own(in: context), "default"),
             (context.variable("AWS_SHARED_CREDENTIALS_FILE") ?? "\(home)/.aws/credentials", profile),
             (
                 context.variable("AWS_CONFIG_FILE") ?? "\(home)/.aws/config",

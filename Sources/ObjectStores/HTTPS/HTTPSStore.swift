@@ -4,18 +4,19 @@ import FoundationEssentials
 import HTTP
 public import StateStore
 
-/// A read-only store on a web server, such as the directory of a bundle or a public bucket.
+/// A store on a web server: read-only, such as the directory of a bundle, unless there is a token for it.
 ///
 /// HTTP cannot list directories, so each one needs an `index.json` with an array of relative keys. TLS is required
-/// except on private networks, since an attacker on the path could serve an old generation.
+/// except on private networks, since an attacker on the path could serve an old generation. For writes, see
+/// <doc:0003-writable-https>.
 public struct HTTPSStore: StateStore {
     /// The URL without a trailing slash.
     public let url: String
-    private let base: String
     private let context: StoreContext
     private let retries: Retries
 
-    static let index = "index.json"
+    /// The name of a directory's listing.
+    package static let index = "index.json"
 
     /// Creates a store without accessing it.
     ///
@@ -25,16 +26,16 @@ public struct HTTPSStore: StateStore {
         guard parts.scheme == "https" || Self.isInPrivateNetwork(parts.authority) else {
             throw .badURL(url, reason: "is not encrypted and not in a private network; use https://")
         }
-        base = StoreURL.canonical(scheme: parts.scheme, authority: parts.authority, path: parts.path, query: [:])
-        self.url = base
+        self.url = StoreURL.canonical(scheme: parts.scheme, authority: parts.authority, path: parts.path, query: [:])
         self.context = context
         retries = Retries(clock: context.clock)
     }
 
     /// An object's bytes and version; `nil` if it does not exist.
     public func read(_ key: StoreKey) async throws -> StoredObject? {
-        let address = ([base] + key.parts.map(PercentEncoding.encode)).joined(separator: "/")
-        return try await retries.run { _ in try await attempt(address, key) }
+        let response = try await send("GET", key).response
+        guard response.status == 200 else { return nil }
+        return StoredObject(bytes: response.body, version: Self.version(in: response) ?? .digest(of: response.body))
     }
 
     /// The keys below a prefix, sorted, according to its `index.json`.
@@ -55,61 +56,92 @@ public struct HTTPSStore: StateStore {
         return try names.map { try StoreKey(parts: prefix.parts + StoreKey($0).parts) }.sorted()
     }
 
-    /// Always throws, since the store is read-only.
+    /// Writes an object atomically if the condition holds.
+    ///
+    /// - Throws: ``StoreError/refused(_:)`` `store-read-only` if there is no token for this store.
     @discardableResult
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
-        throw readOnly(key)
+        let (response, isRetry) = try await send("PUT", key, bytes, when: condition)
+        let found = Self.version(in: response)
+        // After a lost response, the conflict may be with this very write.
+        if response.status == 412, !(isRetry && found?.text == "\"\(bytes.sha256)\"") {
+            throw condition.conflict(at: key, found: found)
+        }
+        guard let found else {
+            throw StoreError.corrupt(key: key.description, reason: "the server did not return its version (ETag)")
+        }
+        return found
     }
 
-    /// Always throws, since the store is read-only.
-    public func remove(_ key: StoreKey, when condition: WriteCondition) async throws { throw readOnly(key) }
+    /// Removes an object if the condition holds; a missing object is not an error.
+    ///
+    /// - Throws: As ``write(_:to:when:)``.
+    public func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
+        let response = try await send("DELETE", key, when: condition).response
+        if response.status == 412 { throw condition.conflict(at: key, found: Self.version(in: response)) }
+    }
 
-    private func attempt(_ address: String, _ key: StoreKey) async throws -> Retries.Outcome<StoredObject?> {
-        let response: HTTPResponse
+    private static func version(in response: HTTPResponse) -> ObjectVersion? {
+        response.headers.last { $0.name == "etag" }.map { ObjectVersion($0.value) }
+    }
+
+    private typealias Answer = (response: HTTPResponse, isRetry: Bool)
+
+    private func send(
+        _ method: String,
+        _ key: StoreKey,
+        _ body: [UInt8] = [],
+        when condition: WriteCondition = .always
+    ) async throws -> Answer {
+        var request = HTTPRequest(
+            method: method,
+            url: ([url] + key.parts.map(PercentEncoding.encode)).joined(separator: "/"),
+            headers: condition.headers,
+            body: body,
+            bodyLimit: StoredObject.sizeLimit,
+            decompresses: true,
+            timeouts: .sending(body.count)
+        )
+        if let token = HTTPSToken(for: url, in: context) {
+            token.authorize(&request)
+        } else if method != "GET" {
+            throw refusal("store-read-only", "cannot write \(key) without a token", HTTPSToken.remedy)
+        }
+        return try await retries.run { try await attempt(request, key, isRetry: $0) }
+    }
+
+    private func attempt(_ request: HTTPRequest, _ key: StoreKey, isRetry: Bool) async throws -> Retries.Outcome<Answer>
+    {
+        let failure: FetchError
         do {
-            response = try await context.http.send(
-                HTTPRequest(
-                    url: address,
-                    bodyLimit: StoredObject.sizeLimit,
-                    decompresses: true,
-                    timeouts: .sending(0)
-                )
-            )
+            let response = try await context.http.send(request)
+            let (method, status) = (request.method, response.status)
+            if (method == "GET" ? [200, 404, 410] : [200, 201, 204, 412]).contains(status) {
+                return .done((response, isRetry))
+            }
+            if let refusal = refusal(of: method, key, status: status) { throw refusal }
+            failure = .status(status, method: method, url: request.url, headers: response.headers)
         } catch let error as FetchError {
             guard error.code != "answer-too-large" else {
                 throw refusal("object-too-large", "\(key) is too large for a state store", "check who wrote it")
             }
-            let failure = StoreError.unavailable(url: url, reason: error.message)
-            guard error.isTransient else { throw failure }
-            return .passing(failure, after: nil)
+            failure = error
         }
-        switch response.status {
-        case 200:
-            let tag = response.headers.last { $0.name == "etag" }?.value
-            let version = tag.map { ObjectVersion($0) } ?? .digest(of: response.body)
-            return .done(StoredObject(bytes: response.body, version: version))
-        case 404, 410: return .done(nil)
-        case 401, 403:
-            throw refusal(
-                "store-denied",
-                "GET \(key) returned status \(response.status)",
-                "allow this machine to read it on the web server"
-            )
-        default:
-            let error = FetchError.status(response.status, method: "GET", url: address, headers: response.headers)
-            let failure = StoreError.unavailable(url: url, reason: error.message)
-            guard error.isTransient else { throw failure }
-            return .passing(failure, after: error.retryAfter)
-        }
+        let error = StoreError.unavailable(url: url, reason: failure.message)
+        guard failure.isTransient else { throw error }
+        return .passing(error, after: failure.retryAfter)
     }
 
-    private func readOnly(_ key: StoreKey) -> StoreError {
-        refusal(
-            "store-read-only",
-            "cannot write \(key): stores on web servers are read-only",
-            "write to the directory or bucket that the web server publishes"
-        )
+    private func refusal(of method: String, _ key: StoreKey, status: Int) -> StoreError? {
+        let said = "\(method) \(key) returned status \(status)"
+        return switch status {
+        case 401: refusal("credentials-refused", said, HTTPSToken.remedy)
+        case 403: refusal("store-denied", said, "allow it on the web server, or use this machine's own token")
+        case 409: .corrupt(key: key.description, reason: "the server has something other than a file there")
+        case 413: refusal("object-too-large", said, "let the web server accept requests of 17 MiB")
+        default: nil
+        }
     }
 
     private func refusal(_ code: String, _ reason: String, _ hint: String) -> StoreError {

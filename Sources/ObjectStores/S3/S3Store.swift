@@ -86,7 +86,7 @@ public struct S3Store: StateStore {
         let call = S3Client.Call(
             "PUT",
             location.key(key),
-            headers: Self.headers(of: condition) + location.writeHeaders,
+            headers: condition.headers + location.writeHeaders,
             body: bytes
         )
         return try await retries.run { mayHaveHappened in
@@ -103,7 +103,7 @@ public struct S3Store: StateStore {
                     let found = try await read(key)
                     // A lost response to an earlier attempt: this write has succeeded.
                     if mayHaveHappened, let found, found.bytes == bytes { return .done(found.version) }
-                    throw conflict(key, condition, found: found?.version)
+                    throw condition.conflict(at: key, found: found?.version)
                 default: return nil
                 }
             }
@@ -115,16 +115,18 @@ public struct S3Store: StateStore {
         if condition != .always {
             // Some servers ignore conditions on DELETE.
             guard let found = try await read(key) else { return }
-            guard case .version(found.version) = condition else { throw conflict(key, condition, found: found.version) }
+            guard case .version(found.version) = condition else {
+                throw condition.conflict(at: key, found: found.version)
+            }
         }
-        let call = S3Client.Call("DELETE", location.key(key), headers: Self.headers(of: condition))
+        let call = S3Client.Call("DELETE", location.key(key), headers: condition.headers)
         try await retries.run { _ in
             try await outcome(of: call, isConditional: condition != .always) { answer in
                 switch answer.response.status {
                 case 200..<300,
                     404 where answer.isAboutObject:
                     return .done(())
-                case 412: throw conflict(key, condition, found: try await read(key)?.version)
+                case 412: throw condition.conflict(at: key, found: try await read(key)?.version)
                 default: return nil
                 }
             }
@@ -148,19 +150,6 @@ public struct S3Store: StateStore {
         }
         if let outcome = try await take(answer) { return outcome }
         return try S3Refusal(answer, call, location, isConditional: isConditional).outcome()
-    }
-
-    private static func headers(of condition: WriteCondition) -> [(name: String, value: String)] {
-        switch condition {
-        case .always: []
-        case .absent: [("If-None-Match", "*")]
-        case .version(let version): [("If-Match", version.text)]
-        }
-    }
-
-    private func conflict(_ key: StoreKey, _ condition: WriteCondition, found: ObjectVersion?) -> StoreError {
-        let expected: String = if case .version(let version) = condition { version.text } else { "nothing" }
-        return .conflict(key: key.description, expected: expected, found: found?.text ?? "nothing")
     }
 
     private func corrupt(_ key: StoreKey, _ reason: String) -> StoreError {

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import Foundation
+import Operations
+import StateStore
+
+struct ToolboxStore: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "store",
+        abstract: "Serve a directory of this machine as an https:// state store, behind a web server.",
+        subcommands: [Serve.self, Grant.self, Revoke.self]
+    )
+
+    struct DirectoryOption: ParsableArguments {
+        @Option(help: "The directory that holds the store's objects and tokens.")
+        var directory: String
+    }
+
+    struct HolderArgument: ParsableArguments {
+        @Argument(help: "An operator's name, or that of a machine's node.")
+        var holder: String
+        @Option(help: "The machine's cluster.")
+        var cluster: String?
+    }
+
+    struct Serve: ContextCommand {
+        static let configuration = CommandConfiguration(abstract: "Answer one request, as a web server's CGI program.")
+
+        @OptionGroup var place: DirectoryOption
+
+        func run(in context: CommandContext) async throws {
+            let variables = context.world.environment
+            guard variables["REQUEST_METHOD"] != nil else {
+                throw CommandFailure("there is no request", remedy: "let a web server run this as a CGI program")
+            }
+            // Even the body of a request that will be refused: fcgiwrap drops the reply otherwise.
+            let length = min(variables["CONTENT_LENGTH"].flatMap { Int($0) } ?? 0, StoredObject.sizeLimit + 1)
+            let body = length > 0 ? try FileHandle.standardInput.read(upToCount: length) ?? Data() : Data()
+            let directory = try ServedDirectory(place.directory)
+            let reply = await StoreGateway(directory, variables: variables, body: [UInt8](body)).reply()
+            if let fault = reply.fault { context.console.note(fault) }
+            try FileHandle.standardOutput.write(contentsOf: Data(reply.bytes))
+        }
+    }
+
+    struct Grant: ContextCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Issue a token, and print the credentials file that contains it."
+        )
+
+        @OptionGroup var who: HolderArgument
+        @OptionGroup var place: DirectoryOption
+        @Option(help: "operator, who may do anything; or control-plane or node, with --cluster.")
+        var role: String
+        @Option(help: "The store's URL; the token is sent to no other.")
+        var url: String
+        @Option(help: "A file with the certificate of the server or its CA, to trust instead of the system's CAs.")
+        var certificate: String?
+
+        func run(in context: CommandContext) async throws {
+            let credentials = try await ServedDirectory(place.directory)
+                .grant(holder(), url: url, authorities: certificate.map(context.readFile))
+            context.console.output(credentials)
+        }
+
+        private func holder() throws -> TokenHolder {
+            if role == "operator", who.cluster == nil { return TokenHolder(who.holder) }
+            guard let role = InstanceRole(rawValue: role), let cluster = who.cluster else {
+                throw CommandFailure(
+                    "--role \(role) cannot be granted \(who.cluster == nil ? "without" : "with") --cluster",
+                    remedy: "use operator without it, or control-plane or node with it"
+                )
+            }
+            return TokenHolder(who.holder, machine: TokenHolder.Machine(cluster: cluster, role: role))
+        }
+    }
+
+    struct Revoke: ContextCommand {
+        static let configuration = CommandConfiguration(abstract: "Revoke a token.")
+
+        @OptionGroup var who: HolderArgument
+        @OptionGroup var place: DirectoryOption
+
+        func run(in context: CommandContext) async throws {
+            try await ServedDirectory(place.directory).revoke(who.holder, cluster: who.cluster)
+            context.console.line("Revoked the token of \(who.holder)")
+        }
+    }
+}

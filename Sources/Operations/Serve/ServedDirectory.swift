@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Foundation
+import ObjectStores
+import StateStore
+import SystemPackage
+
+/// The directory behind an `https://` store.
+///
+/// - Shape: `objects/`, which belongs to the web server's user; and `tokens/`, which that user can only read, with a
+///   file for each token: its holder and its digest.
+package struct ServedDirectory: Sendable {
+    private struct Record: Codable {
+        let holder: TokenHolder
+        let sha256: String
+    }
+
+    let objects: FileStore
+    private let files: FileStore
+
+    package init(_ path: String) throws {
+        guard path.hasPrefix("/") else {
+            throw CommandFailure("\(path) is a relative path", remedy: "pass the whole path of the store's directory")
+        }
+        files = FileStore(directory: FilePath(path))
+        objects = FileStore(directory: FilePath(path).appending("objects"))
+    }
+
+    /// Issues a token, and returns the credentials file that has its only copy.
+    package func grant(_ holder: TokenHolder, url: String, authorities: [UInt8]?) async throws -> String {
+        let name = try TokenHolder.tokenName(holder.name, cluster: holder.machine?.cluster)
+        let token = "\(name)~\((0..<32).map { _ in UInt8.random(in: .min ... .max) }.hex)"
+        let lines = try ["[\(Self.section(of: url))]", "token = \(token)"] + Self.lines(trusting: authorities)
+        guard FileManager.default.fileExists(atPath: objects.directory.string) else {
+            throw CommandFailure(
+                "\(objects.directory) does not exist",
+                remedy: "create it for the web server's user: install -d -o www-data -m 700 \(objects.directory)"
+            )
+        }
+        do {
+            let record = Record(holder: holder, sha256: token.utf8.sha256)
+            try await files.write(encodeForStore(record), to: Self.key(name), when: .absent)
+        } catch StoreError.conflict {
+            throw CommandFailure("\(name) already has a token", remedy: "revoke it first")
+        }
+        return lines.joined(separator: "\n") + "\n"
+    }
+
+    /// Revokes a token, from the next request on.
+    package func revoke(_ holder: String, cluster: String?) async throws {
+        let name = try TokenHolder.tokenName(holder, cluster: cluster)
+        guard try await files.read(Self.key(name)) != nil else {
+            throw CommandFailure("\(name) has no token", remedy: "see who has one in \(files.directory)/tokens")
+        }
+        try await files.remove(Self.key(name), when: .always)
+    }
+
+    /// The holder of a token; `nil` if it is not valid.
+    func holder(of token: String) async throws -> TokenHolder? {
+        let name = String(token.prefix { $0 != "~" })
+        guard DNSName.isSubdomain(name), let file = try await files.read(Self.key(name)),
+            let record = try? JSONDecoder().decode(Record.self, from: Data(file.bytes)), record.sha256.isSHA256
+        else { return nil }
+        // In constant time.
+        let difference = zip(record.sha256.utf8, token.utf8.sha256.utf8).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) }
+        return difference == 0 ? record.holder : nil
+    }
+
+    private static func key(_ name: String) throws -> StoreKey { try StoreKey(parts: ["tokens", name]) }
+
+    private static func section(of url: String) throws -> String {
+        guard url.hasPrefix("https://"), !url.contains("]") else {
+            throw CommandFailure("no token is sent to \(url)", remedy: "use https:// with a name or an IPv4 address")
+        }
+        return try HTTPSStore(url: url).url
+    }
+
+    private static func lines(trusting authorities: [UInt8]?) throws -> [String] {
+        guard let authorities else { return [] }
+        let text = String(decoding: authorities, as: UTF8.self)
+        guard text.contains("-----BEGIN CERTIFICATE-----"), !text.contains("PRIVATE KEY") else {
+            throw CommandFailure(
+                "--certificate: the file has no certificate, or it has a private key",
+                remedy: "pass only the certificate of the server or of its CA, in PEM"
+            )
+        }
+        return ["authorities = \(Data(authorities).base64EncodedString())"]
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+import Core
+import StateStore
+
+/// An operator or a machine that has a token for a served store.
+package struct TokenHolder: Codable, Sendable {
+    /// What limits a machine's access.
+    package struct Machine: Codable, Sendable {
+        let cluster: String
+        let role: InstanceRole
+
+        package init(cluster: String, role: InstanceRole) { (self.cluster, self.role) = (cluster, role) }
+    }
+
+    let name: String
+    /// `nil` for an operator.
+    let machine: Machine?
+
+    package init(_ name: String, machine: Machine? = nil) { (self.name, self.machine) = (name, machine) }
+
+    /// The name of a holder's token and of its file: `NAME` for an operator, `NAME.CLUSTER` for a machine.
+    static func tokenName(_ name: String, cluster: String?) throws -> String {
+        guard DNSName.isLabel(name) else {
+            throw CommandFailure("\"\(name)\" cannot hold a token", remedy: "use lower-case letters, digits and dashes")
+        }
+        guard let cluster else { return name }
+        guard DNSName.isClusterName(cluster), DNSName.isSubdomain("\(name).\(cluster)") else {
+            throw CommandFailure("\"\(cluster)\" is not a cluster's name", remedy: "use one such as lab.example.com")
+        }
+        return "\(name).\(cluster)"
+    }
+
+    /// The store as this holder may use it.
+    func view(of store: any StateStore) -> any StateStore {
+        guard let machine else { return store }
+        let layout = ClusterLayout(clusterName: machine.cluster)
+        return RestrictedStore(store, to: StoreAccess(of: machine.role, in: layout, instance: name, isMetal: true))
+    }
+}
