@@ -39,7 +39,7 @@ extension LiveNode {
     /// See ``NodeReader/unit(named:)``.
     public func unit(named name: String) async throws -> UnitStatus {
         try requireMachine("reading the state of unit \(name)")
-        return try await systemd.status(of: name)
+        return try await unitFiles.pass { try await systemd.status(of: name) }
     }
 
     /// How often systemd has restarted a service on its own since it was last started by hand or at boot.
@@ -53,7 +53,7 @@ extension LiveNode {
     /// See ``NodeReader/outdatedUnits()``.
     public func outdatedUnits() async throws -> [String] {
         try requireMachine("listing units")
-        return try await systemd.outdated()
+        return try await unitFiles.pass { try await systemd.outdated() }
     }
 
     /// See ``NodeWriter/reloadUnits()``.
@@ -72,7 +72,7 @@ extension LiveNode {
             try await script.set(enabled: enabled, by: runner)
             return try await systemd.reload()
         }
-        try await systemd.set(name, enabled: enabled)
+        try await unitFiles.pass { try await systemd.set(name, enabled: enabled) }
     }
 
     /// See ``NodeWriter/changeUnit(_:_:)``.
