@@ -92,6 +92,10 @@ let package = Package(
             [
                 "CloudClients", "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", "StateStore",
                 crypto, subprocess, system,
+            ],
+            resources: [
+                .embedInCode("Local/machine-image.sh"), .embedInCode("Local/package-lists.txt"),
+                .embedInCode("Local/runc-wrapper.sh"),
             ]
         ),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
@@ -106,16 +110,21 @@ let package = Package(
                 .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
             ]
         ),
+        library("Assets", ["ClusterAPI", "Core", "HTTP", "NodeBuilders"]),
         library("KubeAPI", ["Core", "HTTP"]),
         library("Addons", ["Core", "HTTP", "KubeAPI"]),
         library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
         library(
             "Operations",
             [
-                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI",
-                "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
+                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP",
+                "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
             ],
-            resources: [.embedInCode("Update/user-data.sh"), .embedInCode("Update/fetch-nodeup.py")]
+            resources: [
+                .embedInCode("Update/user-data.sh"), .embedInCode("Update/install-nodeup.sh"),
+                .embedInCode("Update/fetch-nodeup.py"), .embedInCode("Enroll/join.sh"),
+                .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
+            ]
         ),
         library(
             "NodeTesting",
@@ -126,8 +135,8 @@ let package = Package(
         program(
             "Nodeup",
             [
-                "CloudClients", "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
-                "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system,
+                "Assets", "CloudClients", "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders",
+                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system,
             ]
         ),
         program(

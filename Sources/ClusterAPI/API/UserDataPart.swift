@@ -36,6 +36,10 @@ public struct UserDataPart: Sendable, Equatable {
             let remedy = "use one of \(Self.types.joined(separator: ", "))"
             problems.append(SpecProblem(path.key("type"), "cloud-init does not know \"\(type)\"", remedy: remedy))
         }
+        if type == "text/x-shellscript", content.utf8.prefix(while: { $0 != 0x0A }).last == 0x0D {
+            let message = "has the line ends of Windows, which cloud-init would change"
+            problems.append(SpecProblem(path.key("content"), message, remedy: "end its lines with a line feed alone"))
+        }
         return problems
     }
 }

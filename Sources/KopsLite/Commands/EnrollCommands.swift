@@ -16,7 +16,7 @@ struct HostOptions: ParsableArguments {
     var machine: String?
     @Option(help: "main=PATH or events=PATH: a blank disk or a directory for etcd; defaults to /var/lib/etcd-NAME.")
     var etcdVolume: [String] = []
-    @Option(help: "A file with the machine's credentials for the state store, in the format of ~/.aws/credentials.")
+    @Option(help: "A file with the machine's credentials for the state store: like ~/.aws/credentials, or a token.")
     var credentials: String?
 
     func enrollment(
@@ -42,15 +42,9 @@ struct HostOptions: ParsableArguments {
     }
 }
 
-struct ExportJoinCommand: ContextCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "join",
-        abstract: "Add a machine to a bare-metal cluster, and print its join document.",
-        discussion: "Keep the document secret, and pass it to nodeup join on the machine. It works once."
-    )
-
-    @OptionGroup var options: HostOptions
-    @Option(help: "How long the document is valid, at most 12h; defaults to 1h.")
+struct JoinDocumentOptions: ParsableArguments {
+    @OptionGroup var host: HostOptions
+    @Option(help: "How long the join document is valid, at most 12h; defaults to 1h.")
     var validity: DurationArgument?
 
     func validate() throws {
@@ -59,9 +53,24 @@ struct ExportJoinCommand: ContextCommand {
         }
     }
 
-    func run(in context: CommandContext) async throws {
-        var enrollment = try await options.enrollment(of: SSHLogin(address: options.host), in: context)
+    func enrollment(in context: CommandContext) async throws -> Enrollment {
+        var enrollment = try await host.enrollment(of: SSHLogin(address: host.host), in: context)
         if let validity { enrollment.validity = validity.duration }
+        return enrollment
+    }
+}
+
+struct ExportJoinCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "join",
+        abstract: "Add a machine to a bare-metal cluster, and print its join document.",
+        discussion: "Keep the document secret, and pass it to nodeup join on the machine. It works once."
+    )
+
+    @OptionGroup var options: JoinDocumentOptions
+
+    func run(in context: CommandContext) async throws {
+        let enrollment = try await options.enrollment(in: context)
         context.console.output(String(decoding: try await enrollment.document(), as: UTF8.self))
     }
 }

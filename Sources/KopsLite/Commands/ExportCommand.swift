@@ -8,7 +8,7 @@ struct ExportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "export",
         abstract: "Export configuration.",
-        subcommands: [ExportKubeconfigCommand.self, ExportJoinCommand.self]
+        subcommands: [ExportKubeconfigCommand.self, ExportJoinCommand.self, ExportUserDataCommand.self]
     )
 }
 

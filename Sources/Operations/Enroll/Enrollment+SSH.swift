@@ -52,7 +52,8 @@ extension Enrollment {
         }
     }
 
-    private func nodeup(of generation: Generation) async throws -> [UInt8] {
+    /// The nodeup that a generation's machines run.
+    func nodeupEntry(of generation: Generation) async throws -> AssetLock.Entry {
         guard
             let entry = try await PastGeneration(generation).lock.assets.first(where: {
                 $0.name == AssetInventory.agent
@@ -63,6 +64,11 @@ extension Enrollment {
                 remedy: "install its package on the machine"
             )
         }
+        return entry
+    }
+
+    private func nodeup(of generation: Generation) async throws -> [UInt8] {
+        let entry = try await nodeupEntry(of: generation)
         if entry.asset.isInStore {
             return try await StoredAgents(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
                 .read(entry.asset)

@@ -73,7 +73,7 @@ public struct Enrollment: Sendable {
     /// The machine that is already enrolled at this address.
     var known: EnrolledHost? { cluster.hosts.first { $0.login.address == login.address } }
 
-    func issue() async throws -> (document: JoinDocument, signed: [UInt8]) {
+    func issue(withCredentials: Bool = true) async throws -> (document: JoinDocument, signed: [UInt8]) {
         let host = EnrolledHost(
             name: try await name(),
             group: group.metadata.name,
@@ -92,12 +92,13 @@ public struct Enrollment: Sendable {
             trust: keyring.trust
         )
         boot.minimumGeneration = generation.number
+        let files = MachineCredentials(environment: world.environment)
+        let access = withCredentials ? try credentials ?? files.bytes(for: machine) : nil
         let document = JoinDocument(
             boot: boot,
             role: host.role,
             volumes: try volumes.all(),
-            credentials: try (credentials ?? MachineCredentials(environment: world.environment).bytes(for: machine)).map
-            { Data($0) },
+            credentials: access.map { Data($0) },
             expires: world.now + TimeInterval(validity.components.seconds)
         )
         let issuer = try await MachineKeyIssuer(repository.secrets(of: cluster.name), now: world.now)

@@ -52,13 +52,21 @@ enum UserData {
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let values = [
             "BOOT_CONFIG": String(decoding: try encoder.encode(boot), as: UTF8.self),
-            "NODEUP_SHA256": nodeup.sha256,
-            "NODEUP_SOURCES": nodeup.sources.map(\.shellQuoted).joined(separator: " "),
+            "INSTALL_NODEUP": installing(nodeup),
             "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
         ]
-        // In one pass, so that no value is taken for a placeholder.
-        return String(decoding: PackageResources.user_data_sh, as: UTF8.self).replacing(/\{\{(\w+)\}\}/) {
-            values[String($0.1)] ?? ""
-        }
+        return filling(PackageResources.user_data_sh, with: values)
+    }
+
+    /// The lines of a script that leave the path of a working nodeup in `$nodeup`.
+    static func installing(_ nodeup: Asset) -> String {
+        let sources = nodeup.sources.map(\.shellQuoted).joined(separator: " ")
+        let values = ["NODEUP_SHA256": nodeup.sha256, "NODEUP_SOURCES": sources]
+        return filling(PackageResources.install_nodeup_sh, with: values).trimmingCharacters(in: .newlines)
+    }
+
+    /// Replaces each `{{NAME}}`; in one pass, so that no value is taken for a placeholder.
+    static func filling(_ template: [UInt8], with values: [String: String]) -> String {
+        String(decoding: template, as: UTF8.self).replacing(/\{\{(\w+)\}\}/) { values[String($0.1)] ?? "" }
     }
 }

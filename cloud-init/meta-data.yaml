@@ -1,0 +1,3 @@
+# cloud-init runs user-data once for each ID, so every join document has its own.
+instance-id: "{{INSTANCE_ID}}"
+local-hostname: "{{MACHINE}}"
