@@ -10,7 +10,7 @@ import Testing
 
 /// Sets every field of kops' API in a valid cluster: each one either has an effect or is refused by name.
 struct SurfaceTests {
-    private static let cluster = document(
+    static let cluster = document(
         "Cluster",
         name: "demo.example.com",
         spec: [
@@ -19,7 +19,7 @@ struct SurfaceTests {
             "etcdClusters": [["name": "main", "etcdMembers": [["name": "a", "instanceGroup": "cp"]]]],
         ]
     )
-    private static let groups = [("cp", "Master"), ("nodes", "Node")].map { name, role in
+    static let groups = [("cp", "Master"), ("nodes", "Node")].map { name, role in
         document("InstanceGroup", name: name, spec: ["role": .string(role), "minSize": 1, "maxSize": 1])
     }
 
@@ -34,6 +34,7 @@ struct SurfaceTests {
     private static let examples: [String: [JSONValue]] = [
         "additionalUserData": [[["name": "a.sh", "type": "text/x-shellscript", "content": "x"]]],
         "additionalSans": [["api2.example.com"]], "clusterDNSDomain": ["example.org"],
+        "bootstrapper": ["kubeadm"],
         "containerRuntime": ["containerd"], "domain": ["example.org"],
         "fileAssets": [[["name": "f", "content": "x"]]], "fileRepository": ["http://10.0.0.2/files"],
         "kubernetesVersion": ["1.21.14"], "masterInternalName": ["api.internal.example.org"],
@@ -55,7 +56,7 @@ struct SurfaceTests {
         "spec.rollingUpdate.drainAndTerminate",
     ]
 
-    private struct Field {
+    struct Field {
         let path: [String]
         let values: [JSONValue]
     }
@@ -119,7 +120,7 @@ struct SurfaceTests {
     }
 
     /// The paths of all fields with a value; `[]` stands for an element of a list.
-    private static func fields(of type: String, below path: [String], _ seen: [String] = []) -> [Field] {
+    static func fields(of type: String, below path: [String], _ seen: [String] = []) -> [Field] {
         (Schema.kops.types[type] ?? [:]).sorted { $0.key < $1.key }.flatMap { name, field -> [Field] in
             let path = path + [name]
             if let values = examples[name], !(name == "subnets" && field.kind == .list) {
@@ -142,7 +143,7 @@ struct SurfaceTests {
         }
     }
 
-    private static func setting(_ path: [String], to value: JSONValue, in document: JSONValue?) -> JSONValue {
+    static func setting(_ path: [String], to value: JSONValue, in document: JSONValue?) -> JSONValue {
         guard let first = path.first else { return value }
         let rest = Array(path.dropFirst())
         guard first == "[]" else {

@@ -3,6 +3,7 @@ import Convergence
 import Core
 import NodeOS
 import NodeTasks
+import NodeTesting
 import SystemPackage
 import Testing
 
@@ -40,10 +41,34 @@ import Testing
             ),
         ]
 
-    @Test(arguments: unknownKeys) func everyKeyIsDescribed(kind: String, task: String) async throws {
+    private func validKeys(of task: String) throws -> [String] {
         let failure = try #require(throws: Failure.self) { _ = try parse(task) }
         let keys = try #require(failure.message.split(separator: "valid keys are ").dropFirst().first)
+        return keys.split(separator: ", ").map { "`\($0)`" }
+    }
+
+    @Test(arguments: unknownKeys) func everyKeyIsDescribed(kind: String, task: String) async throws {
         let section = try await section(kind)
-        for key in keys.split(separator: ", ") { #expect(section.contains("`\(key)`"), "\(kind): \(key)") }
+        for key in try validKeys(of: task) { #expect(section.contains(key), "\(kind): \(key)") }
+    }
+
+    @Test func theReferenceListsThemAll() throws {
+        let page = "../../Sources/NodeTasks/Documentation.docc/TaskKinds.md"
+        let rows = try Self.unknownKeys.prefix(TasksFile.kindNames.count).map { kind, task in
+            "| [`\(kind)`](\(page)#\(kind.lowercased())) | \(try validKeys(of: task).joined(separator: ", ")) |\n"
+        }
+        let text = """
+            # Tasks
+
+            <!-- Written by TaskKindsPageTests; UPDATE_GOLDEN=1 make unit rewrites it. -->
+
+            What a list for [`nodeup apply --tasks`](../tasks.md) can declare. Each kind links to its example, values and defaults.
+            Next to its kind, any task may have an `id`, and in `after` the tasks that it waits for.
+
+            | Kind | Attributes |
+            |---|---|
+            \(rows.joined())
+            """
+        try Golden.check(text, "../../../docs/reference/tasks.md")
     }
 }
