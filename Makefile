@@ -81,13 +81,14 @@ bench: release assets
 	@bench/state
 	@bench/etcd
 	@bench/requests
+	@bench/boot
 	@bench/rolling
 
 fmt:
 	swift format --in-place --recursive Sources Tests Package.swift
 
 # make hands on what its command line says, such as STATE=s3 and CONTROL_PLANE=3.
-demo: release assets
+demo: release
 	@examples/demo
 
 demo-down: prerequisites

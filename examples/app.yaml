@@ -22,6 +22,8 @@ spec:
         - name: page
           image: kopslite/page:1
           imagePullPolicy: IfNotPresent
+          # Any image of busybox will do.
+          command: [sh, -c, 'cd /tmp && echo "<h1>kopslite</h1><p>Served by $HOSTNAME</p>" > index.html && exec httpd -f -p 8080']
           ports: [{containerPort: 8080}]
           readinessProbe:
             httpGet: {path: /, port: 8080}

@@ -57,6 +57,8 @@ public struct DesiredCloud: Sendable, Equatable {
     public var retained: Set<String>
     /// The names of the instance groups, including those without machines.
     public var groups: Set<String> = []
+    /// The nodeup that new machines get from the cloud, because the file repository lacks it.
+    package var nodeup: [UInt8]?
     /// What AWS needs instead of machines and volumes.
     package var aws: AWSDeclaration?
 

@@ -18,7 +18,7 @@ public struct CloudCatalog: Sendable, Equatable {
     )
 
     /// The images of the local cloud, by their Debian suites; the first is the default.
-    public static let localImages = ["bookworm", "trixie"]
+    public static let localImages = ["trixie", "bookworm"]
 
     /// Machines that exist already, and that an operator enrolls one by one.
     public static let metal = Self(name: "metal", zones: ["a", "b", "c"], networkCIDR: nil)

@@ -236,7 +236,10 @@ private struct Bench: Sendable {
     }
 
     func machine(_ name: String, _ role: InstanceRole) -> DesiredMachine {
-        DesiredMachine(name: name, instanceGroup: "g", role: role, zone: "a", userData: script)
+        var machine = DesiredMachine(name: name, instanceGroup: "g", role: role, zone: "a", userData: script)
+        // A minimal Debian 13 has no mkfs.ext4.
+        machine.image = "bookworm"
+        return machine
     }
 
     /// Appends a line of `name=value` pairs to the machine's own report.

@@ -146,7 +146,7 @@ struct LocalPlanTests {
             #expect(await code { $0.volumes[0].size = 0 } == "bad-volume-size")
             #expect(await code { $0.networkCIDR = "10.0.0.0/8" } == "bad-network")
             #expect(await code { $0.networkCIDR = "127.0.0.0/16" } == "network-taken")
-            #expect(await code { $0.fileRepository = "https://example.com" } == "base-missing")
+            #expect(await code { $0.fileRepository = "https://example.com" } == nil)
         }
     }
 

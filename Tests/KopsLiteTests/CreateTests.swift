@@ -54,6 +54,19 @@ struct CreateTests {
         #expect(again.code == 0 && again.output == "No changes need to be applied\n", "\(again.text)")
     }
 
+    @Test("a local cluster needs no more than a mirror of a current release, and the agents next to the CLI")
+    func firstRun() async throws {
+        var bench = Bench(cloud: TestCloud(isReal: true), agents: ["nodeup": [1], "protokube": [2]])
+        bench.environment["KOPSLITE_RELEASES"] = RepositoryHTTP.url
+        bench.fileRepository.lacking = ["/kopslite/"]
+        try await bench.succeed("create cluster demo.example.com --image bookworm --yes")
+        #expect(await bench.cloud.nodeup == [1])
+        let declared = try await bench.succeed("get all demo.example.com -o yaml")
+        for line in ["kubernetesVersion: 1.34.3", "version: 3.5.26", "image: bookworm"] {
+            #expect(declared.contains(line), "\(declared)")
+        }
+    }
+
     @Test("a second cluster gets another network")
     func networks() async throws {
         let bench = try await Bench.withCluster()

@@ -61,6 +61,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func kill(after changes: Int) { (changesLeft, isKilled) = (changes, false) }
     func require(available: Int) { minAvailable = available }
     func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
+    func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.template["image"] = image }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
 

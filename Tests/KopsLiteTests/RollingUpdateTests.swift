@@ -51,6 +51,23 @@ import Testing
         try await world.expectTidy(workers: 2)
     }
 
+    @Test("a machine keeps an earlier default image, until its group names another or no longer names one")
+    func defaultImage() async throws {
+        var world = try await FleetWorld(workers: 1)
+        await world.fleet.removePods()
+        await world.fleet.pretend("nodes-1", hasImage: "bookworm")
+        try await world.succeed("\(Self.roll) --yes")
+        #expect(await world.fleet.log.isEmpty)
+        for (old, new) in [
+            ("  role:", "  image: trixie\n  role:"), ("trixie", "bookworm"), ("  image: bookworm\n", ""),
+        ] {
+            try await world.bench.edit("ig nodes", old, new)
+            try await world.succeed("\(Self.update) --yes")
+            try await world.succeed("\(Self.roll) --yes")
+        }
+        #expect(await world.fleet.log.count { $0 == "launch nodes-1" } == 3)
+    }
+
     @Test("another minor release drains nodes, and keeps their machines")
     func minor() async throws {
         var world = try await FleetWorld(workers: 2)

@@ -38,6 +38,7 @@ actor TestCloud: MachineControl {
     private let isReal: Bool
     /// The user-data of the machine that was launched last.
     private(set) var userData = ""
+    private(set) var nodeup: [UInt8]?
     private(set) var deleted: [String] = []
     /// The output of commands, by machine and command line.
     private let outputs: [String: [UInt8]]
@@ -103,7 +104,7 @@ actor TestCloud: MachineControl {
             log.append(change.description)
             machines.removeAll { $0.name == change.name }
             guard let wanted = desired.machines.first(where: { $0.name == change.name }) else { continue }
-            userData = wanted.userData
+            (userData, nodeup) = (wanted.userData, desired.nodeup)
             machines.append(
                 CloudInventory.Machine(
                     name: wanted.name,
@@ -345,7 +346,7 @@ struct Bench: World {
     /// Creates demo.example.com.
     static func withCluster(_ options: String = "--zones local-a --node-count 1") async throws -> Bench {
         let bench = Bench()
-        let result = await bench.run("create cluster demo.example.com \(options)")
+        let result = await bench.run("create cluster demo.example.com --kubernetes-version 1.20.2 \(options)")
         try #require(result.code == 0, "\(result.text)")
         return bench
     }

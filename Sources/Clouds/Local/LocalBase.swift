@@ -22,7 +22,7 @@ struct LocalBase: Sendable {
                 .permanent,
                 code: "base-missing",
                 "there is no root file system for machines at \(source)",
-                hint: "run `make assets`, for Debian 13 with TRIXIE=1, or choose another file repository"
+                hint: "correct the instance group's image, or run `make assets`"
             )
         }
         guard !LocalFiles.isDirectory(source) else { return source }

@@ -26,8 +26,8 @@ public struct LocalCloud: Cloud {
     /// - Parameters:
     ///   - root: The directory for all clusters.
     ///   - rootFileSystem: The machines' root file system, a tar archive or a directory; by default
-    ///     `rootfs/<image>.tar` in the file repository, which must then be a directory on this host.
-    ///   - cache: Where the archive is unpacked once for all clusters; existing machines need it.
+    ///     `rootfs/<image>.tar` in a file repository on this host, or else one made from Debian's mirror.
+    ///   - cache: Where it is unpacked or made once for all clusters; existing machines need it.
     ///   - clock: The clock for waiting until machines have started or stopped.
     public init(
         root: FilePath = "/var/lib/kopslite/local",
@@ -81,10 +81,10 @@ public struct LocalCloud: Cloud {
         try LocalCommand.require("systemd-nspawn", "setsid", "tar", "ip", "losetup")
         try LocalFiles.makeDirectory(host.layout.cluster)
         for image in Set(desired.machines.filter { !LocalFiles.isDirectory(host.layout.files($0.name)) }.map(\.image)) {
-            host.bases[image] = try await LocalBase(source: base(of: desired, image: image), cache: cache).prepare(
-                waiting: host
-            )
+            let suite = image ?? CloudCatalog.localImages[0]
+            host.bases[image] = try await base(suite, in: desired.fileRepository, on: host, progress: progress)
         }
+        host.nodeup = desired.nodeup
         try await LocalLock.hold(host.layout.cluster) {
             try await objects.apply(on: host, approved: approved, progress: progress)
         }
@@ -126,7 +126,6 @@ public struct LocalCloud: Cloud {
             }
         )
         let repository = Self.directory(desired.fileRepository)
-        _ = try base(of: desired)
         var objects = LocalObjects(declared: [network], surplus: surplus)
         for volume in volumes { objects.declared.append(volume) }
         for machine in desired.machines {
@@ -146,17 +145,25 @@ public struct LocalCloud: Cloud {
         return objects
     }
 
-    private func base(of desired: DesiredCloud, image: String? = nil) throws -> FilePath {
-        if let rootFileSystem { return rootFileSystem }
-        if let repository = Self.directory(desired.fileRepository) {
-            return FilePath(repository).appending("rootfs/\(image ?? CloudCatalog.localImages[0]).tar")
+    private func base(
+        _ suite: String,
+        in repository: String,
+        on host: LocalHost,
+        progress: (ResourceChange) -> Void
+    ) async throws -> FilePath {
+        if suite.hasPrefix("/") {
+            return try await LocalBase(source: FilePath(suite), cache: cache).prepare(waiting: host)
         }
-        throw Failure(
-            .permanent,
-            code: "base-missing",
-            "there is no root file system for machines in \(desired.fileRepository)",
-            hint: "use a file:// repository created by `make assets`"
-        )
+        let archive = Self.directory(repository).map { FilePath($0).appending("rootfs/\(suite).tar") }
+        if let source = rootFileSystem ?? archive.flatMap({ LocalFiles.exists($0) ? $0 : nil }) {
+            return try await LocalBase(source: source, cache: cache).prepare(waiting: host)
+        }
+        let image = LocalImage(suite: suite, cache: cache)
+        if !LocalFiles.isDirectory(image.directory) {
+            progress(ResourceChange(.create, "image", "\(suite) from Debian's mirror, once for all clusters"))
+            try await image.make(waiting: host)
+        }
+        return image.directory
     }
 
     /// The directory of a `file://` URL or an absolute path; `nil` for anything that requires the network.

@@ -21,6 +21,7 @@ struct LocalCommand: Sendable, Equatable, CustomStringConvertible {
         "systemd-nspawn": "systemd-container", "ip": "iproute2", "iptables": "iptables", "nft": "nftables",
         "losetup": "mount", "nsenter": "util-linux", "setsid": "util-linux", "tar": "tar", "cp": "coreutils",
         "rm": "coreutils", "sha256sum": "coreutils", "mount": "mount", "umount": "mount", "systemd-run": "systemd",
+        "debootstrap": "debootstrap", "unshare": "util-linux",
     ]
 
     static func isInstalled(_ program: String) -> Bool {

@@ -10,6 +10,8 @@ struct LocalHost: Sendable {
     let clock: any Clock<Duration>
     /// The bases for new machines, by image.
     var bases: [String?: FilePath] = [:]
+    /// The nodeup for new machines, if they cannot download it.
+    var nodeup: [UInt8]?
 
     var layout: LocalLayout { reader.layout }
     var names: LocalNames { reader.names }

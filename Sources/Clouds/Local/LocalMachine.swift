@@ -107,7 +107,8 @@ struct LocalMachine: CloudObject {
             names: host.names,
             record: record,
             userData: desired.userData,
-            confidential: desired.confidential
+            confidential: desired.confidential,
+            nodeup: host.nodeup
         ).make(at: host.layout.files(name), by: host.layout.unfinishedFiles(name))
     }
 }

@@ -13,6 +13,7 @@ struct LocalRootFileSystem: Sendable {
     let record: MachineRecord
     let userData: String
     let confidential: [ConfidentialFile]
+    let nodeup: [UInt8]?
 
     /// The directories below `/var/lib` that are outside the overlay.
     private static let onDisk = ["containerd", "docker", "kubelet"]
@@ -22,6 +23,12 @@ struct LocalRootFileSystem: Sendable {
         try await Self.remove(way)
         try await Self.remove(path)
         for part in ["upper", "work"] + Self.onDisk { try LocalFiles.makeDirectory(way.appending(part)) }
+        // A baked base has container images there.
+        for part in Self.onDisk {
+            let baked = FilePath(record.base).pushing("var/lib").appending(part)
+            guard LocalFiles.isDirectory(baked) else { continue }
+            try await LocalCommand("cp", "--archive", "--reflink=auto", "--", baked.string, way.string).run()
+        }
         try write(below: way.appending("upper"))
         try LocalFiles.rename(way, to: path)
     }
@@ -84,6 +91,7 @@ struct LocalRootFileSystem: Sendable {
 
         let program: FilePermissions = [.ownerReadWriteExecute, .groupReadExecute, .otherReadExecute]
         try put("usr/local/sbin/kopslite-local", LocalScripts.prepare, mode: program)
+        if let nodeup { try Self.put(nodeup, at: "usr/local/bin/nodeup", below: upper, mode: program) }
         try put("etc/systemd/system/kopslite-local.service", LocalScripts.unit)
         let units = upper.pushing("etc/systemd/system")
         try LocalFiles.makeDirectory(units.appending("sysinit.target.wants"))

@@ -12,8 +12,6 @@ struct AWSOptions: ParsableArguments {
         help: "On AWS: the instance type of the control plane; defaults to t3.medium."
     )
     var controlPlaneSize: String?
-    @Option(help: "On AWS: the machines' image, as an ID or as OWNER/NAME; defaults to Debian 12.")
-    var image: String?
     @Option(help: "On AWS: the networks that reach the API server, comma-separated; defaults to 0.0.0.0/0.")
     var adminAccess: String?
     @Option(help: "On AWS: the networks that reach the machines by SSH, comma-separated; defaults to none.")
@@ -21,13 +19,12 @@ struct AWSOptions: ParsableArguments {
 
     func apply(to template: inout ClusterTemplate) throws {
         let given = [
-            "--node-size": nodeSize, "--control-plane-size": controlPlaneSize, "--image": image,
+            "--node-size": nodeSize, "--control-plane-size": controlPlaneSize,
             "--admin-access": adminAccess, "--ssh-access": sshAccess,
         ]
         guard try template.isAWS(given) else { return }
         template.machineTypes[.node] = nodeSize
         template.machineTypes[.controlPlane] = controlPlaneSize
-        template.image = image
         template.adminAccess = (adminAccess ?? "0.0.0.0/0").split(separator: ",").map(String.init)
         template.sshAccess = (sshAccess ?? "").split(separator: ",").map(String.init)
     }

@@ -29,19 +29,26 @@ struct CreateClusterCommand: ContextCommand {
         help: "The number of control-plane machines, each with an etcd member: 1, 3 or 5; defaults to 1."
     )
     var controlPlaneCount: Int?
-    @Option(help: "The Kubernetes release, such as \(KubernetesVersion.standard.description).")
+    @Option(
+        help: """
+            The Kubernetes release; defaults to a current one, and on the local cloud with --file-repository to \
+            \(KubernetesVersion.standard.description).
+            """
+    )
     var kubernetesVersion: String?
     @Option(help: "The etcd release, such as 3.5.26.")
     var etcdVersion: String?
     @Option(
         help: """
-            The URL to download Kubernetes from, with the layout of the official release site; on bare metal, defaults \
-            to $KOPSLITE_RELEASES, then to that site.
+            The URL to download Kubernetes from, with the layout of the official release site; defaults to \
+            $KOPSLITE_RELEASES, then to that site.
             """
     )
     var fileRepository: String?
     @Option(help: "docker or containerd; defaults to docker before Kubernetes 1.24.")
     var containerRuntime: String?
+    @Option(help: "What sets up kubelet and the control plane: nodeup (the default) or kubeadm.")
+    var bootstrapper: String?
     @Option(
         name: .customLong("network-cidr"),
         help: "The network of the machines; required on bare metal, otherwise the first free one."
@@ -49,6 +56,13 @@ struct CreateClusterCommand: ContextCommand {
     var networkCIDR: String?
     @Option(help: "On bare metal: an unused address in that network, which several control planes share.")
     var apiAddress: String?
+    @Option(
+        help: """
+            The machines' image. On the local cloud: trixie (Debian 13, the default) or bookworm. On AWS: an ID or \
+            OWNER/NAME; defaults to Debian 12.
+            """
+    )
+    var image: String?
     @OptionGroup var aws: AWSOptions
     @OptionGroup var topology: TopologyOptions
     @Option(help: "The pod network: kubenet, or cni to install one yourself.")
@@ -108,7 +122,8 @@ struct CreateClusterCommand: ContextCommand {
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
         }
         var template = ClusterTemplate(name: name, cloud: catalog)
-        template.useOfficialReleases(from: mirror)
+        // A local cluster's own repository is most often that of `make assets`, which has one old release.
+        if catalog != .local || fileRepository == nil { template.useOfficialReleases(from: mirror) }
         let kubernetesVersion = kubernetesVersion ?? template.kubernetesVersion.description
         guard let version = KubernetesVersion(kubernetesVersion) else {
             throw CommandFailure(
@@ -133,6 +148,7 @@ struct CreateClusterCommand: ContextCommand {
         template.controlPlaneCount = try checkedControlPlaneCount()
         template.kubernetesVersion = version
         template.containerRuntime = try runtime()
+        template.bootstrapper = try chosenBootstrapper()
         template.networking = podNetwork
         template.fileRepository = fileRepository ?? template.fileRepository
         // Kubernetes moved to etcd 3.5 with 1.22.
@@ -141,6 +157,7 @@ struct CreateClusterCommand: ContextCommand {
         try machines.apply(to: &template.machines)
         template.chosenNetwork = try chosenNetwork()
         template.apiAddress = apiAddress
+        template.image = image
         try topology.apply(to: &template)
         try aws.apply(to: &template)
         return template
@@ -206,6 +223,14 @@ struct CreateClusterCommand: ContextCommand {
             )
         }
         return runtime
+    }
+
+    private func chosenBootstrapper() throws -> Bootstrapper? {
+        guard let bootstrapper else { return nil }
+        guard let chosen = Bootstrapper(rawValue: bootstrapper) else {
+            throw CommandFailure("--bootstrapper: \"\(bootstrapper)\" is unknown", remedy: "use nodeup or kubeadm")
+        }
+        return chosen
     }
 
     private func suggest(_ name: String, _ console: Console) {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Assets
 package import ClusterAPI
 package import Core
 
@@ -15,6 +16,7 @@ package struct ClusterTemplate {
     package var kubernetesVersion = KubernetesVersion.standard
     package var etcdVersion: String?
     package var containerRuntime: ContainerRuntime?
+    package var bootstrapper: Bootstrapper?
     package var networking = NetworkingSpec()
     package var fileRepository: String?
     package var preloadImages: [String] = []
@@ -39,10 +41,9 @@ package struct ClusterTemplate {
         zones = cloud.zones
     }
 
-    /// Chooses current official releases for a cloud that does not depend on a file repository built on this host.
+    /// Chooses current official releases from the release site or a mirror of it.
     package mutating func useOfficialReleases(from mirror: String?) {
-        guard cloud != .local else { return }
-        fileRepository = mirror ?? "https://dl.k8s.io/release"
+        fileRepository = mirror ?? AssetCatalogue.releaseSite
         kubernetesVersion = KubernetesVersion(major: 1, minor: 34, patch: 3)
         etcdVersion = VersionPolicy.recommendedEtcd
     }
@@ -53,6 +54,7 @@ package struct ClusterTemplate {
         spec.assets = fileRepository.map { AssetSource(fileRepository: $0) }
         spec.cloudProvider = cloud.name
         spec.containerRuntime = containerRuntime.map(RuntimeName.init)
+        spec.bootstrapper = bootstrapper
         spec.cloudLabels = machines.cloudLabels
         spec.encryptionConfig = true
         spec.etcdClusters = etcdClusters

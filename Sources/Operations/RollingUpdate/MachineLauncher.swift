@@ -89,6 +89,7 @@ struct MachineLauncher: Sendable {
         for index in desired.machines.indices {
             desired.machines[index].formerAddress = known[desired.machines[index].name]
         }
+        desired = try await desired.withNodeup(of: lock, in: repository.store)
         try await cloud.apply(desired, approved: snapshot.plan(desired)) { _ in }
         let launched = try await self.machines()
         try await addresses.change { known in for machine in launched { known[machine.name] = machine.address } }

@@ -130,9 +130,8 @@ struct RolloutPlanner {
             generation: report?.generation
         )
         (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
-        var change =
-            MachineChange(launchedFrom: found.template, instead: target.template(of: place))
-            ?? change(of: found, report)
+        let template = target.template(of: place, launchedFrom: found.template)
+        var change = MachineChange(launchedFrom: found.template, instead: template) ?? change(of: found, report)
         if target.isAutoscaled, change.cost < .replace, let reason = replacing(found, for: change) {
             change = MachineChange(cost: .replace, reason: reason)
         }

@@ -35,9 +35,14 @@ struct RolloutTarget: Sendable {
         return cluster.naming(launched).machines(of: group).filter { seen.insert($0.names.min() ?? "").inserted }
     }
 
-    /// What a machine would be launched from now.
-    func template(of place: ResolvedMachine) -> [String: String] {
-        templates?[place.group] ?? machines.first { $0.name == place.name }?.template ?? [:]
+    /// What a machine should have been launched from; a local one keeps the default image of its day.
+    func template(of place: ResolvedMachine, launchedFrom old: [String: String]) -> [String: String] {
+        if let template = templates?[place.group] { return template }
+        var template = machines.first { $0.name == place.name }?.template ?? [:]
+        if (template[MachineRenderer.chosenImage] ?? old[MachineRenderer.chosenImage]) == nil {
+            template["image"] = nil
+        }
+        return template
     }
 
     /// Whether a machine is in one of the subnets of its group; one whose network is not known counts by its zone.

@@ -124,7 +124,7 @@ public struct ClusterUpdate: Sendable {
         renderer.keys = try await machineKeys(for: plan)
         cloud.machines = try renderer.all()
         cloud.aws = try renderer.aws()
-        try await applyCloud(cloud, plan, progress: progress)
+        try await applyCloud(cloud.withNodeup(of: plan.lock, in: store), plan, progress: progress)
     }
 
     package var cluster: ResolvedCluster { request.cluster }

@@ -19,6 +19,9 @@ struct MachineRenderer {
     /// The keys of the machines that may be launched, by name.
     var keys: [String: MachineKey] = [:]
 
+    /// The key in a machine's template that tells an image named by its group from the default.
+    static let chosenImage = "chosen image"
+
     init(
         _ cluster: ResolvedCluster,
         _ lock: AssetLock,
@@ -71,6 +74,7 @@ struct MachineRenderer {
             "reader key": try keyring?.key(of: SecretReader(machine.role)).id ?? "",
             "zone": machine.zone,
         ]
+        desired.template[Self.chosenImage] = group?.image == nil ? nil : "yes"
         return desired
     }
 

@@ -58,11 +58,9 @@ package struct StoreAudit {
         warnings += try await AdmissionAudit(store: store, keyring: keyring)
             .findings(beside: observation.board, isWhole: isWhole)
         var damage = try await damage(in: history)
-        if cluster.isMetal {
-            let metal = MetalAudit(cluster: cluster, store: store)
-            warnings += try await metal.unlistedMachines() + metal.alteredTickets()
-            damage += try await metal.damagedAgents(of: current, reads: isWhole)
-        }
+        let metal = MetalAudit(cluster: cluster, store: store)
+        if cluster.isMetal { warnings += try await metal.unlistedMachines() + metal.alteredTickets() }
+        damage += try await metal.damagedAgents(of: current, reads: isWhole)
         guard isWhole else { return ([], warnings + damage) }
         warnings += try await traces(observation)
         for etcd in cluster.etcdClusters {

@@ -7,7 +7,7 @@ extension StoreAccess {
         func rule(_ verbs: [Verb], _ pattern: String..., for purpose: String) -> Rule {
             Rule(pattern: [layout.clusterName] + pattern, verbs: verbs, purpose: purpose)
         }
-        let common = Self(of: role, in: layout).rules + [rule([.read], "agents", "**", for: "nodeup and protokube")]
+        let common = Self(of: role, in: layout).rules
         switch role {
         case .node:
             rules = common + [rule([.read, .write], "admission", "*", for: "the machine's keys")]

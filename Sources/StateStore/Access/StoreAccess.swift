@@ -58,7 +58,7 @@ public struct StoreAccess: Sendable, Equatable {
     ///   - layout: The cluster they belong to.
     ///   - group: The machines' instance group; `nil` for the whole role.
     ///   - instance: A single machine; `nil` for the whole role.
-    ///   - isMetal: Whether the machines join with a ``JoinDocument``, and may need ``StoredAgents``.
+    ///   - isMetal: Whether the machines join with a ``JoinDocument``.
     public init(
         of role: InstanceRole,
         in layout: ClusterLayout,
@@ -79,7 +79,6 @@ public struct StoreAccess: Sendable, Equatable {
             rule([.write], "status", instance ?? "*", "**", for: "the machine's status reports"),
         ]
         if isMetal {
-            rules.append(rule([.read], "agents", "**", for: "nodeup and protokube"))
             rules.append(
                 rule(
                     [.read, .write],
@@ -105,7 +104,7 @@ public struct StoreAccess: Sendable, Equatable {
                 rule([.remove], "etcd", "*", "backups", "**", for: "deletion of expired backups"),
             ]
         }
-        self.rules = rules
+        self.rules = rules + [rule([.read], "agents", "**", for: "nodeup and protokube")]
     }
 
     /// Whether an operation on an object is allowed.
