@@ -56,5 +56,10 @@ public enum NodePaths {
     static let kubeletConfiguration: FilePath = "/var/lib/kubelet/config.json"
     static let kubeletKubeconfig: FilePath = "/var/lib/kubelet/kubeconfig"
     static let kubeletBootstrapKubeconfig: FilePath = "/var/lib/kubelet/bootstrap-kubeconfig"
+    /// The configuration of kubeadm's phases.
+    static let kubeadm: FilePath = "/etc/kubernetes/kubeadm"
+    static let kubeadmReceipts: FilePath = "/var/lib/kopslite/kubeadm"
+    static let kubeadmKubeletConfiguration: FilePath = "/var/lib/kubelet/config.yaml"
+    static let kubeadmKubeletFlags: FilePath = "/var/lib/kubelet/kubeadm-flags.env"
     static let containerdSocket = "unix:///run/containerd/containerd.sock"
 }

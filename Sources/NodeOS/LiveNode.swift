@@ -13,8 +13,9 @@ public struct LiveNode: NodeWriter {
     let accounts: Accounts
     let packages: any PackageSystem
     let systemd: SystemdManager
-    /// Newer releases of systemd, such as Debian 13's, call every unit outdated between enabling one and the reload that
-    /// follows. Whoever asked just then would restart services for nothing.
+    /// Keeps questions about units out of the moment between enabling one and the reload that follows.
+    ///
+    /// Debian 13's systemd calls every unit outdated then, and services would be restarted for nothing.
     let unitFiles = SerialGate()
     let listings = ImageListCache(clock: ContinuousClock())
 

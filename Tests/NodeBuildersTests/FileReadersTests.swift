@@ -20,7 +20,7 @@ import Testing
                 for runtime in ContainerRuntime.allCases where try KubernetesRelease(version).supports(runtime) {
                     var inputs = Samples.ofThree(Samples.inputs(version, role, runtime))
                     inputs.secrets = ["dockerconfig": [1], "other": [2]]
-                    nodes.append(try NodeGraph.tasks(for: inputs))
+                    nodes += try [inputs, Samples.withKubeadm(inputs)].map(NodeGraph.tasks)
                 }
             }
         }
@@ -69,7 +69,8 @@ import Testing
             followed[program] = Set(tasks.filter { names.contains($0.id) }.map(mark))
         }
         for case let task as FileTask in tasks {
-            guard task.path.extension == "json", let program = pods[task.path.stem ?? ""],
+            guard task.path.extension == "json",
+                let program = pods[task.path.stem?.replacing(".patch", with: "") ?? ""],
                 case .bytes(let bytes) = task.content
             else { continue }
             let annotations = try JSONValue(parsing: bytes)["metadata"]?["annotations"]

@@ -51,6 +51,23 @@ import Testing
         try compare(text, with: "three-\(role.rawValue).txt")
     }
 
+    /// The tasks that differ with kubeadm, for each API version of its configuration.
+    @Test(arguments: [cases[0], cases[2], cases[3]], InstanceRole.allCases)
+    func kubeadmIsAsReviewed(item: Case, role: InstanceRole) throws {
+        let inputs = Samples.inputs(
+            item.version,
+            role,
+            item.runtime,
+            cgroupVersion: item.cgroupVersion,
+            isContainer: item.isContainer
+        )
+        let texts = try [inputs, Samples.withKubeadm(inputs)].map {
+            PlanText.render(try NodeTaskGraph(try NodeGraph.tasks(for: $0))).split(separator: "\n\n")
+        }
+        let text = texts[1].filter { !texts[0].contains($0) }.joined(separator: "\n\n")
+        try compare(text + "\n", with: "\(item.version)-kubeadm-\(role.rawValue).txt")
+    }
+
     @Test(arguments: cases)
     func addonsAreAsReviewed(item: Case) throws {
         let addons = try AddonSet.manifests(for: Samples.config(item.version, .controlPlane, item.runtime))

@@ -61,6 +61,8 @@ enum PlanText {
         case let task as ServiceTask: service(task)
         case let task as KubeletCertificateTask: [task.isRequested ? "requested" : "first issued by nodeup"]
         case is JoinCertificateTask: ["<secret>"]
+        case let task as KubeadmTask: task.outputs.map { "writes \($0)" }
+        case is KubeadmJoinTask: []
         default: ["UNKNOWN \(type(of: task))"]
         }
     }

@@ -59,6 +59,14 @@ enum Samples {
         return inputs
     }
 
+    /// The same machine, in a cluster that kubeadm sets up.
+    static func withKubeadm(_ inputs: NodeInputs) -> NodeInputs {
+        var inputs = inputs
+        inputs.config.bootstrapper = .kubeadm
+        inputs.config.assets["kubeadm"] = Asset(sha256: String(repeating: "f", count: 64), sources: [], image: nil)
+        return inputs
+    }
+
     private static var keysets: [String: Keyset] {
         Dictionary(
             uniqueKeysWithValues: keysetNames.map { name in

@@ -15,6 +15,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var authorization: Authorization?
     /// The fields that only AWS has.
     package var awsSettings = AWSSettings()
+    /// The program that sets up kubelet and the control plane; `nil` means nodeup.
+    public var bootstrapper: Bootstrapper?
     /// What recommends releases to an upgrade: `stable`, `none`, or the name, URL or path of a channel file.
     public var channel = "stable"
     /// Labels for all of the cluster's cloud resources.
@@ -99,6 +101,7 @@ extension ClusterSpec: SpecObject {
         fields.field("assets", &assets)
         fields.field("authorization", &authorization)
         awsSettings.walk(&fields, rules: SettingRule.cluster)
+        fields.field("bootstrapper", &bootstrapper)
         fields.defaulted("channel", &channel)
         fields.field("cloudLabels", &cloudLabels)
         fields.required("cloudProvider", &cloudProvider, remedy: "use local")

@@ -58,7 +58,7 @@ public struct ClusterCheck: Sendable {
         let all: [[SpecProblem]] = [
             identityProblems(), storeProblems(), networkProblems(), subnetProblems(), settingProblems(),
             accessProblems(), fileProblems(), etcdProblems(), metalProblems(), awsProblems(), emulationProblems(),
-            full.rollingUpdate?.problems() ?? [], flagProblems(), awsSettingProblems(),
+            full.rollingUpdate?.problems() ?? [], flagProblems(), awsSettingProblems(), cluster.bootstrapperProblems,
         ]
         return all.flatMap { $0 }
     }

@@ -96,6 +96,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public var containerRuntime: ContainerRuntime {
         cluster.spec.containerRuntime?.runtime ?? kubernetesVersion.standardRuntime
     }
+    /// The program that sets up kubelet and the control plane.
+    public var bootstrapper: Bootstrapper { cluster.spec.bootstrapper ?? .nodeup }
 
     /// Whether operators enroll the machines, instead of a cloud launching them.
     public var isMetal: Bool { cluster.isMetal }

@@ -20,6 +20,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var kubernetesVersion: String
     /// The container runtime.
     public var containerRuntime: ContainerRuntime
+    /// The program that sets up kubelet and the control plane; `nil` means nodeup.
+    public var bootstrapper: Bootstrapper?
     /// The cluster's network.
     public var network: NetworkConfig
     /// The CA certificates in PEM, by keyset name, such as `kubernetes-ca`.
@@ -64,6 +66,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var hasMachineKeys: Bool?
     /// The IDs of the control plane's trusted reader keys, of which the first one writes; `nil` until they are rotated.
     public var readerKeys: [String]?
+    /// The fingerprints of the keys of which one must have signed a new machine's image; `nil` allows any image.
+    public var imageKeys: [String]?
     /// The configuration of the control plane; `nil` on workers.
     public var controlPlane: ControlPlaneConfig?
 

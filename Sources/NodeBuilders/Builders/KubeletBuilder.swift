@@ -20,8 +20,15 @@ struct KubeletBuilder: NodeBuilder {
             Declare.file(NodePaths.kubeletConfiguration, json: configuration, mode: 0o600),
             Declare.file(NodePaths.kubeletUnit, text: unit(context, program: program.string), mode: 0o600),
         ]
-        let files = base + (context.isControlPlane ? try issued(context) : try bootstrapped(context))
-        return try files + [service(context, startedWith: files)] + certificate(context)
+        var files = base + (context.isControlPlane ? try issued(context) : try bootstrapped(context))
+        let needs = try needs(context)
+        if context.usesKubeadm {
+            // kubeadm writes the configuration; only a worker needs nodeup's, while it joins.
+            if context.isControlPlane { files.removeAll { $0.id == .file(NodePaths.kubeletConfiguration) } }
+            files += try Kubeadm(context: context).kubelet(after: needs + files.map(\.id))
+        }
+        let restartOn = StartupFiles(by: .kubelet, among: files).ids
+        return try files + [Declare.service(Self.service, after: needs, restartOn: restartOn)] + certificate(context)
     }
 
     /// The task that replaces kubelet's certificate when the signing authority changes.
@@ -76,7 +83,8 @@ struct KubeletBuilder: NodeBuilder {
         ]
     }
 
-    private func service(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> any NodeTask {
+    /// The tasks that have to converge before kubelet starts.
+    private func needs(_ context: NodeContext) throws -> [TaskID] {
         let kernel = KernelBuilder.kubeletDefaults.sorted { $0.key < $1.key }.map {
             Declare.sysctl($0, $1, after: []).id
         }
@@ -93,11 +101,14 @@ struct KubeletBuilder: NodeBuilder {
         // A pod network's installer would create a directory where the link to the plugins belongs.
         let plugins = context.network.hasExternalCNI == true ? try CNIBuilder.plugins(context).map(\.id) : []
         let base: [TaskID] = [.service(context.runtimeService), .file(NodePaths.authority), .hosts]
-        return Declare.service(
-            Self.service,
-            after: base + credentials + kernel + plugins,
-            restartOn: StartupFiles(by: .kubelet, among: files).ids
-        )
+        return base + credentials + kernel + plugins
+    }
+
+    private func command(_ context: NodeContext, program: String) -> [String] {
+        guard context.usesKubeadm else {
+            return ["ExecStart=\(UnitText.command(program, KubeletFlags(context).list.arguments))"]
+        }
+        return ["EnvironmentFile=\(NodePaths.kubeadmKubeletFlags)", "ExecStart=\(program) $KUBELET_KUBEADM_ARGS"]
     }
 
     /// The unit, which does not wait for network-online.target: that can take minutes, and kubelet retries anyway.
@@ -115,8 +126,7 @@ struct KubeletBuilder: NodeBuilder {
             ),
             (
                 "Service",
-                [
-                    "ExecStart=\(UnitText.command(program, KubeletFlags(context).list.arguments))",
+                command(context, program: program) + [
                     "Restart=always",
                     "RestartSec=2s",
                     // Containers must survive a restart of kubelet.

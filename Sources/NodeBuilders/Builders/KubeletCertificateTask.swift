@@ -53,9 +53,8 @@ struct KubeletCertificateTask: NodeTask {
     /// There is nothing to do before kubelet has its first certificate, which the current authority will sign.
     func find(on node: any NodeReader) async throws -> Found? {
         guard let pem = try await node.text(at: Self.path) else {
-            // kubelet keeps all its certificates in this directory, and the current one is a link.
-            let names = isRequested ? try await node.list(NodePaths.kubeletCertificates) : []
-            return names.contains { $0.hasPrefix("kubelet-client-") && $0.hasSuffix(".pem") } ? .awaited : nil
+            guard isRequested else { return nil }
+            return try await node.hasKubeletCertificate() ? .awaited : nil
         }
         // Another machine may have signed the serving certificate, so any trusted authority will do for that one.
         let serving = try await node.text(at: Self.servingPath) ?? ""
@@ -95,5 +94,14 @@ struct KubeletCertificateTask: NodeTask {
                 "control-plane machines have to follow first; see their progress: kopslite get keypairs \(clusterName)"
                 + "; a machine that has missed a whole rotation has to be replaced"
         )
+    }
+}
+
+extension NodeReader {
+    /// Whether kubelet has ever had a client certificate: it keeps all of them, and the current one is a link.
+    func hasKubeletCertificate() async throws -> Bool {
+        try await list(NodePaths.kubeletCertificates).contains {
+            $0.hasPrefix("kubelet-client-") && $0.hasSuffix(".pem")
+        }
     }
 }

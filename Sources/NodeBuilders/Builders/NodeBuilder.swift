@@ -35,6 +35,7 @@ struct NodeContext: Sendable {
     var network: NetworkConfig { inputs.config.network }
     var facts: NodeFacts { inputs.facts }
     var isControlPlane: Bool { inputs.config.role == .controlPlane }
+    var usesKubeadm: Bool { inputs.config.bootstrapper == .kubeadm }
     /// The unit of the container runtime.
     var runtimeService: String { config.containerRuntime == .docker ? "docker.service" : "containerd.service" }
     /// Whether systemd manages the containers' cgroups.

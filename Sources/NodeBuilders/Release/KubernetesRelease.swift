@@ -120,6 +120,14 @@ public struct KubernetesRelease: Sendable, Equatable {
     /// Whether KubeletConfiguration has `seccompDefault` without a feature gate.
     var hasSeccompDefault: Bool { minor >= 25 }
 
+    // MARK: kubeadm
+
+    /// The newest API version of kubeadm's configuration that is not experimental.
+    var kubeadmAPI: String { "kubeadm.k8s.io/v1beta" + (minor < 22 ? "2" : minor < 31 ? "3" : "4") }
+
+    /// Whether `extraArgs` is a list of names and values, as from v1beta4 on, instead of a map.
+    var kubeadmListsArguments: Bool { minor >= 31 }
+
     // MARK: Control plane
 
     /// Whether the API server has the flag `--insecure-port`, which was removed in 1.24.

@@ -2,7 +2,7 @@
 
 /// A program's flags, rendered as `--name=value` and sorted by name, so that equal flags give equal bytes.
 struct FlagList: Sendable, Equatable, ExpressibleByDictionaryLiteral {
-    private var values: [String: String]
+    private(set) var values: [String: String]
 
     init(dictionaryLiteral elements: (String, String)...) {
         values = Dictionary(elements, uniquingKeysWith: { _, last in last })

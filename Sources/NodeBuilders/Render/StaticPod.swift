@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
 import Core
+import NodeTasks
+import SystemPackage
 
 /// A control-plane component that kubelet runs from a file: a single container on the host network, with read-only
 /// access to one directory of the machine.
@@ -38,8 +41,30 @@ struct StaticPod: Sendable {
         var ready: String?
     }
 
+    /// The file that declares the pod: its manifest for protokube, or a patch if kubeadm writes that.
+    ///
+    /// protokube may already be running and picks a manifest up at once, so everything the pod needs comes first.
+    func task(after needs: [TaskID], in context: NodeContext) throws -> any NodeTask {
+        let path = context.usesKubeadm ? Kubeadm.patch(of: name) : NodePaths.deferredManifests.appending(name + ".json")
+        return Declare.file(
+            path,
+            json: try (context.usesKubeadm ? patch : manifest).encoded(),
+            mode: 0o600,
+            after: needs
+        )
+    }
+
+    /// What kubeadm's configuration cannot say, as a strategic merge patch.
+    private var patch: JSONValue {
+        let container = container.object?.filter { ["name", "image", "securityContext"].contains($0.key) }
+        var patch = manifest
+        patch["spec"]?["containers"] = [.object(container ?? [:])]
+        patch["spec"]?["volumes"] = nil
+        return patch
+    }
+
     /// The Pod.
-    var manifest: JSONValue {
+    private var manifest: JSONValue {
         var manifest: JSONValue = [
             "apiVersion": "v1",
             "kind": "Pod",

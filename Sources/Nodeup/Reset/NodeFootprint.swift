@@ -36,7 +36,7 @@ enum NodeFootprint {
     /// The agents' own state; lists of tasks and the local cloud use the same directory.
     static let state = [
         "addons", "assets", "converged", "filesystems", "formatting", "holds", "images", "inputs.json", "journal.jsonl",
-        "manifests", "nodeup-status.json", "protokube-status.json",
+        "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json",
     ].map { FilePath("/var/lib/kopslite").appending($0 as String) }
 
     static let controlPlaneFiles: [FilePath] =

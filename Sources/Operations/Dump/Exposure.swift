@@ -78,7 +78,7 @@ enum Exposure {
 
     private static let madeForNodes = set(
         """
-        assetsSealed certificateAuthorities cloud clusterName containerRuntime controlPlane hasMachineKeys
+        assetsSealed bootstrapper certificateAuthorities cloud clusterName containerRuntime controlPlane hasMachineKeys
         instanceGroup keysetRevisions kubeletSigner kubernetesVersion network nodeLabels packages readerKeys role
         secretDigests secrets signingPairs taints trustedPairs
         """
@@ -93,20 +93,20 @@ enum Exposure {
 
     private static let words = set(
         """
-        additionalNetworkCIDRs additionalSans additionalSecurityGroups allowedUnsafeSysctls auditLogFormat
-        auditLogPath auditPolicyFile authorizationMode bastionPublicName cgroupDriver cidr class cloudLabels
+        additionalNetworkCIDRs additionalSans additionalSecurityGroups allowedUnsafeSysctls auditLogFormat auditLogPath
+        auditPolicyFile authorizationMode bastionPublicName bootstrapper cgroupDriver cidr class cloudLabels
         cloudProvider clusterDNSDomain containerLogMaxSize containerRuntime controllers cpuCredits cpuManagerPolicy
-        device disableAdmissionPlugins dnsZone domain egress enableAdmissionPlugins enforceNodeAllocatable
-        evictionHard evictionMinimumReclaim evictionSoft evictionSoftGracePeriod externalPolicies featureGates
-        filesystem httpTokens id image instanceGroup instanceInterruptionBehavior instances ipvsExcludeCidrs
-        ipvsScheduler kmsKeyId kubeReserved kubeReservedCgroup kubernetesApiAccess kubernetesVersion machineType
-        masterInternalName masterPublicName masters maxPrice metricsBindAddress minResyncPeriod mode name networkCIDR
-        networkID nodeLabels nodePortAccess nodes nonMasqueradeCIDR oidcGroupsClaim oidcGroupsPrefix oidcUsernameClaim
-        oidcUsernamePrefix onDemandAllocationStrategy packages path permissionsBoundary podCIDR profile provider
-        proxyMode region resolvConf role roles rootVolumeEncryptionKey rootVolumeType runtimeConfig
-        securityGroupOverride serverIP serviceClusterIPRange serviceNodePortRange spotAllocationStrategy sshAccess
-        sshKeyName subnets suspendProcesses systemReserved systemReservedCgroup taints tenancy tlsCipherSuites
-        tlsMinVersion topologyManagerPolicy type updatePolicy upstreamNameservers version volumeType zone zones
+        device disableAdmissionPlugins dnsZone domain egress enableAdmissionPlugins enforceNodeAllocatable evictionHard
+        evictionMinimumReclaim evictionSoft evictionSoftGracePeriod externalPolicies featureGates filesystem httpTokens
+        id image instanceGroup instanceInterruptionBehavior instances ipvsExcludeCidrs ipvsScheduler kmsKeyId
+        kubeReserved kubeReservedCgroup kubernetesApiAccess kubernetesVersion machineType masterInternalName
+        masterPublicName masters maxPrice metricsBindAddress minResyncPeriod mode name networkCIDR networkID nodeLabels
+        nodePortAccess nodes nonMasqueradeCIDR oidcGroupsClaim oidcGroupsPrefix oidcUsernameClaim oidcUsernamePrefix
+        onDemandAllocationStrategy packages path permissionsBoundary podCIDR profile provider proxyMode region
+        resolvConf role roles rootVolumeEncryptionKey rootVolumeType runtimeConfig securityGroupOverride serverIP
+        serviceClusterIPRange serviceNodePortRange spotAllocationStrategy sshAccess sshKeyName subnets suspendProcesses
+        systemReserved systemReservedCgroup taints tenancy tlsCipherSuites tlsMinVersion topologyManagerPolicy type
+        updatePolicy upstreamNameservers version volumeType zone zones
         """
     )
 

@@ -29,6 +29,7 @@ struct InPlaceCheck {
             guard let old = inForce.nodes[group.metadata.name], machines[group.metadata.name] != nil else { continue }
             try refuseNetwork(from: old.network)
             try refuseRole(of: group, from: old.role)
+            try refuseBootstrapper(from: old.bootstrapper ?? .nodeup)
         }
         if hasData, let old = inForce.nodes.values.first?.network {
             try refuseRanges(from: old, because: "because the Nodes and Services in etcd keep their addresses")
@@ -73,6 +74,14 @@ struct InPlaceCheck {
                 remedy: undo
             )
         }
+    }
+
+    private func refuseBootstrapper(from old: Bootstrapper) throws {
+        guard old != cluster.bootstrapper else { return }
+        throw CommandFailure(
+            "spec.bootstrapper of \(cluster.name) cannot be changed from \(old.rawValue) while it has machines",
+            remedy: undo
+        )
     }
 
     private func refuseRole(of group: InstanceGroup, from old: InstanceRole) throws {

@@ -22,8 +22,8 @@ extension Schema {
                 podIdentityWebhook: rollingUpdate:
                 serviceAccountIssuerDiscovery:
                 snapshotController: target: topology: warmPool:
-            text channel cloudProvider clusterDNSDomain configBase configStore containerRuntime dnsZone keyStore
-                kubernetesVersion masterInternalName masterPublicName networkCIDR networkID nonMasqueradeCIDR
+            text bootstrapper channel cloudProvider clusterDNSDomain configBase configStore containerRuntime dnsZone
+                keyStore kubernetesVersion masterInternalName masterPublicName networkCIDR networkID nonMasqueradeCIDR
                 podCIDR project secretStore serviceClusterIPRange sshKeyName updatePolicy
             lists externalPolicies
         addon

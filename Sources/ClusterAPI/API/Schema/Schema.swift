@@ -6,7 +6,8 @@ package import Core
 /// The schema is independent of clouds: any valid document can be stored and shown, and ``ClusterCheck`` reports the
 /// fields that are not supported.
 ///
-/// - Source: kops `pkg/apis/kops/v1alpha2`; `mirrors`, `sealed` and `encrypted` are additions of this project.
+/// - Source: kops `pkg/apis/kops/v1alpha2`; `bootstrapper`, `mirrors`, `sealed` and `encrypted` are additions of this
+///   project.
 package struct Schema: Sendable {
     /// The type of a field; `list` and `object` refer to another type by name.
     package enum Kind: String {

@@ -23,14 +23,7 @@ struct APIServerBuilder: NodeBuilder {
             try authorities(context) + serviceAccountKeys(context) + certificates(context)
             + APIServerPolicies(context: context).files()
         let needed = files.map(\.id) + ImagesBuilder.imports(["pause", Self.name], in: context)
-        let manifest = Declare.file(
-            NodePaths.deferredManifests.appending(NodePaths.apiServerManifest),
-            json: try pod(context, startedWith: files).manifest.encoded(),
-            mode: 0o600,
-            // protokube may already be running and picks the manifest up at once, so everything the pod needs comes
-            // first.
-            after: needed
-        )
+        let manifest = try pod(context, startedWith: files).task(after: needed, in: context)
         let directories = [Self.directory, NodePaths.deferredManifests].map { Declare.directory($0, mode: 0o700) }
         return directories + files + [manifest]
     }
@@ -107,7 +100,7 @@ struct APIServerBuilder: NodeBuilder {
         text.contains(":") || text.allSatisfy { $0.isNumber || $0 == "." }
     }
 
-    private func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
+    func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
         let flags = flags(context).overridden(by: try APIServerPolicies(context: context).flags())
         let policy = try flags["audit-policy-file"].flatMap { try FileAssetsBuilder.task(of: $0, in: context) }
         let readOnce = StartupFiles(by: .apiServer, among: files).adding(policy)

@@ -38,12 +38,10 @@ struct ControlPlaneClient: Sendable {
     }
 
     /// The manifest, written once everything the pod needs is in place; protokube hands it to kubelet.
-    func laterManifest(_ manifest: [UInt8], needs: [TaskID], in context: NodeContext) -> any NodeTask {
-        Declare.file(
-            NodePaths.deferredManifests.appending(name + ".json"),
-            json: manifest,
-            mode: 0o600,
-            after: needs + [.certificate(pair), .file(kubeconfigPath)] + ImagesBuilder.imports([name], in: context)
+    func laterManifest(_ pod: StaticPod, needs: [TaskID], in context: NodeContext) throws -> any NodeTask {
+        try pod.task(
+            after: needs + [.certificate(pair), .file(kubeconfigPath)] + ImagesBuilder.imports([name], in: context),
+            in: context
         )
     }
 }

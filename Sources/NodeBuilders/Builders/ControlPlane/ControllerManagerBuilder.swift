@@ -32,10 +32,10 @@ struct ControllerManagerBuilder: NodeBuilder {
         let client = [try component.certificate(context), try component.kubeconfig(context)]
         let pod = try pod(context, startedWith: files + client)
         return [Declare.directory(Self.directory, mode: 0o700)] + files + client
-            + [component.laterManifest(try pod.manifest.encoded(), needs: files.map(\.id), in: context)]
+            + [try component.laterManifest(pod, needs: files.map(\.id), in: context)]
     }
 
-    private func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
+    func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
         StaticPod(
             name: Self.name,
             image: AddonSet.image(of: Self.name, in: context.config, context.release),

@@ -23,10 +23,10 @@ struct SchedulerBuilder: NodeBuilder {
         ]
         let pod = try pod(context, startedWith: files)
         return [Declare.directory(Self.directory, mode: 0o700)] + files
-            + [component.laterManifest(try pod.manifest.encoded(), needs: [.file(authority)], in: context)]
+            + [try component.laterManifest(pod, needs: [.file(authority)], in: context)]
     }
 
-    private func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
+    func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
         let kubeconfig = Self.directory.appending("kubeconfig").string
         var flags: FlagList = [
             "authentication-kubeconfig": kubeconfig,
