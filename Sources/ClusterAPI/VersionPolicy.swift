@@ -29,6 +29,9 @@ public struct VersionPolicy: Sendable {
     /// The etcd release that replaces one that is too old: 3.4 can be upgraded to it, and it can be upgraded to 3.6.
     public static let recommendedEtcd = "3.5.26"
 
+    /// The etcd release that a new cluster declares; `nil` if it leaves the choice to the default, as old releases do.
+    public static func etcd(forNew minor: Int) -> String? { minor < 22 ? nil : recommendedEtcd }
+
     /// The rules for a minor release, such as 20.
     public static func of(minor: Int) -> Self { table.last { $0.since <= minor } ?? table[0] }
 

@@ -86,6 +86,10 @@ struct NodeRun {
             )
             if let wait { outcome = .init(inputs: sealed, obstacle: wait) }
         }
+        if sealed == nil {
+            let note = try await ImageCheck(node: node).admit(to: outcome.inputs.config)
+            if let note { Console.error("nodeup: \(note)") }
+        }
         try await seal.write(outcome.inputs)
         if let obstacle = outcome.obstacle {
             Console.error(ErrorReport(obstacle).text(usage: nil))
@@ -94,7 +98,7 @@ struct NodeRun {
 
         let config = outcome.inputs.config
         await reporter.enter(.downloading, "\(config.assets.count) assets", inputs: outcome.inputs)
-        try await download(outcome.inputs)
+        try await Downloads(http: CurlClient()).fetch(config.assets, allowedBy: outcome.inputs.lock)
         try await copyAgents(of: config, from: store, to: node)
 
         let run = try run(outcome.inputs, on: node)
@@ -176,25 +180,6 @@ struct NodeRun {
             } catch {
                 throw Failure(acquiringFrom: store.url, error)
             }
-        }
-    }
-
-    private func download(_ inputs: NodeInputs) async throws {
-        let files = inputs.config.assets.filter { !$1.isInStore }.sorted { $0.key < $1.key }.map { name, asset in
-            RemoteFile(name: name, sha256: asset.sha256, sources: asset.sources, size: asset.size)
-        }
-        let allowed = inputs.lock.map { lock in
-            AllowedAssets(lock.assets.map { RemoteFile(name: $0.name, sha256: $0.sha256, sources: $0.sources) })
-        }
-        do {
-            try await AssetFetcher(cache: NodeInputs.cache, http: CurlClient(), allowed: allowed).fetch(files)
-        } catch let error as FetchError {
-            throw Failure(
-                error.isTransient ? .transient : .permanent,
-                code: error.code,
-                error.message,
-                hint: error.hint
-            )
         }
     }
 }

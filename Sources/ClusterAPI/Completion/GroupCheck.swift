@@ -13,7 +13,8 @@ struct GroupCheck {
             cluster.problems(ofCloudLabels: group.spec.cloudLabels), launchProblems(), rollingUpdateProblems(),
             group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) },
             FlagRule.problems(of: group.spec.kubelet, in: "kubelet"), topologyProblems(), bastionProblems(),
-            KubeletLayers(of: group, in: cluster).problems(ofGroup: true),
+            KubeletLayers(of: group, in: cluster).problems(ofGroup: true), group.imageKeyProblems,
+            cluster.problems(ofKubelet: group.spec.kubelet),
             FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
         ]
         return all.flatMap { $0 }
@@ -57,8 +58,9 @@ struct GroupCheck {
             $1.problems(after: parts[..<$0], at: spec.key("additionalUserData").index($0))
         }
         if cluster.isAWS { return problems + awsProblems() + awsSettingProblems() }
-        if let image = group.spec.image, !images.contains(image) {
-            let remedy = "remove it, or use \(images.joined(separator: " or "))"
+        if let image = group.spec.image, !images.contains(image), !image.hasPrefix("/") {
+            let remedy =
+                "remove it, or use \(images.joined(separator: ", ")) or the absolute path of a root file system"
             problems.append(SpecProblem(spec.key("image"), "the local cloud has no image \"\(image)\"", remedy: remedy))
         }
         return problems

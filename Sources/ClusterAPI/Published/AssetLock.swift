@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+public import Core
 
 /// Every file that a cluster's machines download, with all of its sources.
 ///
@@ -40,6 +40,9 @@ public struct AssetLock: Codable, Sendable, Equatable {
             self.image = image
             self.roles = roles
         }
+
+        /// The file in the form that machines are given.
+        public var asset: Asset { Asset(sha256: sha256, size: size, sources: sources, image: image) }
     }
 
     /// The files.

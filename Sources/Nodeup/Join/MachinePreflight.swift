@@ -137,9 +137,10 @@ struct MachinePreflight {
             NodePaths.cniConfiguration, NodePaths.cniBinaries, NodePaths.etcd, NodePaths.manifests, NodePaths.pki,
             "/var/lib/k0s", "/var/lib/kubelet", "/var/lib/rancher", "/var/snap/microk8s",
         ]
+        let baked = try await ImageReceipt.read(on: node)?.paths ?? []
         var traces: [String] = []
-        for directory in directories where try await !node.contents(of: directory).isEmpty {
-            traces.append(directory.string)
+        for directory in directories where !baked.contains(directory.string) {
+            if try await !node.contents(of: directory).isEmpty { traces.append(directory.string) }
         }
         if (try? await node.unit(named: "kubelet.service"))?.fragment != nil { traces.append("kubelet.service") }
         return traces.finding(
@@ -150,8 +151,10 @@ struct MachinePreflight {
         )
     }
 
-    private func runtime() async -> Finding? {
-        await active("docker.service", "containerd.service").finding(
+    private func runtime() async throws -> Finding? {
+        // A baked image starts its runtime at boot.
+        guard try await ImageReceipt.read(on: node) == nil else { return nil }
+        return await active("docker.service", "containerd.service").finding(
             code: "runtime-in-use",
             "nodeup would replace the configuration of a running container runtime and restart it",
             hint: "stop it if its containers can do without their network; nodeup reset restores the configuration"

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Assets
 package import ClusterAPI
 import Core
 import Foundation
@@ -38,16 +39,7 @@ struct AssetMirror {
 
     /// The lock file in the format of a file repository.
     static func repositoryLock(_ lock: AssetLock) throws -> [UInt8] {
-        let entries = lock.assets.map { entry in
-            AssetResolver.LockEntry(
-                name: entry.name,
-                path: entry.path,
-                sha256: entry.sha256,
-                size: entry.size,
-                kind: entry.image == nil ? "file" : "image",
-                image: entry.image
-            )
-        }
+        let entries = lock.assets.map(AssetResolver.LockEntry.init)
         return try ClusterSecrets.encoded(["assets": entries])
     }
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Assets
 import ClusterAPI
 import Core
 import Foundation
@@ -21,16 +22,18 @@ struct AssetInventory {
     /// - Throws: ``Failure`` `no-file-repository`, `asset-unknown`, `image-not-in-repository`, `lock-damaged`.
     func lock() async throws -> AssetLock {
         let source = try repository()
-        let catalogue = AssetCatalogue(
+        var catalogue = AssetCatalogue(
             release: try KubernetesRelease(cluster.servedVersion.description),
             controlPlane: try KubernetesRelease(cluster.kubernetesVersion.description),
             etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
         )
+        catalogue.bootstrapper = cluster.bootstrapper
         let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)
         let roles = Set(cluster.groups.map(\.spec.role.role)).sorted { $0.rawValue < $1.rawValue }
-        var entries = try await resolve(
+        var entries = try await resolver.resolve(
             roles.flatMap(catalogue.requests) + [catalogue.agent(Self.agent)],
-            with: resolver
+            isSealed: cluster.cluster.spec.assets?.sealed == true,
+            installed: installed
         )
         // Only nodeup's pod network has a tunnel.
         let usesImage = !cluster.cluster.isAWS && cluster.network.hasExternalCNI != true
@@ -56,65 +59,10 @@ struct AssetInventory {
         return AssetLock(assets: entries.values.sorted { $0.name < $1.name })
     }
 
-    /// Finds files by name, and tells of all that are missing at once.
-    private func resolve(
-        _ requests: [AssetResolver.Request],
-        with resolver: AssetResolver
-    ) async throws -> [String: AssetLock.Entry] {
-        var entries: [String: AssetLock.Entry] = [:]
-        var missing: [AssetResolver.Request] = []
-        for request in requests where entries[request.name] == nil && !missing.contains(request) {
-            var entry = try await resolver.resolve(request)
-            if entry == nil { entry = try await fromOrigin(request, resolver) }
-            if let entry { entries[request.name] = entry } else { missing.append(request) }
-        }
-        guard missing.isEmpty else {
-            throw Failure(
-                .permanent,
-                code: "asset-unknown",
-                "\(resolver.base) lacks these files, or their .sha256: \(missing.map(\.path).sorted().joined(separator: ", "))",
-                hint: Set(missing.map(remedy)).sorted().joined(separator: "; ")
-            )
-        }
-        return entries
-    }
-
-    private func fromOrigin(
-        _ request: AssetResolver.Request,
-        _ resolver: AssetResolver
-    ) async throws -> AssetLock.Entry? {
-        func entry(_ sha256: String, size: Int64? = nil, at source: String) -> AssetLock.Entry {
-            AssetLock.Entry(
-                name: request.name,
-                sha256: sha256,
-                size: size,
-                path: request.path,
-                sources: [source],
-                roles: []
-            )
-        }
-        switch request.origin {
-        case .project(let url, let digests) where cluster.cluster.spec.assets?.sealed != true:
-            return (try? await resolver.digest(of: request.path, at: digests)).map { entry($0, at: url) }
-        // The user-data of the local cloud cannot read the store.
-        case .installation where cluster.isMetal || cluster.cluster.isAWS:
-            return try world.agent(named: request.name).map {
-                entry($0.sha256, size: Int64($0.count), at: StoredAgents.source)
-            }
-        default: return nil
-        }
-    }
-
-    private func remedy(for request: AssetResolver.Request) -> String {
-        switch request.origin {
-        case .project(let url, _): "copy \(url) there, which could not be used directly"
-        case .installation:
-            cluster.isMetal || cluster.cluster.isAWS
-                ? "install nodeup and protokube next to this program" : "copy nodeup and protokube there"
-        case nil where request.name == "etcd":
-            "choose etcd 3.5.10 or later in spec.etcdClusters, whose official archives will do"
-        case nil:
-            "check --kubernetes-version and --file-repository, which must have the layout of the official release site"
+    /// An agent that came with the CLI, which `update` puts into the store.
+    private func installed(_ request: AssetResolver.Request) throws -> AssetLock.Entry? {
+        try world.agent(named: request.name).map {
+            request.entry(sha256: $0.sha256, size: Int64($0.count), at: StoredAgents.source)
         }
     }
 
@@ -128,10 +76,8 @@ struct AssetInventory {
                 hint: "set spec.assets.fileRepository to a URL with the layout of the official release site"
             )
         }
-        return (Self.bare(base), assets.mirrors.map(Self.bare))
+        return (AssetResolver.bare(base), assets.mirrors.map(AssetResolver.bare))
     }
-
-    private static func bare(_ url: String) -> String { url.hasSuffix("/") ? String(url.dropLast()) : url }
 
     /// Images for workloads that machines load at boot, since they may not reach a registry.
     private func preloaded(on role: InstanceRole) -> [String] {
@@ -146,9 +92,4 @@ extension AssetLock {
         let mine = assets.filter { $0.roles.contains(role) }
         return Dictionary(uniqueKeysWithValues: mine.map { ($0.name, $0.asset) })
     }
-}
-
-extension AssetLock.Entry {
-    /// The file in the form that machines are given.
-    var asset: Asset { Asset(sha256: sha256, size: size, sources: sources, image: image) }
 }

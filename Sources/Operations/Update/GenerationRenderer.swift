@@ -56,6 +56,8 @@ struct GenerationRenderer {
         )
         let files = cluster.files(for: group)
         if !files.isEmpty { config.files = files }
+        config.imageKeys = group.imageKeys
+        if cluster.bootstrapper != .nodeup { config.bootstrapper = cluster.bootstrapper }
         config.hasMachineKeys = keys.hasMachineKeys
         config.secretDigests = keys.secretDigests[role]
         if role == .controlPlane {

@@ -12,8 +12,11 @@ struct EtcdBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         guard context.isControlPlane else { return [] }
         let clusters = context.config.controlPlane?.etcdClusters ?? []
-        return [Declare.archive(try context.asset("etcd"), into: NodePaths.etcd, stripComponents: 1)]
-            + (try clusters.flatMap { try certificates(of: $0, context) })
+        return try [Self.programs(context)] + clusters.flatMap { try certificates(of: $0, context) }
+    }
+
+    static func programs(_ context: NodeContext) throws -> any NodeTask {
+        Declare.archive(try context.asset("etcd"), into: NodePaths.etcd, stripComponents: 1)
     }
 
     /// The etcd tasks that protokube has to wait for.

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 import Core
-import Foundation
-import HTTP
+import FoundationEssentials
+package import HTTP
 
 /// Finds a release's files in a file repository, and pins their digests when a generation is created.
 ///
 /// - Shape: the layout of the official release site, `<base>/v1.20.2/bin/linux/amd64/kubelet`, each file with a
 ///   `.sha256` next to it. If the repository has an `assets.lock.json`, that takes precedence.
-struct AssetResolver {
+package struct AssetResolver {
     /// The URL of the repository, without a trailing slash.
-    let base: String
+    package let base: String
     /// The URLs of repositories with the same files.
     let mirrors: [String]
     let http: any HTTPClient
@@ -20,22 +20,25 @@ struct AssetResolver {
     /// Reads the repository's lock file.
     ///
     /// - Throws: ``Failure`` `lock-damaged`, `repository-unavailable`.
-    init(base: String, mirrors: [String], http: any HTTPClient) async throws {
-        (self.base, self.mirrors, self.http) = (base, mirrors, http)
+    package init(base: String, mirrors: [String], http: any HTTPClient) async throws {
+        (self.base, self.mirrors, self.http) = (Self.bare(base), mirrors.map(Self.bare), http)
         locked = try await lockEntries()
     }
 
+    /// A URL without its trailing slash.
+    package static func bare(_ url: String) -> String { url.hasSuffix("/") ? String(url.dropLast()) : url }
+
     /// A file in the repository, and its name for node builders.
-    struct Request: Equatable {
-        var name: String
-        var path: String
+    package struct Request: Equatable {
+        package var name: String
+        package var path: String
         /// The image reference in an image archive.
         var image: String?
         /// Where the file comes from if the repository lacks it.
-        var origin: Origin?
+        package var origin: Origin?
     }
 
-    enum Origin: Equatable {
+    package enum Origin: Equatable {
         /// The releases of its own project, with a list in the format of sha256sum(1).
         case project(url: String, digests: String)
         /// The files that came with the CLI.
@@ -43,13 +46,19 @@ struct AssetResolver {
     }
 
     /// An entry of a repository's lock file.
-    struct LockEntry: Codable {
+    package struct LockEntry: Codable {
         var name: String
         var path: String
         var sha256: String
         var size: Int64?
         var kind: String
         var image: String?
+
+        /// Describes a file of a generation's lock.
+        package init(_ entry: AssetLock.Entry) {
+            (name, path, sha256, size, image) = (entry.name, entry.path, entry.sha256, entry.size, entry.image)
+            kind = entry.image == nil ? "file" : "image"
+        }
     }
 
     /// Finds a file by its path; `nil` if the repository lacks it.
@@ -63,14 +72,14 @@ struct AssetResolver {
     }
 
     /// Image archives that only a lock file lists, such as those of add-ons; missing ones are pulled from a registry.
-    func lockedImages(_ names: [String]) -> [AssetLock.Entry] {
+    package func lockedImages(_ names: [String]) -> [AssetLock.Entry] {
         locked.filter { $0.kind == "image" && names.contains($0.name) }.map(entry)
     }
 
     /// Finds image archives by their image references.
     ///
     /// - Throws: ``Failure`` `image-not-in-repository` if there is no archive for a reference.
-    func images(carrying references: [String]) throws -> [AssetLock.Entry] {
+    package func images(carrying references: [String]) throws -> [AssetLock.Entry] {
         try references.map { reference in
             guard let found = locked.first(where: { $0.kind == "image" && $0.image == reference }) else {
                 throw Failure(

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 import Core
-import NodeBuilders
+package import NodeBuilders
 
 /// The files that each role downloads for a Kubernetes release.
-struct AssetCatalogue {
+package struct AssetCatalogue {
     let release: KubernetesRelease
     /// The release of the control plane's images, which is newer while it emulates the other.
     let controlPlane: KubernetesRelease
     let etcdVersion: String
+    package var bootstrapper = Bootstrapper.nodeup
 
     /// The etcd release to use if the spec names none.
-    static let etcdVersion = "3.4.23"
+    package static let etcdVersion = "3.4.23"
+    /// The official release site.
+    package static let releaseSite = "https://dl.k8s.io/release"
     /// The release of the CNI plugins.
     static let cniVersion = "1.1.1"
     /// The directory of this project's own programs in a file repository.
@@ -19,18 +22,23 @@ struct AssetCatalogue {
 
     /// Images that a repository may contain in addition to those of the release site; otherwise they are pulled from a
     /// registry, or nodeup does their work.
-    static let optionalImages = ["pause", "pod-network", "kube-dns"]
+    package static let optionalImages = ["pause", "pod-network", "kube-dns"]
+
+    package init(release: KubernetesRelease, controlPlane: KubernetesRelease, etcdVersion: String) {
+        (self.release, self.controlPlane, self.etcdVersion) = (release, controlPlane, etcdVersion)
+    }
 
     /// The files that machines of a role require.
-    func requests(for role: InstanceRole) -> [AssetResolver.Request] {
+    package func requests(for role: InstanceRole) -> [AssetResolver.Request] {
         var requests = [binary("kubelet"), image("kube-proxy", of: release), cni]
+        if bootstrapper == .kubeadm { requests.append(binary("kubeadm")) }
         guard role == .controlPlane else { return requests }
         requests += [binary("kubectl"), etcd, agent("protokube")]
         requests += ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map { image($0, of: controlPlane) }
         return requests
     }
 
-    func agent(_ name: String) -> AssetResolver.Request {
+    package func agent(_ name: String) -> AssetResolver.Request {
         AssetResolver.Request(name: name, path: "\(Self.agents)/\(name)", origin: .installation)
     }
 

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Convergence
+import Core
+import FoundationEssentials
+import NodeBuilders
+import NodeOS
+import NodeTasks
+import PKI
+import StateStore
+import SystemPackage
+
+/// Does the slow part of a node's first run on a machine whose disk becomes an image; the assets are in its cache.
+struct BakeRun {
+    let image: MachineImage
+    let key: DocumentKey
+    let node: any NodeWriter
+
+    /// What docker generates at its first start, and machines must not share.
+    private static let identities: [FilePath] = [NodeFootprint.dockerKey, "/var/lib/docker/engine-id"]
+
+    /// Refuses a machine that must not become an image.
+    ///
+    /// - Throws: ``Failure`` `image-holds-cluster`, `systemd-missing`, `image-altered`.
+    static func check(_ node: any NodeReader) async throws {
+        let secrets = [BootConfig.path, BootConfig.credentialsPath, MachineKey.path, ReaderKey.path]
+        for path in secrets.map({ FilePath($0) }) + [NodeInputs.path] where try await node.status(of: path) != nil {
+            throw Failure(
+                .permanent,
+                code: "image-holds-cluster",
+                "cannot bake this machine: \(path) ties it to a cluster, and every copy would have its keys",
+                hint: "start from a machine that has never been a node"
+            )
+        }
+        guard try await node.status(of: "/run/systemd/system") != nil else {
+            throw Failure(
+                .permanent,
+                code: "systemd-missing",
+                "cannot bake this machine: systemd is not running, and importing images needs the container runtime",
+                hint: "boot the image, as Packer does, instead of entering it with chroot"
+            )
+        }
+        // Tasks would take altered contents of an archive for done, and the new receipt would vouch for them.
+        try await ImageReceipt.read(on: node)?.verifyFiles(on: node)
+    }
+
+    /// Converges the machine, and unless that fails, stops the runtime and leaves a receipt.
+    func run(pid: Int32, observer: (any ConvergeObserver)? = nil) async throws -> ConvergeReport {
+        let tasks = try image.tasks(on: try await NodeFactsProbe.observe(node))
+        try await node.remove(ImageReceipt.path)
+        let report = try await ListRun(list: "image", tasks: tasks, on: node).converge(pid: pid, observer: observer)
+        guard !report.failed else { return report }
+        // A snapshot of a running runtime could hold half-written databases.
+        for unit in NodeFootprint.runtimeUnits where try await node.unit(named: unit).active == "active" {
+            try await node.changeUnit(unit, .stop)
+        }
+        for path in Self.identities { try await node.remove(path) }
+        try await receipt(for: tasks).write(signedBy: key, on: node)
+        return report
+    }
+
+    private func receipt(for tasks: [any NodeTask]) async throws -> ImageReceipt {
+        var packages: [String: String] = [:]
+        for case let task as PackageTask in tasks {
+            packages[task.name] = try await node.package(named: task.name)?.version
+        }
+        let programs = tasks.compactMap { ($0 as? FileTask)?.path }.filter { $0.isWithin(NodePaths.binaries) }
+        let paths = (programs + tasks.compactMap { ($0 as? ArchiveTask)?.path }).map(\.string).sorted()
+        return ImageReceipt(
+            kubernetesVersion: image.kubernetesVersion,
+            containerRuntime: image.runtime,
+            assets: image.assets.mapValues(\.sha256),
+            packages: packages,
+            paths: paths,
+            files: try await ImageReceipt.files(below: paths, on: node),
+            publicKey: Data(try key.publicKey())
+        )
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import FoundationEssentials
+import NodeOS
+import PKI
+import StateStore
+import SystemPackage
+
+/// What `nodeup bake` has put into an image.
+///
+/// - Shape: JSON at ``path``, with the Ed25519 signature of these bytes at ``signaturePath``.
+struct ImageReceipt: Codable, Equatable {
+    static let path: FilePath = "/var/lib/kopslite/image.json"
+    static let signaturePath: FilePath = "/var/lib/kopslite/image.sig"
+
+    var kubernetesVersion: String
+    var containerRuntime: ContainerRuntime
+    /// The SHA-256 of each download, by name.
+    var assets: [String: String]
+    /// The version of each package that a task declares, by name.
+    var packages: [String: String]
+    /// The programs, and directories of programs.
+    var paths: [String]
+    /// The SHA-256 and mode of each file at or below these paths.
+    var files: [String: String]
+    /// The key that has signed, a SubjectPublicKeyInfo in DER.
+    var publicKey: Data
+
+    /// The name of the key in an instance group's annotation.
+    var fingerprint: String { publicKey.sha256 }
+
+    /// The receipt; `nil` if the machine's image was not baked.
+    ///
+    /// - Throws: ``Failure`` `image-altered` if it does not match its signature.
+    static func read(on node: any NodeReader) async throws -> ImageReceipt? {
+        guard try await node.status(of: path) != nil else { return nil }
+        let (bytes, signature) = await (try node.read(path), (try? node.read(signaturePath)) ?? [])
+        guard let receipt = try? JSONDecoder().decodeBounded(Self.self, from: bytes),
+            DocumentKey.verifies(signature, of: bytes, by: [UInt8](receipt.publicKey))
+        else { throw altered([path.string]) }
+        return receipt
+    }
+
+    /// Writes the signature first, so that an interruption leaves no receipt rather than one without a signature.
+    func write(signedBy key: DocumentKey, on node: any NodeWriter) async throws {
+        let bytes = try encodeForStore(self)
+        try await node.write(key.sign(bytes), to: Self.signaturePath, attributes: FileAttributes(mode: 0o644))
+        try await node.write(bytes, to: Self.path, attributes: FileAttributes(mode: 0o644))
+    }
+
+    /// Throws `image-altered` if a program has been changed, added or removed since.
+    func verifyFiles(on node: any NodeReader) async throws {
+        let found = try await Self.files(below: paths, on: node)
+        let changed = Set(found.keys).union(files.keys).filter { found[$0] != files[$0] }
+        guard changed.isEmpty else { throw Self.altered(changed.sorted()) }
+    }
+
+    /// The value of ``files`` for a machine as it is.
+    static func files(below paths: [String], on node: any NodeReader) async throws -> [String: String] {
+        var files: [String: String] = [:]
+        // An archive's path is a link to its contents.
+        var waiting: [(name: FilePath, place: FilePath)] = []
+        for path in paths.map({ FilePath($0) }) { waiting.append((path, try await node.resolve(path))) }
+        while let (name, place) = waiting.popLast() {
+            guard let status = try await node.status(of: place) else { continue }
+            switch status.kind {
+            case .directory: waiting += try await node.list(place).map { (name.appending($0), place.appending($0)) }
+            case .regular: files[name.string] = "\(try await node.sha256(of: place)) \(String(status.mode, radix: 8))"
+            default: files[name.string] = try await node.target(of: place)?.legible ?? status.kind.rawValue
+            }
+        }
+        return files
+    }
+
+    private static func altered(_ paths: [String]) -> Failure {
+        Failure(
+            .permanent,
+            code: "image-altered",
+            "this machine's image has been changed since it was baked: \(paths.prefix(5).joined(separator: ", "))",
+            hint: "bake it again from a clean image, and leave its programs alone afterwards"
+        )
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Convergence
+import Core
+import NodeBuilders
+import NodeOS
+import NodeTasks
+import NodeTesting
+import PKI
+import SystemPackage
+import Testing
+
+@testable import Nodeup
+
+@Suite("bake") struct BakeTests {
+    private let key = DocumentKey()
+    private let inputs: NodeInputs
+    private let blank: FakeMachine
+
+    init() {
+        var (inputs, machine) = (Fixture.inputs("nodes-1", "10.0.0.20"), Fixture.machine)
+        let image = Asset(sha256: "image".utf8.sha256, sources: [], image: "registry.example.com/pause:1")
+        inputs.config.assets["pause"] = image
+        inputs.facts.cgroupVersion = 1
+        machine.put("image", at: NodeInputs.cache.appending(image.sha256))
+        machine.images["containerd"] = []
+        machine.putDirectory("/run/systemd/system")
+        (self.inputs, blank) = (inputs, machine)
+    }
+
+    private func bake(_ node: FakeNode) async throws {
+        let image = MachineImage(
+            kubernetesVersion: inputs.config.kubernetesVersion,
+            runtime: .containerd,
+            role: .node,
+            assets: inputs.config.assets
+        )
+        try await BakeRun.check(node)
+        let report = try await BakeRun(image: image, key: key, node: node).run(pid: 1)
+        if report.failed { throw Failure(.permanent, code: "bake-failed", report.text) }
+    }
+
+    private func baked() async throws -> FakeNode {
+        let node = FakeNode(blank)
+        try await bake(node)
+        await node.reboot()
+        await node.change { $0.putDirectory("/run/systemd/system") }
+        await node.forgetEffects()
+        return node
+    }
+
+    private func refusal(_ node: FakeNode, keys: [String]? = nil) async -> String? {
+        var config = inputs.config
+        config.imageKeys = keys
+        do { _ = try await ImageCheck(node: node).admit(to: config) } catch { return (error as? Failure)?.code ?? "" }
+        return nil
+    }
+
+    @Test("the first run on a baked image installs, extracts and imports nothing")
+    func firstRun() async throws {
+        func slowEffects(_ node: FakeNode) async throws -> Set<Substring> {
+            let report = try await ListRun(list: "", tasks: NodeGraph.tasks(for: inputs), on: node).converge(pid: 1)
+            try #require(!report.failed, "\(report.text)")
+            let names = await node.effects.map { $0.prefix { $0 != " " } }
+            return Set(names).intersection(["install", "installPackages", "extract", "importImage"])
+        }
+        #expect(try await slowEffects(FakeNode(blank)).count == 4)
+        #expect(try await slowEffects(baked()).isEmpty)
+    }
+
+    @Test("a group that names keys takes only images that one of them has signed")
+    func approval() async throws {
+        let (own, other) = (try key.publicKey().sha256, try DocumentKey().publicKey().sha256)
+        #expect(await refusal(FakeNode(blank)) == nil)
+        #expect(await refusal(FakeNode(blank), keys: [own]) == "image-not-approved")
+        #expect(try await refusal(baked(), keys: [other]) == "image-not-approved")
+        #expect(try await refusal(baked(), keys: [other, own]) == nil)
+    }
+
+    @Test(
+        "an altered image neither joins nor gets a new receipt",
+        arguments: [
+            "/usr/local/bin/kubelet", "/opt/cni/bin/bin/bridge", "/opt/cni/bin/added", ImageReceipt.path,
+            ImageReceipt.signaturePath,
+        ] as [FilePath]
+    )
+    func altered(path: FilePath) async throws {
+        let node = try await baked()
+        let (place, bytes) = (try await node.resolve(path), (try? await node.read(path)) ?? [])
+        try await node.write(bytes + [0x20], to: place, attributes: FileAttributes())
+        #expect(await refusal(node) == "image-altered")
+        #expect(await #expect(throws: Failure.self) { try await bake(node) }?.code == "image-altered")
+    }
+
+    @Test("an interrupted bake leaves no receipt that fails, and can be run again")
+    func interrupted() async throws {
+        for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 7) {
+            let node = FakeNode(blank)
+            await node.crash(afterWrite: writes)
+            try? await bake(node)
+            guard await node.hasCrashed() else { return }
+            await node.revive()
+            #expect(await refusal(node) == nil)
+            try await bake(node)
+            #expect(try await refusal(node, keys: [key.publicKey().sha256]) == nil)
+        }
+    }
+
+    @Test("a node does not become an image")
+    func member() async throws {
+        let node = try await Fixture().node
+        #expect(await #expect(throws: Failure.self) { try await bake(node) }?.code == "image-holds-cluster")
+    }
+
+    @Test("on bare metal, what was baked is not taken for another Kubernetes")
+    func preflight() async throws {
+        func codes(_ node: FakeNode) async throws -> Set<String> {
+            let found = try await MachinePreflight(node: node, runner: TestPrograms(), role: .node).findings()
+            return Set(found.map(\.code)).intersection(["other-kubernetes", "runtime-in-use"])
+        }
+        let node = try await baked()
+        try await node.changeUnit("containerd.service", .start)
+        #expect(try await codes(node).isEmpty)
+        try await node.remove(ImageReceipt.path)
+        #expect(try await codes(node) == ["other-kubernetes", "runtime-in-use"])
+    }
+}
