@@ -25,7 +25,8 @@ fetch() {
     return 1
 }
 
-if [ ! -e "$nodeup" ] && matches /usr/bin/nodeup; then nodeup=/usr/bin/nodeup; fi
+# The units would prefer an outdated copy to the package's.
+if ! matches "$nodeup" && matches /usr/bin/nodeup; then rm -f "$nodeup" && nodeup=/usr/bin/nodeup; fi
 matches "$nodeup" || fetch
 
 if ! "$nodeup" --version > /dev/null; then

@@ -130,6 +130,13 @@ actor Fleet: MachineControl, KubernetesAPI {
         return TestCloud.Snapshot(machines: machines.values.map(\.found).sorted { $0.name < $1.name }, isReal: true)
     }
 
+    func prepare(_ desired: DesiredCloud) async throws {
+        var desired = desired
+        // The others would be made for real.
+        desired.machines.removeAll { $0.image?.hasPrefix("/") != true }
+        try await LocalCloud().prepare(desired)
+    }
+
     func apply(_ desired: DesiredCloud, approved: [ResourceChange], progress: @Sendable (ResourceChange) -> Void) throws
     {
         for change in TestCloud.Snapshot(machines: machines.values.map(\.found), isReal: true).plan(desired) {

@@ -73,7 +73,7 @@ import Testing
         ]
         let tokens = ["", "admin", "admin~", "\(token)0", "../tokens/\(token)", "x\(token)"]
         let paths = [
-            "", "/", "ab", "/../tokens/x", "/a//b", "/a\nb", "/a/index.json", "/.kopslite-tmp-a",
+            "", "/", "ab", "/../tokens/x", "/a//b", "/a\nb", "/a/index.json", "/.kopslite-tmp-a", "/a/b.json/c",
             String(repeating: "/a", count: 17), "/" + String(repeating: "a", count: 256),
         ]
         var rows: [(String, String?, Int)] = [

@@ -106,10 +106,36 @@ import Testing
         }
     }
 
-    @Test("a node does not become an image")
+    @Test("neither a node nor what is left of a control plane becomes an image")
     func member() async throws {
-        let node = try await Fixture().node
-        #expect(await #expect(throws: Failure.self) { try await bake(node) }?.code == "image-holds-cluster")
+        var reset = blank
+        reset.put("Secrets", at: "/var/lib/etcd-main/data/db")
+        for node in [try await Fixture().node, FakeNode(reset)] {
+            #expect(await #expect(throws: Failure.self) { try await bake(node) }?.code == "image-holds-cluster")
+        }
+    }
+
+    @Test("after a reset the machine can join again, even if its cluster had other files", arguments: [false, true])
+    func reset(differs: Bool) async throws {
+        let node = try await baked()
+        var inputs = inputs
+        if differs {
+            let plugins = Asset(sha256: "bridge\tnewer\n".utf8.sha256, sources: [])
+            inputs.config.assets["cni-plugins"] = plugins
+            await node.change { $0.put("bridge\tnewer\n", at: NodeInputs.cache.appending(plugins.sha256)) }
+        }
+        try await Baseline(of: node, joining: "demo.example.com", volumes: []).write(on: node)
+        let tasks = try NodeGraph.tasks(for: inputs)
+        let report = try await Baseline.keep(during: tasks, on: node) {
+            try await ListRun(list: NodeRun.list(of: "demo.example.com"), tasks: tasks, on: node).converge(pid: 1)
+        }
+        try #require(!report.failed, "\(report.text)")
+        for step in try await ResetRun(on: node, runner: TestPrograms(), deletesEtcdData: false).steps {
+            try await step.apply()
+        }
+        #expect(await refusal(node) == nil)
+        #expect(try await (ImageReceipt.read(on: node) == nil) == differs)
+        #expect(try await (node.status(of: NodePaths.cniBinaries) == nil) == differs)
     }
 
     @Test("on bare metal, what was baked is not taken for another Kubernetes")

@@ -81,12 +81,20 @@ public struct LocalCloud: Cloud {
         try LocalCommand.require("systemd-nspawn", "setsid", "tar", "ip", "losetup")
         try LocalFiles.makeDirectory(host.layout.cluster)
         for image in Set(desired.machines.filter { !LocalFiles.isDirectory(host.layout.files($0.name)) }.map(\.image)) {
-            let suite = image ?? CloudCatalog.localImages[0]
-            host.bases[image] = try await base(suite, in: desired.fileRepository, on: host, progress: progress)
+            host.bases[image] = try await base(image, in: desired.fileRepository, on: host, progress: progress)
         }
         host.nodeup = desired.nodeup
         try await LocalLock.hold(host.layout.cluster) {
             try await objects.apply(on: host, approved: approved, progress: progress)
+        }
+    }
+
+    /// Unpacks or makes the machines' images.
+    ///
+    /// - Throws: `Failure` `base-missing`, `image-not-made`.
+    public func prepare(_ desired: DesiredCloud) async throws {
+        for image in Set(desired.machines.map(\.image)) {
+            _ = try await base(image, in: desired.fileRepository, on: host(of: desired.clusterName)) { _ in }
         }
     }
 
@@ -146,11 +154,12 @@ public struct LocalCloud: Cloud {
     }
 
     private func base(
-        _ suite: String,
+        _ name: String?,
         in repository: String,
         on host: LocalHost,
         progress: (ResourceChange) -> Void
     ) async throws -> FilePath {
+        let suite = name ?? CloudCatalog.localImages[0]
         if suite.hasPrefix("/") {
             return try await LocalBase(source: FilePath(suite), cache: cache).prepare(waiting: host)
         }

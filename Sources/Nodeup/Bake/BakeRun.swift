@@ -24,11 +24,14 @@ struct BakeRun {
     /// - Throws: ``Failure`` `image-holds-cluster`, `systemd-missing`, `image-altered`.
     static func check(_ node: any NodeReader) async throws {
         let secrets = [BootConfig.path, BootConfig.credentialsPath, MachineKey.path, ReaderKey.path]
-        for path in secrets.map({ FilePath($0) }) + [NodeInputs.path] where try await node.status(of: path) != nil {
+        // A reset leaves etcd's data by default.
+        let data = NodeFootprint.etcdNames.map { "/var/lib/\($0)/data" }
+        let paths = (secrets + data).map { FilePath($0) } + [NodeInputs.path]
+        for path in paths where try await node.status(of: path) != nil {
             throw Failure(
                 .permanent,
                 code: "image-holds-cluster",
-                "cannot bake this machine: \(path) ties it to a cluster, and every copy would have its keys",
+                "cannot bake this machine: \(path) ties it to a cluster, and every copy would have its secrets",
                 hint: "start from a machine that has never been a node"
             )
         }

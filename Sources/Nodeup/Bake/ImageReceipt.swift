@@ -56,6 +56,17 @@ struct ImageReceipt: Codable, Equatable {
         guard changed.isEmpty else { throw Self.altered(changed.sorted()) }
     }
 
+    /// Removes the receipt with its archives if the node has replaced any, which a reset cannot bring back.
+    static func discardIfOutdated(on node: any NodeWriter) async throws {
+        guard let receipt = try? await read(on: node),
+            try await files(below: receipt.paths, on: node) != receipt.files
+        else { return }
+        for path in receipt.paths.map({ FilePath($0) }) where try await node.status(of: path)?.kind != .regular {
+            try await Baseline.Original.noArchive.restore(path, on: node)
+        }
+        for path in [path, signaturePath] { try await node.remove(path) }
+    }
+
     /// The value of ``files`` for a machine as it is.
     static func files(below paths: [String], on node: any NodeReader) async throws -> [String: String] {
         var files: [String: String] = [:]

@@ -35,6 +35,7 @@ struct JoinRun {
             try await JoinTicket(of: document, in: store).check()
             return try await boot.configuration(in: store, after: nil, now: now).config
         }
+        _ = try await ImageCheck(node: node).admit(to: config)
         let preflight = MachinePreflight(node: node, runner: runner, role: config.role)
         return try await preflight.findings() + preflight.findings(for: config, volumes: document.volumes, in: store)
     }

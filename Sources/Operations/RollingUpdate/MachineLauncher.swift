@@ -70,6 +70,14 @@ struct MachineLauncher: Sendable {
         }
     }
 
+    /// Throws if the cloud lacks what a successor needs, such as its image.
+    func prepareSuccessors(in plan: RolloutPlan) async throws {
+        let groups = plan.groups.filter { $0.cost == .replace }.map(\.name)
+        let machines = target.machines.filter { groups.contains($0.instanceGroup) }
+        guard !machines.isEmpty else { return }
+        try await cloud.prepare(DesiredCloud(target.cluster, machines: machines, in: repository, world))
+    }
+
     /// Launches those of the machines that do not exist yet, and leaves all others alone.
     func launch(_ names: [String]) async throws {
         var cluster = target.cluster

@@ -61,6 +61,7 @@ public struct RollingUpdate: Sendable {
     public func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
         try refuseReplacingHosts(plan)
         try await launcher.refuseOutdatedGroups(in: plan)
+        try await launcher.prepareSuccessors(in: plan)
         return try await leased(observer) { try await $0.run(plan) }
     }
 

@@ -14,7 +14,7 @@ struct RolloutTarget: Sendable {
     let configs: [String: NodeConfig]
     /// What each group launches its machines from; `nil` unless the groups do that by themselves.
     var templates: [String: [String: String]]?
-    private let machines: [DesiredMachine]
+    let machines: [DesiredMachine]
 
     var isAutoscaled: Bool { templates != nil }
 

@@ -82,11 +82,13 @@ package struct StoreGateway: Sendable {
     }
 
     /// The depth is limited because a listing holds a descriptor for each level: one machine could break all listings.
+    /// Nothing lies below a document, since the directory would block that key even after its writer has gone.
     private func key() throws -> StoreKey {
         let path = variables["PATH_INFO"] ?? ""
         let key = try StoreKey(String(path.dropFirst()))
         guard path.hasPrefix("/"), key.parts.count <= 16, key.parts.allSatisfy({ $0.utf8.count <= 255 }),
-            path.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F })
+            path.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }),
+            !key.parts.dropFirst().dropLast().contains(where: { $0.hasSuffix(".json") })
         else { throw StoreError.badKey(path) }
         return key
     }
