@@ -82,6 +82,7 @@ package struct StoreGateway: Sendable {
     }
 
     /// The depth is limited because a listing holds a descriptor for each level: one machine could break all listings.
+    ///
     /// Nothing lies below a document, since the directory would block that key even after its writer has gone.
     private func key() throws -> StoreKey {
         let path = variables["PATH_INFO"] ?? ""
