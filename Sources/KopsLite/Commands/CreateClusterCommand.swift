@@ -58,8 +58,8 @@ struct CreateClusterCommand: ContextCommand {
     var apiAddress: String?
     @Option(
         help: """
-            The machines' image. On the local cloud: trixie (Debian 13, the default) or bookworm. On AWS: an ID or \
-            OWNER/NAME; defaults to Debian 12.
+            The machines' image. On the local cloud: trixie (Debian 13, the default), bookworm, or the absolute path \
+            of a root file system. On AWS: an ID or OWNER/NAME; defaults to Debian 12.
             """
     )
     var image: String?
@@ -123,7 +123,8 @@ struct CreateClusterCommand: ContextCommand {
         }
         var template = ClusterTemplate(name: name, cloud: catalog)
         // A local cluster's own repository is most often that of `make assets`, which has one old release.
-        if catalog != .local || fileRepository == nil { template.useOfficialReleases(from: mirror) }
+        let isOfficial = catalog != .local || fileRepository == nil
+        if isOfficial { template.useOfficialReleases(from: mirror) }
         let kubernetesVersion = kubernetesVersion ?? template.kubernetesVersion.description
         guard let version = KubernetesVersion(kubernetesVersion) else {
             throw CommandFailure(
@@ -151,8 +152,7 @@ struct CreateClusterCommand: ContextCommand {
         template.bootstrapper = try chosenBootstrapper()
         template.networking = podNetwork
         template.fileRepository = fileRepository ?? template.fileRepository
-        // Kubernetes moved to etcd 3.5 with 1.22.
-        template.etcdVersion = etcdVersion ?? (version.minor < 22 ? nil : template.etcdVersion)
+        template.etcdVersion = etcdVersion ?? (isOfficial ? VersionPolicy.etcd(forNew: version.minor) : nil)
         template.preloadImages = preloadImages
         try machines.apply(to: &template.machines)
         template.chosenNetwork = try chosenNetwork()

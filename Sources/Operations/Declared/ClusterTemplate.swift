@@ -45,7 +45,6 @@ package struct ClusterTemplate {
     package mutating func useOfficialReleases(from mirror: String?) {
         fileRepository = mirror ?? AssetCatalogue.releaseSite
         kubernetesVersion = KubernetesVersion(major: 1, minor: 34, patch: 3)
-        etcdVersion = VersionPolicy.recommendedEtcd
     }
 
     package var cluster: Cluster {
