@@ -115,8 +115,8 @@ struct ClusterValidation {
                 let hasConverged = observation.board.report(of: "nodeup", on: name)?.phase == .converged
                 let restart =
                     hasConverged
-                    ? "; make it register with kopslite toolbox exec \(name) --name \(cluster.name) -- systemctl restart"
-                        + " kubelet.service" : ""
+                    ? "; if this lasts for minutes, run kopslite toolbox exec \(name) --name \(cluster.name) --"
+                        + " systemctl restart kubelet.service" : ""
                 message = "has not yet joined cluster; \(says)\(restart)"
             } else {
                 return nil
