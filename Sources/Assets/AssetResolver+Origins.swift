@@ -8,13 +8,13 @@ extension AssetResolver {
     /// - Parameters:
     ///   - requests: The files.
     ///   - isSealed: Whether other projects' sites must not be used.
-    ///   - installed: Finds an agent that came with the CLI; `nil` if machines cannot get it from there.
+    ///   - installed: Finds an agent that came with the CLI.
     /// - Returns: The files by name.
     /// - Throws: ``Failure`` `asset-unknown`, which names all that are missing.
     package func resolve(
         _ requests: [Request],
         isSealed: Bool = false,
-        installed: ((Request) throws -> AssetLock.Entry?)? = nil
+        installed: (Request) throws -> AssetLock.Entry? = { _ in nil }
     ) async throws -> [String: AssetLock.Entry] {
         var entries: [String: AssetLock.Entry] = [:]
         var missing: [Request] = []
@@ -23,7 +23,7 @@ extension AssetResolver {
             switch request.origin {
             case .project(let url, let digests) where entry == nil && !isSealed:
                 entry = (try? await digest(of: request.path, at: digests)).map { request.entry(sha256: $0, at: url) }
-            case .installation where entry == nil: entry = try installed?(request)
+            case .installation where entry == nil: entry = try installed(request)
             default: break
             }
             if let entry { entries[request.name] = entry } else { missing.append(request) }
@@ -33,7 +33,7 @@ extension AssetResolver {
                 .permanent,
                 code: "asset-unknown",
                 "\(base) lacks these files, or their .sha256: \(missing.map(\.path).sorted().joined(separator: ", "))",
-                hint: Set(missing.map { $0.remedy(canBeInstalled: installed != nil) }).sorted().joined(separator: "; ")
+                hint: Set(missing.map(\.remedy)).sorted().joined(separator: "; ")
             )
         }
         return entries
@@ -46,11 +46,10 @@ extension AssetResolver.Request {
         AssetLock.Entry(name: name, sha256: sha256, size: size, path: path, sources: [source], roles: [])
     }
 
-    fileprivate func remedy(canBeInstalled: Bool) -> String {
+    fileprivate var remedy: String {
         switch origin {
         case .project(let url, _): "copy \(url) there, which could not be used directly"
-        case .installation:
-            canBeInstalled ? "install nodeup and protokube next to this program" : "copy nodeup and protokube there"
+        case .installation: "install nodeup and protokube next to this program"
         case nil where name == "etcd": "choose etcd 3.5.10 or later, whose official archives will do"
         case nil:
             "check --kubernetes-version and --file-repository, which must have the layout of the official release site"

@@ -18,6 +18,10 @@ import Testing
         let cgroupVersion: Int
         let isContainer: Bool
         var testDescription: String { "\(version) \(runtime)" }
+
+        func inputs(_ role: InstanceRole) -> NodeInputs {
+            Samples.inputs(version, role, runtime, cgroupVersion: cgroupVersion, isContainer: isContainer)
+        }
     }
 
     static let cases = [
@@ -29,13 +33,7 @@ import Testing
 
     @Test(arguments: cases, InstanceRole.allCases)
     func tasksAreAsReviewed(item: Case, role: InstanceRole) throws {
-        let inputs = Samples.inputs(
-            item.version,
-            role,
-            item.runtime,
-            cgroupVersion: item.cgroupVersion,
-            isContainer: item.isContainer
-        )
+        let inputs = item.inputs(role)
         let graph = try NodeTaskGraph(try NodeGraph.tasks(for: inputs))
         try compare(PlanText.render(graph), with: "\(item.version)-\(role.rawValue).txt")
     }
@@ -54,13 +52,7 @@ import Testing
     /// The tasks that differ with kubeadm, for each API version of its configuration.
     @Test(arguments: [cases[0], cases[2], cases[3]], InstanceRole.allCases)
     func kubeadmIsAsReviewed(item: Case, role: InstanceRole) throws {
-        let inputs = Samples.inputs(
-            item.version,
-            role,
-            item.runtime,
-            cgroupVersion: item.cgroupVersion,
-            isContainer: item.isContainer
-        )
+        let inputs = item.inputs(role)
         let texts = try [inputs, Samples.withKubeadm(inputs)].map {
             PlanText.render(try NodeTaskGraph(try NodeGraph.tasks(for: $0))).split(separator: "\n\n")
         }

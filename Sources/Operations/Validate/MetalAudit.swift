@@ -41,21 +41,6 @@ struct MetalAudit {
         }
         return lines
     }
-
-    /// The agents that are missing, and with `reads` also those that are altered.
-    func damagedAgents(of generation: Generation, reads: Bool) async throws -> [String] {
-        let agents = StoredAgents(store: store, layout: layout)
-        var lines: [String] = []
-        // A damaged generation is reported elsewhere.
-        for agent in (try? await PastGeneration(generation))?.lock.assets.map(\.asset).filter(\.isInStore) ?? [] {
-            do {
-                if try await !agents.contains(agent) || reads { _ = try await agents.read(agent) }
-            } catch let failure as Failure {
-                lines += CommandFailure.lines(of: failure)
-            }
-        }
-        return lines
-    }
 }
 
 extension ClusterValidation {

@@ -57,10 +57,11 @@ package struct StoreAudit {
         warnings += try await etcd() + drift(observation) + lostBackups(observation)
         warnings += try await AdmissionAudit(store: store, keyring: keyring)
             .findings(beside: observation.board, isWhole: isWhole)
-        var damage = try await damage(in: history)
-        let metal = MetalAudit(cluster: cluster, store: store)
-        if cluster.isMetal { warnings += try await metal.unlistedMachines() + metal.alteredTickets() }
-        damage += try await metal.damagedAgents(of: current, reads: isWhole)
+        if cluster.isMetal {
+            let metal = MetalAudit(cluster: cluster, store: store)
+            warnings += try await metal.unlistedMachines() + metal.alteredTickets()
+        }
+        var damage = try await damage(in: history) + damagedAgents(of: current)
         guard isWhole else { return ([], warnings + damage) }
         warnings += try await traces(observation)
         for etcd in cluster.etcdClusters {
@@ -69,6 +70,21 @@ package struct StoreAudit {
             warnings += found.unfinished
         }
         return (damage, warnings)
+    }
+
+    /// The agents that are missing, and in a check of the whole store also those that are altered.
+    private func damagedAgents(of generation: Generation) async throws -> [String] {
+        let agents = StoredAgents(store: store, layout: layout)
+        var lines: [String] = []
+        // A damaged generation is reported elsewhere.
+        for agent in (try? await PastGeneration(generation))?.lock.assets.map(\.asset).filter(\.isInStore) ?? [] {
+            do {
+                if try await !agents.contains(agent) || isWhole { _ = try await agents.read(agent) }
+            } catch let failure as Failure {
+                lines += CommandFailure.lines(of: failure)
+            }
+        }
+        return lines
     }
 
     private func drift(_ observation: ClusterObservation) async throws -> [String] {
