@@ -68,10 +68,10 @@ import Testing
         #expect(await world.fleet.log.count { $0 == "launch nodes-1" } == 3)
     }
 
-    @Test("no machine is given up for an image that does not exist")
-    func missingImage() async throws {
+    @Test("no machine is given up for an image that does not exist", arguments: ["/no/such/image", "/etc"])
+    func missingImage(path: String) async throws {
         var world = try await FleetWorld(workers: 1)
-        try await world.bench.edit("ig nodes", "  role:", "  image: /no/such/image\n  role:")
+        try await world.bench.edit("ig nodes", "  role:", "  image: \(path)\n  role:")
         try await world.succeed("\(Self.update) --yes")
         #expect(await world.run("\(Self.roll) --yes").text.contains("no root file system"))
         #expect(await world.fleet.log.isEmpty)

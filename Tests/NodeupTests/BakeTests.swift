@@ -108,9 +108,12 @@ import Testing
 
     @Test("neither a node nor what is left of a control plane becomes an image")
     func member() async throws {
-        var reset = blank
-        reset.put("Secrets", at: "/var/lib/etcd-main/data/db")
-        for node in [try await Fixture().node, FakeNode(reset)] {
+        let resets = ["data", "data.replaced"].map { name in
+            var reset = blank
+            reset.put("Secrets", at: FilePath("/var/lib/etcd-main/\(name)/db"))
+            return FakeNode(reset)
+        }
+        for node in [try await Fixture().node] + resets {
             #expect(await #expect(throws: Failure.self) { try await bake(node) }?.code == "image-holds-cluster")
         }
     }

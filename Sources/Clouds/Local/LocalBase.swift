@@ -17,14 +17,7 @@ struct LocalBase: Sendable {
 
     /// Returns the base directory, after unpacking the archive if necessary.
     func prepare(waiting host: LocalHost) async throws -> FilePath {
-        guard LocalFiles.exists(source) else {
-            throw Failure(
-                .permanent,
-                code: "base-missing",
-                "there is no root file system for machines at \(source)",
-                hint: "correct the instance group's image, or run `make assets`"
-            )
-        }
+        guard LocalFiles.exists(source) else { throw missing }
         guard !LocalFiles.isDirectory(source) else { return source }
         let directory = cache.appending(try await digest())
         guard !LocalFiles.isDirectory(directory) else { return directory }
@@ -49,6 +42,22 @@ struct LocalBase: Sendable {
             try LocalFiles.rename(unfinished, to: directory)
         }
         return directory
+    }
+
+    /// The same for a source that an operator has named, which may be any directory or archive.
+    func prepareForeign(waiting host: LocalHost) async throws -> FilePath {
+        let directory = try await prepare(waiting: host)
+        guard LocalFiles.exists(directory.pushing("usr/lib/os-release")) else { throw missing }
+        return directory
+    }
+
+    private var missing: Failure {
+        Failure(
+            .permanent,
+            code: "base-missing",
+            "there is no root file system for machines at \(source)",
+            hint: "correct the instance group's image, or run `make assets`"
+        )
     }
 
     private func digest() async throws -> String {

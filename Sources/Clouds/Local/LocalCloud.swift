@@ -161,7 +161,7 @@ public struct LocalCloud: Cloud {
     ) async throws -> FilePath {
         let suite = name ?? CloudCatalog.localImages[0]
         if suite.hasPrefix("/") {
-            return try await LocalBase(source: FilePath(suite), cache: cache).prepare(waiting: host)
+            return try await LocalBase(source: FilePath(suite), cache: cache).prepareForeign(waiting: host)
         }
         let archive = Self.directory(repository).map { FilePath($0).appending("rootfs/\(suite).tar") }
         if let source = rootFileSystem ?? archive.flatMap({ LocalFiles.exists($0) ? $0 : nil }) {

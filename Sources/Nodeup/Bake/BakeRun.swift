@@ -24,9 +24,11 @@ struct BakeRun {
     /// - Throws: ``Failure`` `image-holds-cluster`, `systemd-missing`, `image-altered`.
     static func check(_ node: any NodeReader) async throws {
         let secrets = [BootConfig.path, BootConfig.credentialsPath, MachineKey.path, ReaderKey.path]
+        var paths = secrets.map { FilePath($0) } + [NodeInputs.path]
         // A reset leaves etcd's data by default.
-        let data = NodeFootprint.etcdNames.map { "/var/lib/\($0)/data" }
-        let paths = (secrets + data).map { FilePath($0) } + [NodeInputs.path]
+        for directory in NodeFootprint.etcdNames.map({ FilePath("/var/lib").appending($0) }) {
+            paths += try await node.list(directory).filter(NodeFootprint.isEtcdData).map { directory.appending($0) }
+        }
         for path in paths where try await node.status(of: path) != nil {
             throw Failure(
                 .permanent,
