@@ -141,6 +141,24 @@ import Testing
         #expect(try await (node.status(of: NodePaths.cniBinaries) == nil) == differs)
     }
 
+    @Test("a reset discards a receipt with a damaged signature, joined or not", arguments: [false, true])
+    func damagedSignature(hasJoined: Bool) async throws {
+        let node = try await baked()
+        #expect(try await ResetCommand.discardsReceipt(on: node) == false)
+        try await node.write([0], to: ImageReceipt.signaturePath, attributes: FileAttributes())
+        if hasJoined { try await Baseline(of: node, joining: "demo.example.com", volumes: []).write(on: node) }
+        #expect(try await ResetCommand.discardsReceipt(on: node) != hasJoined)
+        if hasJoined {
+            for step in try await ResetRun(on: node, runner: TestPrograms(), deletesEtcdData: false).steps {
+                try await step.apply()
+            }
+        }
+        #expect(await refusal(node) == nil)
+        #expect(try await node.status(of: NodePaths.cniBinaries) == nil)
+        try await bake(node)
+        #expect(try await refusal(node, keys: [key.publicKey().sha256]) == nil)
+    }
+
     @Test("on bare metal, what was baked is not taken for another Kubernetes")
     func preflight() async throws {
         func codes(_ node: FakeNode) async throws -> Set<String> {

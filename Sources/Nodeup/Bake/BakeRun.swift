@@ -2,7 +2,6 @@
 import ClusterAPI
 import Convergence
 import Core
-import FoundationEssentials
 import NodeBuilders
 import NodeOS
 import NodeTasks
@@ -60,25 +59,7 @@ struct BakeRun {
             try await node.changeUnit(unit, .stop)
         }
         for path in Self.identities { try await node.remove(path) }
-        try await receipt(for: tasks).write(signedBy: key, on: node)
+        try await ImageReceipt.of(image, tasks: tasks, key: key, on: node).write(signedBy: key, on: node)
         return report
-    }
-
-    private func receipt(for tasks: [any NodeTask]) async throws -> ImageReceipt {
-        var packages: [String: String] = [:]
-        for case let task as PackageTask in tasks {
-            packages[task.name] = try await node.package(named: task.name)?.version
-        }
-        let programs = tasks.compactMap { ($0 as? FileTask)?.path }.filter { $0.isWithin(NodePaths.binaries) }
-        let paths = (programs + tasks.compactMap { ($0 as? ArchiveTask)?.path }).map(\.string).sorted()
-        return ImageReceipt(
-            kubernetesVersion: image.kubernetesVersion,
-            containerRuntime: image.runtime,
-            assets: image.assets.mapValues(\.sha256),
-            packages: packages,
-            paths: paths,
-            files: try await ImageReceipt.files(below: paths, on: node),
-            publicKey: Data(try key.publicKey())
-        )
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import NodeBuilders
 import NodeOS
 import SystemPackage
 
@@ -21,6 +22,9 @@ struct ResetCommand: AsyncParsableCommand {
 
     func run() async throws {
         try Nodeup.requireRoot()
+        if yes, try await Self.discardsReceipt(on: LiveNode()) {
+            return Console.print("Discarded the receipt of this machine's altered image; it counts as not baked.")
+        }
         let preview = try await plan()
         guard yes else {
             for line in preview.steps.compactMap(\.text) + preview.leftovers.map({ "leave \($0)" }) {
@@ -41,6 +45,12 @@ struct ResetCommand: AsyncParsableCommand {
         }
         Console.print("\nThis machine is no longer a node. Left in place:")
         for line in run.leftovers { Console.print(" * \(line)") }
+    }
+
+    /// An altered image is all there is to undo on a machine that it has kept from joining.
+    static func discardsReceipt(on node: any NodeWriter) async throws -> Bool {
+        do { try await JoinRun.refuseMember(node) } catch { return false }
+        return try await ImageReceipt.discardIfAltered(on: node)
     }
 
     private func plan() async throws -> ResetRun {

@@ -56,7 +56,7 @@ struct ResetRun {
             apply: NetworkRemoval(node: node, runner: runner).run
         )
         return agents + services + [pods, network, purge] + etcdData + files + settings + [
-            Step(text: nil) { try await ImageReceipt.discardIfOutdated(on: node) }, Step(text: nil, apply: forget),
+            Step(text: nil) { _ = try await ImageReceipt.discardIfAltered(on: node) }, Step(text: nil, apply: forget),
         ]
     }
 

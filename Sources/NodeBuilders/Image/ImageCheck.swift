@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 import Core
-import NodeOS
+package import NodeOS
 
 /// Checks a machine's image, before the first run changes anything.
-struct ImageCheck {
-    let node: any NodeReader
+package struct ImageCheck {
+    private let node: any NodeReader
+
+    package init(node: any NodeReader) { self.node = node }
 
     /// Requires an image that is as it was baked, and signed by one of the group's keys if it names any.
     ///
     /// - Returns: A line for the log about a baked image.
     /// - Throws: ``Failure`` `image-not-approved`, `image-altered`.
-    func admit(to config: NodeConfig) async throws -> String? {
+    package func admit(to config: NodeConfig) async throws -> String? {
         let receipt = try await ImageReceipt.read(on: node)
         if let keys = config.imageKeys, !keys.contains(where: { $0 == receipt?.fingerprint }) {
             throw Failure(
@@ -20,7 +22,8 @@ struct ImageCheck {
                 "instance group \(config.instanceGroup) requires an approved image, and this machine's "
                     + (receipt.map { "is signed by the key \($0.fingerprint)" } ?? "was not baked"),
                 hint: "use an image signed by a key in the group's annotation \(InstanceGroup.imageKeysAnnotation), "
-                    + "or change the annotation"
+                    + "or change the annotation; if `nodeup reset` has discarded the receipt, install the image again, "
+                    + "or run `nodeup bake` with such a key"
             )
         }
         guard let receipt else { return nil }

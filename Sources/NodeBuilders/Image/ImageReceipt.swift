@@ -2,17 +2,18 @@
 import ClusterAPI
 import Core
 import FoundationEssentials
-import NodeOS
-import PKI
+package import NodeOS
+package import NodeTasks
+package import PKI
 import StateStore
-import SystemPackage
+package import SystemPackage
 
 /// What `nodeup bake` has put into an image.
 ///
 /// - Shape: JSON at ``path``, with the Ed25519 signature of these bytes at ``signaturePath``.
-struct ImageReceipt: Codable, Equatable {
-    static let path: FilePath = "/var/lib/kopslite/image.json"
-    static let signaturePath: FilePath = "/var/lib/kopslite/image.sig"
+package struct ImageReceipt: Codable, Equatable {
+    package static let path: FilePath = "/var/lib/kopslite/image.json"
+    package static let signaturePath: FilePath = "/var/lib/kopslite/image.sig"
 
     var kubernetesVersion: String
     var containerRuntime: ContainerRuntime
@@ -21,7 +22,7 @@ struct ImageReceipt: Codable, Equatable {
     /// The version of each package that a task declares, by name.
     var packages: [String: String]
     /// The programs, and directories of programs.
-    var paths: [String]
+    package var paths: [String]
     /// The SHA-256 and mode of each file at or below these paths.
     var files: [String: String]
     /// The key that has signed, a SubjectPublicKeyInfo in DER.
@@ -30,10 +31,34 @@ struct ImageReceipt: Codable, Equatable {
     /// The name of the key in an instance group's annotation.
     var fingerprint: String { publicKey.sha256 }
 
+    /// The receipt for a machine on which an image's tasks have converged.
+    package static func of(
+        _ image: MachineImage,
+        tasks: [any NodeTask],
+        key: DocumentKey,
+        on node: any NodeReader
+    ) async throws -> ImageReceipt {
+        var packages: [String: String] = [:]
+        for case let task as PackageTask in tasks {
+            packages[task.name] = try await node.package(named: task.name)?.version
+        }
+        let programs = tasks.compactMap { ($0 as? FileTask)?.path }.filter { $0.isWithin(NodePaths.binaries) }
+        let paths = (programs + tasks.compactMap { ($0 as? ArchiveTask)?.path }).map(\.string).sorted()
+        return ImageReceipt(
+            kubernetesVersion: image.kubernetesVersion,
+            containerRuntime: image.runtime,
+            assets: image.assets.mapValues(\.sha256),
+            packages: packages,
+            paths: paths,
+            files: try await Self.files(below: paths, on: node),
+            publicKey: Data(try key.publicKey())
+        )
+    }
+
     /// The receipt; `nil` if the machine's image was not baked.
     ///
     /// - Throws: ``Failure`` `image-altered` if it does not match its signature.
-    static func read(on node: any NodeReader) async throws -> ImageReceipt? {
+    package static func read(on node: any NodeReader) async throws -> ImageReceipt? {
         guard try await node.status(of: path) != nil else { return nil }
         let (bytes, signature) = await (try node.read(path), (try? node.read(signaturePath)) ?? [])
         guard let receipt = try? JSONDecoder().decodeBounded(Self.self, from: bytes),
@@ -43,32 +68,21 @@ struct ImageReceipt: Codable, Equatable {
     }
 
     /// Writes the signature first, so that an interruption leaves no receipt rather than one without a signature.
-    func write(signedBy key: DocumentKey, on node: any NodeWriter) async throws {
+    package func write(signedBy key: DocumentKey, on node: any NodeWriter) async throws {
         let bytes = try encodeForStore(self)
         try await node.write(key.sign(bytes), to: Self.signaturePath, attributes: FileAttributes(mode: 0o644))
         try await node.write(bytes, to: Self.path, attributes: FileAttributes(mode: 0o644))
     }
 
     /// Throws `image-altered` if a program has been changed, added or removed since.
-    func verifyFiles(on node: any NodeReader) async throws {
+    package func verifyFiles(on node: any NodeReader) async throws {
         let found = try await Self.files(below: paths, on: node)
         let changed = Set(found.keys).union(files.keys).filter { found[$0] != files[$0] }
         guard changed.isEmpty else { throw Self.altered(changed.sorted()) }
     }
 
-    /// Removes the receipt with its archives if the node has replaced any, which a reset cannot bring back.
-    static func discardIfOutdated(on node: any NodeWriter) async throws {
-        guard let receipt = try? await read(on: node),
-            try await files(below: receipt.paths, on: node) != receipt.files
-        else { return }
-        for path in receipt.paths.map({ FilePath($0) }) where try await node.status(of: path)?.kind != .regular {
-            try await Baseline.Original.noArchive.restore(path, on: node)
-        }
-        for path in [path, signaturePath] { try await node.remove(path) }
-    }
-
     /// The value of ``files`` for a machine as it is.
-    static func files(below paths: [String], on node: any NodeReader) async throws -> [String: String] {
+    private static func files(below paths: [String], on node: any NodeReader) async throws -> [String: String] {
         var files: [String: String] = [:]
         // An archive's path is a link to its contents.
         var waiting: [(name: FilePath, place: FilePath)] = []
@@ -89,7 +103,8 @@ struct ImageReceipt: Codable, Equatable {
             .permanent,
             code: "image-altered",
             "this machine's image has been changed since it was baked: \(paths.prefix(5).joined(separator: ", "))",
-            hint: "bake it again from a clean image, and leave its programs alone afterwards"
+            hint: "bake it again from a clean image, and leave its programs alone afterwards; on bare metal, "
+                + "`nodeup reset --yes` discards the receipt, and the machine counts as not baked"
         )
     }
 }
