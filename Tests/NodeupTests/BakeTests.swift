@@ -35,7 +35,7 @@ import Testing
             role: .node,
             assets: inputs.config.assets
         )
-        try await BakeRun.check(node)
+        try await BakeRun.check(node, runner: TestPrograms())
         let report = try await BakeRun(image: image, key: key, node: node).run(pid: 1)
         if report.failed { throw Failure(.permanent, code: "bake-failed", report.text) }
     }
@@ -116,6 +116,14 @@ import Testing
         for node in [try await Fixture().node] + resets {
             #expect(await #expect(throws: Failure.self) { try await bake(node) }?.code == "image-holds-cluster")
         }
+    }
+
+    @Test("etcd's data is found in a directory of the administrator's choice")
+    func chosenDirectory() async throws {
+        let programs = TestPrograms(["find /": "/srv/main/data/member/snap/db\n"])
+        let failure = await #expect(throws: Failure.self) { try await BakeRun.check(FakeNode(blank), runner: programs) }
+        #expect(failure?.code == "image-holds-cluster")
+        #expect(failure?.message.contains("/srv/main/data") == true)
     }
 
     @Test("after a reset the machine can join again, even if its cluster had other files", arguments: [false, true])

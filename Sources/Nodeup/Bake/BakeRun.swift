@@ -17,25 +17,26 @@ struct BakeRun {
 
     /// What docker generates at its first start, and machines must not share.
     private static let identities: [FilePath] = [NodeFootprint.dockerKey, "/var/lib/docker/engine-id"]
+    /// Finds one of etcd's databases: `--etcd-volume` may have put it anywhere, and a reset forgets where.
+    private static var databaseSearch: Command {
+        let words =
+            "/ -ignore_readdir_race -regex /\\(dev\\|proc\\|run\\|sys\\) -prune -o -path */member/snap/db -print -quit"
+        return Command("find", words.split(separator: " ").map(String.init), timeout: .seconds(600))
+    }
 
     /// Refuses a machine that must not become an image.
     ///
     /// - Throws: ``Failure`` `image-holds-cluster`, `systemd-missing`, `image-altered`.
-    static func check(_ node: any NodeReader) async throws {
+    static func check(_ node: any NodeReader, runner: any CommandRunner) async throws {
         let secrets = [BootConfig.path, BootConfig.credentialsPath, MachineKey.path, ReaderKey.path]
         var paths = secrets.map { FilePath($0) } + [NodeInputs.path]
         // A reset leaves etcd's data by default.
         for directory in NodeFootprint.etcdNames.map({ FilePath("/var/lib").appending($0) }) {
             paths += try await node.list(directory).filter(NodeFootprint.isEtcdData).map { directory.appending($0) }
         }
-        for path in paths where try await node.status(of: path) != nil {
-            throw Failure(
-                .permanent,
-                code: "image-holds-cluster",
-                "cannot bake this machine: \(path) ties it to a cluster, and every copy would have its secrets",
-                hint: "start from a machine that has never been a node"
-            )
-        }
+        for path in paths where try await node.status(of: path) != nil { throw tied(by: path.string) }
+        let found = try await runner.run(databaseSearch)
+        if let database = found.split(separator: "\n").first { throw tied(by: String(database)) }
         guard try await node.status(of: "/run/systemd/system") != nil else {
             throw Failure(
                 .permanent,
@@ -61,5 +62,14 @@ struct BakeRun {
         for path in Self.identities { try await node.remove(path) }
         try await ImageReceipt.of(image, tasks: tasks, key: key, on: node).write(signedBy: key, on: node)
         return report
+    }
+
+    private static func tied(by path: String) -> Failure {
+        Failure(
+            .permanent,
+            code: "image-holds-cluster",
+            "cannot bake this machine: \(path) ties it to a cluster, and every copy would have its secrets",
+            hint: "start from a machine that has never been a node"
+        )
     }
 }

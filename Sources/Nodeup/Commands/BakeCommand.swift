@@ -47,7 +47,7 @@ struct BakeCommand: AsyncParsableCommand {
     func run() async throws {
         try Nodeup.requireRoot()
         let (node, http, key) = (LiveNode(), CurlClient(), try key())
-        try await BakeRun.check(node)
+        try await BakeRun.check(node, runner: SubprocessRunner())
         let image = try await image(http)
         // Refuses a runtime that the release does not support, before anything is downloaded.
         _ = try image.tasks(on: try await NodeFactsProbe.observe(node))
