@@ -42,8 +42,26 @@ struct JoinRun {
 
     /// Uses up the document, and sets the machine up for nodeup.service without starting it.
     func apply() async throws {
-        let keys = try await reachingStore { try await JoinTicket(of: document, in: store).redeem() }
-        var secrets = try [(MachineKey.path, keys.machine.encoded()), (ReaderKey.path, keys.reader.encoded())]
+        let keys: JoinTicket.Keys
+        do {
+            // First, so that a full disk shows while the document is still good.
+            var baseline = try await Baseline(of: node, joining: boot.clusterName, volumes: document.volumes)
+            try await baseline.note(tasks(machineKey: [], readerKey: []), on: node)
+            try await baseline.write(on: node)
+            keys = try await reachingStore { try await JoinTicket(of: document, in: store).redeem() }
+        } catch {
+            // With a baseline, the machine would count as joined.
+            for path in [Baseline.path, Baseline.copies] { try? await node.remove(path) }
+            try? await Baseline.Original.noDirectory.restore(Baseline.path.removingLastComponent(), on: node)
+            throw error
+        }
+        for task in try await tasks(machineKey: keys.machine.encoded(), readerKey: keys.reader.encoded()) {
+            try await task.converge(on: node)
+        }
+    }
+
+    private func tasks(machineKey: [UInt8], readerKey: [UInt8]) async throws -> [any NodeTask] {
+        var secrets = [(MachineKey.path, machineKey), (ReaderKey.path, readerKey)]
         if let credentials = document.credentials { secrets.append((BootConfig.credentialsPath, [UInt8](credentials))) }
         if !document.volumes.isEmpty {
             secrets.append((VolumeAnnouncement.path, try encodeForStore(VolumeAnnouncement(volumes: document.volumes))))
@@ -59,10 +77,7 @@ struct JoinRun {
             enabled: true
         )
         let tasks: [any NodeTask] = files + [service]
-        var baseline = try await Baseline(of: node, joining: boot.clusterName, volumes: document.volumes)
-        try await baseline.note(tasks, on: node)
-        try await baseline.write(on: node)
-        for task in tasks { try await task.converge(on: node) }
+        return tasks
     }
 
     /// Throws if a machine belongs to a cluster, or has not finished joining or leaving one.
