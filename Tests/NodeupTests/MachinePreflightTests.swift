@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import HTTP
 import NodeBuilders
 import NodeTesting
 import SystemPackage
@@ -48,6 +49,29 @@ import Testing
         #expect(found.map(\.code) == codes)
         #expect(throws: Failure.self) { try found.require(ignoring: codes) { _ in } }
         try found.filter { $0.code != "other-kubernetes" }.require(ignoring: codes) { _ in }
+    }
+
+    /// Answers with a status; 0 for no answer.
+    private struct Repository: HTTPClient {
+        let status: Int
+
+        func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+            guard status > 0 else { throw FetchError(.transient, code: "connection-refused", "refused") }
+            return HTTPResponse(status: status)
+        }
+    }
+
+    @Test("a file repository has to answer, unless the machine has its files", arguments: [0, 200, 404])
+    func repository(status: Int) async throws {
+        var config = Fixture.inputs("nodes-1", "10.0.0.20").config
+        config.assets = config.assets.mapValues { Asset(sha256: $0.sha256, sources: ["http://10.0.0.1/file"]) }
+        func code(on machine: FakeMachine) async throws -> String? {
+            try await MachinePreflight(node: FakeNode(machine), runner: TestPrograms(), role: .node)
+                .downloads(config, http: Repository(status: status))?.code
+        }
+        let expected: String? = status == 200 ? nil : "repository-unreachable"
+        #expect(try await code(on: FakeMachine()) == expected)
+        #expect(try await code(on: Fixture.machine) == nil)
     }
 
     @Test("pods do not get systemd-resolved's stub as their name server")

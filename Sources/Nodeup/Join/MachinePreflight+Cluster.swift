@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import HTTP
+import NodeBuilders
 import NodeOS
 import StateStore
 import SystemPackage
@@ -12,7 +14,7 @@ extension MachinePreflight {
         volumes: [AnnouncedVolume],
         in store: any StateStore
     ) async throws -> [Finding] {
-        var found = [try await downloads(config)]
+        var found = [try await downloads(config, http: CurlClient())]
         for volume in volumes {
             if let device = volume.device { found.append(await disk(FilePath(device), for: volume)) }
             if let path = volume.directory {
@@ -22,17 +24,33 @@ extension MachinePreflight {
         return found.compactMap(\.self)
     }
 
-    private func downloads(_ config: NodeConfig) async throws -> Finding? {
-        let sources = config.assets["kubelet"]?.sources ?? []
-        for source in sources {
-            guard source.hasPrefix("file://"), try await node.status(of: FilePath(String(source.dropFirst(7)))) == nil
-            else { return nil }
+    /// The first file that the machine lacks and cannot get; asking for the others would only take as long again.
+    func downloads(_ config: NodeConfig, http: any HTTPClient) async throws -> Finding? {
+        for name in config.assets.keys.sorted() {
+            guard let asset = config.assets[name], !asset.isInStore, !asset.sources.isEmpty,
+                try await node.status(of: NodeInputs.cache.appending(asset.sha256)) == nil,
+                try await !reaches(asset.sources, http)
+            else { continue }
+            return Finding(
+                code: "repository-unreachable",
+                "this machine cannot get \(name) from \(FetchError.shown(asset.sources[0]))",
+                hint:
+                    "let this machine reach that server, or mount that directory; or change spec.assets.fileRepository"
+            )
         }
-        return sources.finding(
-            code: "repository-unreachable",
-            "the file repository is a directory that this machine does not have",
-            hint: "mount it here, or serve it over HTTP and change spec.assets.fileRepository"
-        )
+        return nil
+    }
+
+    private func reaches(_ sources: [String], _ http: any HTTPClient) async throws -> Bool {
+        for source in sources {
+            if source.hasPrefix("file://") {
+                if try await node.status(of: FilePath(String(source.dropFirst(7)))) != nil { return true }
+            } else if let response = try? await http.send(HTTPRequest(method: "HEAD", url: source)) {
+                // Some servers know only GET.
+                if response.status < 400 || response.status == 405 || response.status == 501 { return true }
+            }
+        }
+        return false
     }
 
     private func disk(_ device: FilePath, for volume: AnnouncedVolume) async -> Finding? {
