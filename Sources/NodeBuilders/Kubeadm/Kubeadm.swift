@@ -80,9 +80,12 @@ struct Kubeadm {
     }
 
     /// Runs beside nodeup, which must not wait for an API server: that may need machines which are not enrolled yet.
+    ///
+    /// The deadline turns a lasting error into a failed unit; a control plane that comes later uploads the same.
     private func upload(_ path: FilePath, restartOn: [TaskID]) -> any NodeTask {
         let loop = "until \(Self.command("init phase upload-config all", path)); do sleep 2; done"
-        let text = Self.text("upload-config", ["Type=exec", "RemainAfterExit=yes", "ExecStart=\(Self.shell([loop]))"])
+        let start = "ExecStart=/usr/bin/timeout 30m \(Self.shell([loop]))"
+        let text = Self.text("upload-config", ["Type=exec", "RemainAfterExit=yes", start])
         return Declare.service(
             Self.unit(of: "upload-config"),
             definition: text + "\n" + UnitText.render([("Install", ["WantedBy=multi-user.target"])]),
