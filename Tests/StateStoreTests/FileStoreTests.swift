@@ -55,6 +55,7 @@ import Testing
     @Test func whatIsNoFileIsCorruptAndNeverHangs() async throws {
         try await withTemporaryDirectory { directory in
             mkdir(directory.appending("directory").string, 0o755)
+            try directory.appending("directory/file").put("x")
             mkfifo(directory.appending("pipe").string, 0o644)
             try directory.appending("file").put("x")
             let store = FileStore(directory: directory)
@@ -65,6 +66,32 @@ import Testing
                     throws: isCorrupt
                 )
             }
+        }
+    }
+
+    @Test func aTreeOfEmptyDirectoriesBlocksNoKey() async throws {
+        try await withTemporaryDirectory { directory in
+            for path in ["a", "a/b", "a/b/c"] { mkdir(directory.appending(path).string, 0o755) }
+            try directory.appending("a/b/.kopslite-tmp-abc").put("half")
+            let (store, key) = (FileStore(directory: directory), try StoreKey("a"))
+            #expect(try await store.read(key) == nil)
+            try await store.remove(key, when: .always)
+            try await store.write([1], to: key, when: .absent)
+            #expect(try await store.read(key)?.bytes == [1])
+        }
+    }
+
+    @Test func onlyDirectoriesThatMachinesMayMountAreLeftEmpty() async throws {
+        try await withTemporaryDirectory { directory in
+            let (store, key) = (FileStore(directory: directory), try StoreKey("c/etcd/main/backups/a/b"))
+            await #expect(throws: StoreError.self) {
+                try await store.write([1], to: key, when: .version(.digest(of: [0])))
+            }
+            #expect(try directory.names() == [])
+            try await store.write([1], to: key, when: .absent)
+            try await store.remove(key, when: .always)
+            #expect(try directory.appending("c/etcd").names() == ["main"])
+            #expect(try directory.appending("c/etcd/main").names() == [])
         }
     }
 

@@ -7,6 +7,7 @@ public import SystemPackage
 /// A version is the digest of the bytes. Writers take flock(2) on the object's own directory, not on a lock file, so a
 /// machine can have the store read-only with one subdirectory mounted writable. Below the root, symbolic links are
 /// never followed. Files have mode 0600 below `private/` and 0644 elsewhere, directories 0700 and 0755.
+/// Directories without any file below them count as absent, since no listing shows them and nobody could remove them.
 public struct FileStore: StateStore {
     /// The store's URL without a trailing slash.
     public let url: String
@@ -14,6 +15,8 @@ public struct FileStore: StateStore {
     public let directory: FilePath
     private let lockTimeout: Duration
     private let clock: any Clock<Duration>
+    /// Down to `<cluster>/status/<machine>` empty directories stay, since machines may have them mounted.
+    private static let keptDepth = 3
 
     /// Creates a store; the directory is created by the first write.
     ///
@@ -71,21 +74,53 @@ public struct FileStore: StateStore {
         when condition: WriteCondition
     ) async throws -> ObjectVersion {
         let place = try Place(key)
-        let parent = try reporting(key) { () throws -> StoreDirectory? in
-            try StoreDirectory.makeRoot(directory)
-            return try StoreDirectory(root: directory).descend(place.parents, create: true)
+        do {
+            // Another writer may prune the directory at any moment before it has a file.
+            for _ in 0..<16 {
+                if try await attempt(bytes, to: key, at: place, when: condition) { return .digest(of: bytes) }
+            }
+        } catch {
+            try? prune(place.parents)
+            throw error
         }
-        guard let parent else { throw StoreError.unavailable(url: url, reason: "\(key) disappeared during the write") }
+        throw StoreError.unavailable(url: url, reason: "\(key) disappeared during the write")
+    }
+
+    /// Writes an object; false if its directory has disappeared.
+    private func attempt(
+        _ bytes: [UInt8],
+        to key: StoreKey,
+        at place: Place,
+        when condition: WriteCondition
+    ) async throws -> Bool {
+        let mayBeNew = condition == .always || condition == .absent
+        let found = try reporting(key) { () throws -> StoreDirectory? in
+            try StoreDirectory.makeRoot(directory)
+            do {
+                return try StoreDirectory(root: directory).descend(place.parents, create: mayBeNew)
+            } catch let failure as StoreDirectory.CallFailure where failure.errno == .noSuchFileOrDirectory {
+                return nil
+            }
+        }
+        guard let parent = found else {
+            try condition.check(key, found: nil)
+            return false
+        }
         try await lock(parent, for: key)
         defer { parent.unlock() }
-        return try reporting(key) {
+        return try reporting(key) { () throws -> Bool in
             // The lock makes this the only writer, so any temporary files were left by a crash.
             try parent.removeTemporaryFiles()
             if condition != .always {
                 try condition.check(key, found: try stored(place.name, in: parent)?.version)
             }
-            try parent.replace(place.name, with: bytes, mode: place.fileMode)
-            return .digest(of: bytes)
+            if try isEmptyTree(place.name, in: parent) { try parent.removeEmptyTree(place.name) }
+            do {
+                try parent.replace(place.name, with: bytes, mode: place.fileMode)
+                return true
+            } catch let failure as StoreDirectory.CallFailure where failure.errno == .noSuchFileOrDirectory {
+                return false
+            }
         }
     }
 
@@ -101,9 +136,27 @@ public struct FileStore: StateStore {
             try condition.check(key, found: object.version)
             try parent.remove(place.name)
         }
+        try? prune(place.parents)
+    }
+
+    /// Removes the directories of a path that are empty, the deepest first.
+    private func prune(_ parts: [String]) throws {
+        guard parts.count > Self.keptDepth, let name = parts.last else { return }
+        let above = Array(parts.dropLast())
+        if let parent = try StoreDirectory(root: directory).descend(above, create: false) {
+            guard parent.removeDirectory(name) else { return }
+        }
+        try prune(above)
+    }
+
+    private func isEmptyTree(_ name: String, in parent: borrowing StoreDirectory) throws -> Bool {
+        guard try parent.kind(of: name) == .directory else { return false }
+        guard let tree = try parent.step(name, create: false) else { return true }
+        return try names(in: tree, below: []).isEmpty
     }
 
     private func stored(_ name: String, in parent: borrowing StoreDirectory) throws -> StoredObject? {
+        if try isEmptyTree(name, in: parent) { return nil }
         guard let bytes = try parent.read(name) else { return nil }
         return StoredObject(bytes: bytes, version: .digest(of: bytes))
     }
@@ -112,7 +165,8 @@ public struct FileStore: StateStore {
         var keys: [StoreKey] = []
         for name in try start.names() where !name.hasPrefix(StoreDirectory.temporaryPrefix) {
             let path = parts + [name]
-            if try start.kind(of: name) == .directory {
+            guard let kind = try start.kind(of: name) else { continue }
+            if kind == .directory {
                 if let next = try start.step(name, create: false) { keys += try names(in: next, below: path) }
             } else {
                 keys.append(try StoreKey(parts: path))

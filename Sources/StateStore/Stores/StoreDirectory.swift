@@ -176,6 +176,22 @@ struct StoreDirectory: ~Copyable {
         guard fsync(descriptor) == 0 else { throw Self.failure("fsync directory") }
     }
 
+    /// Removes a subdirectory if it is empty; false if it stays.
+    borrowing func removeDirectory(_ name: String) -> Bool {
+        unlinkat(descriptor, name, AT_REMOVEDIR) == 0 || errno == ENOENT
+    }
+
+    /// Removes a subdirectory and those below it, except any that has an object or a writer.
+    borrowing func removeEmptyTree(_ name: String) throws {
+        guard try kind(of: name) == .directory else { return }
+        guard let tree = try step(name, create: false) else { return }
+        guard try tree.tryLock() else { return }
+        defer { tree.unlock() }
+        try tree.removeTemporaryFiles()
+        for inner in try tree.names() { try tree.removeEmptyTree(inner) }
+        _ = removeDirectory(name)
+    }
+
     /// Removes the temporary files of crashed writers.
     borrowing func removeTemporaryFiles() throws {
         for name in try names() where name.hasPrefix(Self.temporaryPrefix) { unlinkat(descriptor, name, 0) }
