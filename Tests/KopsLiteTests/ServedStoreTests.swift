@@ -50,6 +50,16 @@ import Testing
         #expect(await code { try await store.read(StoreKey("a.b/head")) } == "credentials-refused")
     }
 
+    @Test func aDeletedMachineLosesItsTokenOrTheOperatorIsToldHow() async throws {
+        let store = try await server.client(server.grant("rack2 --role node --cluster a.b"))
+        let advice = await TokenRevocation(of: "a.b", store: ServedStore.url).revoke("rack2")
+        #expect(Remedy.commands(in: advice ?? "") == ["toolbox store revoke rack2 --cluster a.b --directory DIR"])
+        let tokens = TokenRevocation(of: "a.b", store: "file://\(server.path)/objects")
+        #expect(await tokens.revoke("rack2") == "Revoked the token of rack2")
+        #expect(await code { try await store.read(StoreKey("a.b/head")) } == "credentials-refused")
+        #expect(await tokens.revoke("rack2") == nil)
+    }
+
     @Test func aTokenGoesOnlyToItsStoreAndOnlyEncrypted() async throws {
         let credentials = try await server.admin()
         let plain = "http://127.0.0.1"

@@ -57,7 +57,11 @@ struct DeleteClusterCommand: ContextCommand {
         try await repository.forget(name)
         try Kubeconfig.File(environment: context.world.environment)?.remove(name)
         context.console.line("Deleted cluster: \"\(name)\"")
-        for host in hosts { context.console.line(host.resetAdvice) }
+        let tokens = TokenRevocation(of: name, store: repository.store.url)
+        for host in hosts {
+            context.console.line(host.resetAdvice)
+            if let line = await tokens.revoke(host.name) { context.console.line(line) }
+        }
     }
 
     /// The cloud in the cluster's spec, or every one that needs no region if the spec is gone.

@@ -50,6 +50,9 @@ struct DeleteInstanceCommand: ContextCommand {
         }
         for line in try await deletion.apply(in: cloud) { context.console.note("warning: \(line)") }
         context.console.line("Deleted machine/\(machine)")
-        if let host { context.console.line(host.resetAdvice) }
+        guard let host else { return }
+        context.console.line(host.resetAdvice)
+        let tokens = TokenRevocation(of: cluster, store: repository.store.url)
+        if let line = await tokens.revoke(host.name) { context.console.line(line) }
     }
 }

@@ -55,6 +55,10 @@ package struct ServedDirectory: Sendable {
         try await files.remove(Self.key(name), when: .always)
     }
 
+    func hasToken(_ holder: String, cluster: String?) async throws -> Bool {
+        try await files.read(Self.key(TokenHolder.tokenName(holder, cluster: cluster))) != nil
+    }
+
     /// The holder of a token; `nil` if it is not valid.
     func holder(of token: String) async throws -> TokenHolder? {
         let name = String(token.prefix { $0 != "~" })

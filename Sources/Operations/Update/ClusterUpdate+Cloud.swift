@@ -2,6 +2,7 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
+import StateStore
 
 /// The part of an update that changes the cloud.
 extension ClusterUpdate {
@@ -42,6 +43,9 @@ extension ClusterUpdate {
         if !removal.retained.isEmpty { try await apply(desired) }
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }
+        for machine in deleted where cluster.isMetal {
+            if let line = await TokenRevocation(of: cluster.name, store: store.url).revoke(machine) { progress(line) }
+        }
         let remains = MachineLeftovers(
             clusterName: cluster.name,
             store: store,
