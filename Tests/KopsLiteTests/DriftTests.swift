@@ -105,7 +105,7 @@ struct DriftTests {
         let bench = try await bench(nodes: 1, report("nodes-1", many, digit: "a"))
         let result = await bench.run("get drift demo.example.com")
         #expect(result.output.contains("\nand 50 more\n"))
-        #expect(result.output.contains("aaaaaaaaaaaa\t1\t250\tnodes-1\n"))
+        #expect(result.output.contains("aaaaaaaaaaaa\t1\t250\t12m\tnodes-1\n"))
     }
 
     @Test("watch and validate ignore drift reports")

@@ -8,7 +8,10 @@ struct GetDrift: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "drift",
         abstract: "Show which machines have drifted from their configuration, and how.",
-        discussion: "Exit status: 0 if no machine has drifted, 2 if any has."
+        discussion: """
+            AGE is that of a row's oldest report. A machine checks itself every half hour, or at once with systemctl \
+            start nodeup-drift.service. Exit status: 0 if no machine has drifted, 2 if any has.
+            """
     )
 
     @Argument(help: "The cluster's name.")

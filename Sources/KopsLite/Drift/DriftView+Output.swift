@@ -16,11 +16,11 @@ extension DriftView {
         if !groups.isEmpty {
             let rows = groups.map { group in
                 [
-                    group.label, String(group.nodes.count), String(group.report.differenceCount),
+                    group.label, String(group.nodes.count), String(group.report.differenceCount), Age.text(group.age),
                     group.nodes.joined(separator: ","),
                 ]
             }
-            parts.append(Table(["DRIFT", "NODES", "TASKS", "NAMES"], rows: rows, isSorted: false).text)
+            parts.append(Table(["DRIFT", "NODES", "TASKS", "AGE", "NAMES"], rows: rows, isSorted: false).text)
         }
         parts += groups.filter { !$0.isAsDeclared }.map(\.details)
         if !unknown.isEmpty {

@@ -11,6 +11,8 @@ struct DriftView: Equatable {
         var nodes: [String]
         /// The first machine's report; the others are identical.
         var report: DriftReport
+        /// The age of the oldest report, in seconds.
+        var age: TimeInterval
 
         var isAsDeclared: Bool { report.isAsDeclared }
         /// The shortened digest, or `as declared`.
@@ -49,8 +51,9 @@ struct DriftView: Equatable {
             }
         }
         self.unknown = unknown
-        groups = known.values.compactMap { reports in
-            reports.first.map { Group(nodes: reports.map(\.instance), report: $0) }
+        groups = known.values.compactMap { (reports: [DriftReport]) -> Group? in
+            guard let first = reports.first, let oldest = reports.map(\.checked).min() else { return nil }
+            return Group(nodes: reports.map(\.instance), report: first, age: now.timeIntervalSince(oldest))
         }.sorted(by: Self.comesFirst)
     }
 

@@ -31,7 +31,7 @@ extension ValidationReport {
         console.line()
         if !backups.isEmpty {
             console.line("ETCD BACKUPS")
-            console.output(Table(["NAME", "BACKUPS"], rows: backups.map { [$0.etcdCluster, $0.text] }).text)
+            console.output(Table(["CLUSTER", "BACKUPS"], rows: backups.map { [$0.etcdCluster, $0.text] }).text)
             console.line()
         }
         if !warnings.isEmpty {

@@ -85,7 +85,10 @@ struct WatchView: Equatable {
         row.isConverged = report.phase == .converged
         if report.tasksTotal > 0 { row.tasks = "\(report.tasksDone)/\(report.tasksTotal)" }
         if let age = board.age(of: name, at: now) { row.age = Age.text(age) }
-        if let failure = report.failure {
+        if report.phase == .waiting, report.failure?.code == "api-server-not-ready" {
+            // protokube reports a failure if this takes too long.
+            row.lastError = "none; the API server is starting"
+        } else if let failure = report.failure {
             row.lastError = "[\(failure.code)] \(failure.message)" + (failure.hint.isEmpty ? "" : "; \(failure.hint)")
         }
         return row

@@ -25,13 +25,15 @@ public struct ArchiveTask: DeclaredTask {
         case prune(String)
         case unlink(ByteString?)
 
+        private static let naming = "a hidden directory beside the link, named after the archive's SHA-256"
+
         /// The first line in a plan.
         public var change: Change {
             switch self {
-            case .extract(let version): Change("contents", to: .text(version))
-            case .point(let from, let to): Change("target", from: from, to: ByteString(to))
-            case .prune(let version): Change("contents", from: .text(version))
-            case .unlink(let from): Change("target", from: from ?? "unknown", to: nil)
+            case .extract(let version): Change("unpacked archive", to: .text(version), note: Self.naming)
+            case .point(let from, let to): Change("link to archive", from: from, to: ByteString(to))
+            case .prune(let version): Change("unused archive", from: .text(version))
+            case .unlink(let from): Change("link to archive", from: from ?? "unknown", to: nil)
             }
         }
     }

@@ -129,14 +129,23 @@ struct ClusterValidation {
     private func nodeProblems() -> [ValidationReport.Problem] {
         let stopped = Set(observation.machines.filter { $0.state != "running" }.map(\.name))
         return nodes.filter { !$0.row.isReady && !stopped.contains($0.row.name) }.map { node in
-            let reason = (cluster.podNetworkAdvice(for: node.reason) ?? node.reason).map { ": \($0)" } ?? ""
+            let advice = cluster.podNetworkAdvice(for: node.reason)
+            let reason = (advice ?? node.reason).map { ": \($0)" } ?? ""
+            let remedy = advice == nil ? inspection(of: node.row.name) : ""
             return .init(
                 kind: "Node",
                 name: node.row.name,
-                message: "\(node.row.role) \"\(node.row.name)\" is not ready" + reason,
+                message: "\(node.row.role) \"\(node.row.name)\" is not ready" + reason + remedy,
                 unreadyNode: node.row.name
             )
         }
+    }
+
+    /// How to find out what is wrong on a machine; those on AWS cannot be entered.
+    private func inspection(of machine: String) -> String {
+        if cluster.cluster.isAWS { return "; to see what is stopped or missing, run nodeup plan on it" }
+        return "; to see what is stopped or missing, run kopslite toolbox exec \(machine) --name \(cluster.name) --"
+            + " nodeup plan"
     }
 
     private func podProblems() -> [ValidationReport.Problem] {

@@ -16,6 +16,9 @@ public struct ValidationReport: Sendable, Equatable {
         public var needsOperator = false
         /// The node that is not ready, if that is the problem or its cause.
         var unreadyNode: String?
+
+        /// The name where the kind is not shown: a bare `main` would pass for a machine.
+        var subject: String { kind == "Etcd" || kind == "Backup" ? "etcd \(name)" : name }
     }
 
     /// A node that has joined.
@@ -99,7 +102,7 @@ extension ValidationReport {
                 report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
                 return report
             }
-            let names = Set(report.problems.map(\.name)).sorted().joined(separator: ", ")
+            let names = Set(report.problems.map(\.subject)).sorted().joined(separator: ", ")
             let line =
                 "waiting for \(names): \(Count.of(report.problems.count, "problem")), the first:"
                 + " \(report.problems[0].message)"
