@@ -21,14 +21,16 @@ public protocol Cloud: Sendable {
         progress: @Sendable (ResourceChange) -> Void
     ) async throws
     /// Makes sure that these machines could be launched, before their predecessors are given up.
-    func prepare(_ desired: DesiredCloud) async throws
+    ///
+    /// - Returns: The directory of each instance group's image, if this host has it.
+    func prepare(_ desired: DesiredCloud) async throws -> [String: String]
     /// Deletes all resources of a cluster; can be repeated safely.
     func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws
 }
 
 extension Cloud {
     /// Does nothing, for clouds that have their images at hand.
-    public func prepare(_ desired: DesiredCloud) async throws {}
+    public func prepare(_ desired: DesiredCloud) async throws -> [String: String] { [:] }
 
     /// The existing resources of a cluster.
     public func inventory(of clusterName: String) async throws -> CloudInventory {

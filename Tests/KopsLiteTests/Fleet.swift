@@ -130,11 +130,12 @@ actor Fleet: MachineControl, KubernetesAPI {
         return TestCloud.Snapshot(machines: machines.values.map(\.found).sorted { $0.name < $1.name }, isReal: true)
     }
 
-    func prepare(_ desired: DesiredCloud) async throws {
+    func prepare(_ desired: DesiredCloud) async throws -> [String: String] {
         var desired = desired
         // The others would be made for real.
         desired.machines.removeAll { $0.image?.hasPrefix("/") != true }
-        try await LocalCloud().prepare(desired)
+        if desired.machines.isEmpty { return [:] }
+        return try await LocalCloud().prepare(desired)
     }
 
     func apply(_ desired: DesiredCloud, approved: [ResourceChange], progress: @Sendable (ResourceChange) -> Void) throws

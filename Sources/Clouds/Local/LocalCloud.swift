@@ -16,6 +16,9 @@ public struct LocalCloud: Cloud {
     /// `local`.
     public let name = "local"
 
+    /// The programs that launching a machine takes.
+    var tools = ["systemd-nspawn", "setsid", "tar", "ip", "losetup"]
+
     private let root: FilePath
     private let rootFileSystem: FilePath?
     private let cache: FilePath
@@ -78,7 +81,7 @@ public struct LocalCloud: Cloud {
     ) async throws {
         var host = try host(of: desired.clusterName)
         let objects = try objects(for: desired, on: host.reader)
-        try LocalCommand.require("systemd-nspawn", "setsid", "tar", "ip", "losetup")
+        try requireTools()
         try LocalFiles.makeDirectory(host.layout.cluster)
         for image in Set(desired.machines.filter { !LocalFiles.isDirectory(host.layout.files($0.name)) }.map(\.image)) {
             host.bases[image] = try await base(image, in: desired.fileRepository, on: host, progress: progress)
@@ -89,13 +92,23 @@ public struct LocalCloud: Cloud {
         }
     }
 
-    /// Unpacks or makes the machines' images.
+    /// Unpacks or makes the machines' images, and checks that this host has the programs to launch them.
     ///
-    /// - Throws: `Failure` `base-missing`, `image-not-made`.
-    public func prepare(_ desired: DesiredCloud) async throws {
-        for image in Set(desired.machines.map(\.image)) {
-            _ = try await base(image, in: desired.fileRepository, on: host(of: desired.clusterName)) { _ in }
+    /// - Returns: The directory of each instance group's image.
+    /// - Throws: `Failure` `base-missing`, `image-not-made`, `tool-missing`.
+    public func prepare(_ desired: DesiredCloud) async throws -> [String: String] {
+        let host = try host(of: desired.clusterName)
+        var images: [String: String] = [:]
+        for machine in desired.machines where images[machine.instanceGroup] == nil {
+            let directory = try await base(machine.image, in: desired.fileRepository, on: host) { _ in }
+            images[machine.instanceGroup] = directory.string
         }
+        try requireTools()
+        return images
+    }
+
+    private func requireTools() throws {
+        for tool in tools { try LocalCommand.require(tool) }
     }
 
     /// Deletes the cluster's machines, volumes and network, including all data.

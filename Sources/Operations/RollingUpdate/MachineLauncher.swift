@@ -3,7 +3,10 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import Core
+import NodeBuilders
+import NodeOS
 import StateStore
+import SystemPackage
 
 /// Launches and deletes single machines of the published generation, whatever has been declared since.
 struct MachineLauncher: Sendable {
@@ -70,34 +73,49 @@ struct MachineLauncher: Sendable {
         }
     }
 
-    /// Throws if the cloud lacks what a successor needs, such as its image.
+    /// Throws if a successor could not be launched, or would refuse its image.
     func prepareSuccessors(in plan: RolloutPlan) async throws {
         let groups = plan.groups.filter { $0.cost == .replace }.map(\.name)
-        let machines = target.machines.filter { groups.contains($0.instanceGroup) }
-        guard !machines.isEmpty else { return }
-        try await cloud.prepare(DesiredCloud(target.cluster, machines: machines, in: repository, world))
+        let names = target.machines.filter { groups.contains($0.instanceGroup) }.map(\.name)
+        guard let desired = try await resources(of: names) else { return }
+        for (group, directory) in try await cloud.prepare(desired).sorted(by: { $0.key < $1.key }) {
+            guard let config = target.configs[group] else { continue }
+            do {
+                _ = try await ImageCheck(node: LiveNode(root: FilePath(directory))).admit(to: config)
+            } catch let failure as Failure {
+                throw CommandFailure(
+                    reasons: ["a new machine of instance group \(group) would refuse its image, \(directory)"],
+                    details: CommandFailure.lines(of: failure)
+                )
+            }
+        }
     }
 
-    /// Launches those of the machines that do not exist yet, and leaves all others alone.
-    func launch(_ names: [String]) async throws {
+    /// All that machines are launched with; `nil` if none of them is declared.
+    private func resources(of names: [String]) async throws -> DesiredCloud? {
         var cluster = target.cluster
         cluster.addressed.formUnion(names)
         let machines = cluster.machines.filter { names.contains($0.name) }
-        guard !machines.isEmpty else { return }
+        guard !machines.isEmpty else { return nil }
         let secrets = try await repository.secrets(of: name)
         let issuer = try await MachineKeyIssuer(secrets, now: world.now)
         var renderer = MachineRenderer(cluster, lock, secrets.keyring, in: repository, world)
         renderer.generation = target.generation
         renderer.keys = try machines.reduce(into: [:]) { $0[$1.name] = try issuer.key(of: $1) }
-        let known = try await addresses.all()
-        let snapshot = try await cloud.snapshot(of: name)
         var desired = try DesiredCloud(cluster, machines: machines.map(renderer.machine), in: repository, world)
         desired.volumes.removeAll { !names.contains($0.machine) }
+        return try await desired.withNodeup(of: lock, in: repository.store)
+    }
+
+    /// Launches those of the machines that do not exist yet, and leaves all others alone.
+    func launch(_ names: [String]) async throws {
+        guard var desired = try await resources(of: names) else { return }
+        let known = try await addresses.all()
+        let snapshot = try await cloud.snapshot(of: name)
         desired.retained = Set(snapshot.inventory.machines.map(\.name))
         for index in desired.machines.indices {
             desired.machines[index].formerAddress = known[desired.machines[index].name]
         }
-        desired = try await desired.withNodeup(of: lock, in: repository.store)
         try await cloud.apply(desired, approved: snapshot.plan(desired)) { _ in }
         let launched = try await self.machines()
         try await addresses.change { known in for machine in launched { known[machine.name] = machine.address } }

@@ -59,10 +59,15 @@ public struct RollingUpdate: Sendable {
     ///   a rolling update. No machine is touched afterwards, and the next run resumes.
     @discardableResult
     public func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
+        try await requireSuccessors(in: plan)
+        return try await leased(observer) { try await $0.run(plan) }
+    }
+
+    /// Throws unless every machine that a plan replaces can get a successor.
+    func requireSuccessors(in plan: RolloutPlan) async throws {
         try refuseReplacingHosts(plan)
         try await launcher.refuseOutdatedGroups(in: plan)
         try await launcher.prepareSuccessors(in: plan)
-        return try await leased(observer) { try await $0.run(plan) }
     }
 
     /// Asks whoever runs the update to stop once the current machines are ready.

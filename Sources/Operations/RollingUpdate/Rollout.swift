@@ -31,6 +31,7 @@ final class Rollout {
         if lease.isResumed || shown.unfinished != nil {
             try await recover()
             plan = try await update.plan()
+            try await update.requireSuccessors(in: plan)
         }
         try await prepare(plan)
         for group in plan.groups where lease.record.request == nil { try await roll(group) }
