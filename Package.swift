@@ -173,7 +173,7 @@ let package = Package(
         tests(
             "Nodeup",
             [
-                "ClusterAPI", "Convergence", "Core", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore",
+                "ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore",
                 argumentParser, system,
             ]
         ),

@@ -163,6 +163,8 @@ import Testing
         }
         #expect(await refusal(node) == nil)
         #expect(try await node.status(of: NodePaths.cniBinaries) == nil)
+        // A whole reset has also removed the downloads.
+        guard !hasJoined else { return }
         try await bake(node)
         #expect(try await refusal(node, keys: [key.publicKey().sha256]) == nil)
     }
