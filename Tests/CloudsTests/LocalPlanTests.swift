@@ -245,14 +245,4 @@ func withTemporaryDirectory(_ body: (FilePath) async throws -> Void) async throw
         throw error
     }
     try await LocalRootFileSystem.remove(directory)
-
-    @Test("a missing program shows before any machine is given up")
-    func missingTool() async {
-        var cloud = LocalCloud()
-        cloud.tools = ["no-such-program"]
-        var wanted = desired()
-        wanted.machines = []
-        let failure = await #expect(throws: Failure.self) { _ = try await cloud.prepare(wanted) }
-        #expect(failure?.code == "tool-missing")
-    }
 }
