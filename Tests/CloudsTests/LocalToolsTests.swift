@@ -18,7 +18,7 @@ import Testing
             machines: [],
             volumes: []
         )
-        let failure = await #expect(throws: Failure.self) { [cloud] in _ = try await cloud.prepare(desired) }
+        let failure = await #expect(throws: Failure.self) { try await cloud.prepare(desired) }
         #expect(failure?.code == "tool-missing")
     }
 }
