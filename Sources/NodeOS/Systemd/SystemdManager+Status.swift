@@ -107,6 +107,8 @@ extension SystemdManager {
             var names: [String] = []
             for name in try active(bus, attempt) {
                 let unit = try BusTarget.unit(name)
+                // systemd searches dozens of directories to answer, and most units are mounts without a file.
+                if try bus.string("FragmentPath", of: unit, attempt: attempt).isEmpty { continue }
                 let isOutdated: Int32 = try bus.number("NeedDaemonReload", "b", of: unit, attempt: attempt)
                 if isOutdated != 0 { names.append(name) }
             }
