@@ -19,6 +19,8 @@ public enum NodePaths {
     public static let deferredManifests: FilePath = "/var/lib/kopslite/manifests"
     /// The API server's file in both directories.
     public static let apiServerManifest = "kube-apiserver.json"
+    /// The file name of the controller manager's manifest.
+    public static let controllerManagerManifest = "kube-controller-manager.json"
     /// The report of nodeup's last run.
     public static let nodeupStatus: FilePath = "/var/lib/kopslite/nodeup-status.json"
     /// Certificates and keys, in one directory per program.

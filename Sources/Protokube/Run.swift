@@ -152,6 +152,7 @@ struct Run: Sendable {
                     recess: recess,
                     runs: { await reporter.runs(generation: $0, .apiServer) }
                 ),
+                FirstNodeStep(nodeState: nodeState, api: api, pods: pods),
                 ManifestsStep(pods: pods),
                 ControllerRestartStep(api: api, pods: pods, turn: turn(.controllers)) {
                     await reporter.runs(generation: $0, .controllers)

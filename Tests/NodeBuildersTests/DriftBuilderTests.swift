@@ -35,7 +35,11 @@ import Testing
     @Test(arguments: InstanceRole.allCases)
     func aNodeBecomesReadyFirst(role: InstanceRole) throws {
         let graph = try NodeTaskGraph(try NodeGraph.tasks(for: Samples.inputs("1.30.0", role)))
-        #expect(graph.dependencies(of: "service:nodeup-drift.service") == ["service:kubelet.service"])
+        #expect(
+            graph.dependencies(of: "service:nodeup-drift.service") == [
+                role == .node ? "service:kubelet.service" : "service:protokube.service"
+            ]
+        )
         #expect(graph.dependencies(of: "service:nodeup-drift.timer") == ["service:nodeup-drift.service"])
     }
 }

@@ -11,14 +11,13 @@ struct DriftBuilder: NodeBuilder {
     static let timer = "nodeup-drift.timer"
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
-        // Each new unit makes systemd reload all of them, so wait until kubelet has started: the node should become
-        // Ready first.
+        // Each new unit makes systemd reload all of them, so wait for the service that a new node needs last.
         Declare.timed(
             Self.service,
             definition: Self.unit(for: context.boot),
             by: Self.timer,
             definition: PackageResources.nodeup_drift_timer,
-            after: .service(KubeletBuilder.service)
+            after: .service(context.isControlPlane ? ProtokubeBuilder.service : KubeletBuilder.service)
         )
     }
 

@@ -7,7 +7,6 @@ import SystemPackage
 
 /// A bridge for this machine's pods, and a route to those of every other node, on the same link or through a tunnel.
 struct PodNetwork {
-    static let bridge = "cni0"
     /// Marks the routes; no routing daemon uses this number.
     static let routeProtocol = "87"
     /// Marks the firewall rules.
@@ -32,23 +31,8 @@ struct PodNetwork {
             // The answer to any other address would return outside the tunnel.
             try await rule("nat", ["POSTROUTING", "!", "-s", "\(pods)", "-o", PodTunnel.link], "MASQUERADE")
         }
-        let file = NodePaths.cniConfiguration.appending("10-kopslite.conflist")
-        let content = try configuration(own, mtu: mtu).encoded()
-        try await FileTask(file, content: .bytes(content), attributes: Attributes(mode: 0o600)).converge(on: node)
+        try await CNIConfiguration.file(for: own, mtu: mtu).converge(on: node)
         try await route(routes.others)
-    }
-
-    /// - Source: the CNI plugins `bridge`, `host-local` and `portmap`, v1.1.1.
-    private func configuration(_ own: IPv4CIDR, mtu: Int?) -> JSONValue {
-        let addresses: JSONValue = [
-            "type": "host-local", "ranges": [[["subnet": .string("\(own)")]]], "routes": [["dst": "0.0.0.0/0"]],
-        ]
-        var bridge: JSONValue = [
-            "type": "bridge", "bridge": .string(Self.bridge), "isGateway": true, "hairpinMode": true, "ipam": addresses,
-        ]
-        if let mtu { bridge["mtu"] = .int(mtu) }
-        let ports: JSONValue = ["type": "portmap", "capabilities": ["portMappings": true]]
-        return ["cniVersion": "0.4.0", "name": "kopslite", "plugins": [bridge, ports]]
     }
 
     private func rule(_ table: String, _ match: [String], _ target: String) async throws {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import NodeBuilders
 import NodeOS
 import SystemPackage
 
@@ -8,7 +9,7 @@ struct NetworkRemoval {
     let runner: any CommandRunner
 
     func run() async throws {
-        for link in [PodNetwork.bridge, PodTunnel.link, "kube-ipvs0"]
+        for link in [CNIConfiguration.bridge, PodTunnel.link, "kube-ipvs0"]
         where try await node.status(of: FilePath("/sys/class/net/\(link)")) != nil {
             try await runner.run(Command("ip", ["link", "delete", link]))
         }

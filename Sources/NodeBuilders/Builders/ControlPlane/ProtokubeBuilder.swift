@@ -4,6 +4,8 @@ import NodeTasks
 import SystemPackage
 
 struct ProtokubeBuilder: NodeBuilder {
+    static let service = "protokube.service"
+
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         guard context.isControlPlane else { return [] }
         let program = Declare.install(
@@ -15,7 +17,7 @@ struct ProtokubeBuilder: NodeBuilder {
             Declare.file(Self.bootDirectory.appending("kopslite.conf"), text: Self.boot),
             program,
             Declare.service(
-                "protokube.service",
+                Self.service,
                 definition: Self.unit,
                 dropIns: context.network.apiAddress == nil ? [:] : ["address.conf": Self.addressDropIn],
                 after: EtcdBuilder.needed(context) + [
