@@ -60,6 +60,7 @@ rules: release
 # Every test in full, and a cluster's two years in an hour, with somebody writing all the while.
 soak: release assets
 	TEST_THOROUGH=1 $(MAKE) unit test-packages
+	@Tests/packaging/reproducible
 	@TEST_THOROUGH=1 Tests/e2e/run
 	@Tests/e2e/run --soak
 
