@@ -21,6 +21,7 @@ fetch() {
         fi
         echo "kopslite: $url does not serve nodeup with the digest {{NODEUP_SHA256}}" >&2
     done
+    rm -f "$nodeup.part"
     echo "kopslite: nodeup could not be fetched; this machine does not become a node" >&2
     return 1
 }
