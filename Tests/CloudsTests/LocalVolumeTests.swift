@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
+import ClusterAPI
 import Core
 import Glibc
 import NodeOS
@@ -54,6 +55,30 @@ struct LocalVolumeTests {
             }
             #expect(failure?.code == "volume-shrinks")
             #expect(LocalFiles.size(of: image) == 2 << 30)
+        }
+    }
+
+    @Test("is not replaced by an empty one when its machine starts without the image")
+    func missing() async throws {
+        try await withTemporaryDirectory { root in
+            let host = try LocalCloud(root: root).host(of: "a.example.com")
+            try await volume().apply(on: host)
+            let image = host.layout.image(ofVolume: "a.etcd-main")
+            try LocalFiles.remove(image)
+            let machine = MachineRecord(
+                name: "cp-1",
+                instanceGroup: "g",
+                role: .controlPlane,
+                zone: "a",
+                address: "10.0.0.2",
+                instanceID: "i-1",
+                base: "/srv/base",
+                store: nil,
+                fileRepository: nil
+            )
+            let failure = await #expect(throws: Failure.self) { _ = try await host.announceVolumes(machine) }
+            #expect(failure?.code == "volume-missing")
+            #expect(!LocalFiles.exists(image))
         }
     }
 

@@ -77,6 +77,11 @@ struct AWSTests {
                 refused.notes.contains("InstanceGroup nodes: spec.\(field.prefix { $0 != ":" }): "),
                 "\(refused.text)"
             )
+            // user-data-too-large
+            for words in ["bytes, but AWS allows 16384", "move files to spec.fileAssets, or set spec.compressUserData"]
+            {
+                #expect(refused.notes.contains(words) == (field == large), "\(refused.text)")
+            }
             try await bench.succeed("replace --force -f original.yaml", input: original)
         }
         #expect(try await bench.left() == [])

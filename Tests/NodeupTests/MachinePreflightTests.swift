@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import HTTP
 import NodeBuilders
+import NodeOS
 import NodeTesting
 import SystemPackage
 import Testing
@@ -49,6 +50,14 @@ import Testing
         #expect(found.map(\.code) == codes)
         #expect(throws: Failure.self) { try found.require(ignoring: codes) { _ in } }
         try found.filter { $0.code != "other-kubernetes" }.require(ignoring: codes) { _ in }
+    }
+
+    @Test("only Docker's own packages are in the way", arguments: ["containerd.io", "docker-ce", "containerd"])
+    func rivals(package: String) async throws {
+        var machine = FakeMachine()
+        machine.packages[package] = PackageStatus(version: "1")
+        let found = try await MachinePreflight(node: FakeNode(machine), runner: TestPrograms(), role: .node).findings()
+        #expect(found.map(\.code).contains("runtime-conflict") == (package != "containerd"))
     }
 
     /// Answers with a status; 0 for no answer.

@@ -73,7 +73,7 @@ struct LocalHost: Sendable {
     }
 
     /// Attaches the machine's volumes and lists them in a file on the machine.
-    private func announceVolumes(_ record: MachineRecord) async throws -> [LoopDevice] {
+    func announceVolumes(_ record: MachineRecord) async throws -> [LoopDevice] {
         var devices: [LoopDevice] = []
         var announced: [AnnouncedVolume] = []
         for volume in try reader.volumes() where volume.machine == record.name {
