@@ -19,9 +19,11 @@ import Testing
 
     /// The CIDR that the step gives the node, which has to be that of the runtime's configuration.
     private func given(
+        isRegistered: Bool = true,
         controllersRun: Bool = false,
         _ change: (inout NodeConfig) -> Void = { _ in }
     ) async throws -> String? {
+        if isRegistered, await api.labels(own).isEmpty { await api.register(own) }
         var config = Fixture.config()
         change(&config)
         try await fixture.seal(config)
@@ -30,17 +32,19 @@ import Testing
             $0.put("{}", at: NodePaths.deferredManifests.appending(manifest), mode: 0o600)
             if controllersRun { $0.put("{}", at: NodePaths.manifests.appending(manifest), mode: 0o600) }
         }
+        let changes = await api.changes
         try await FirstNodeStep(nodeState: fixture.nodeState, api: api, pods: pods).converge(SilentObserver())
-        let podCIDR = await api.applied.first?["spec"]?["podCIDR"]?.string
+        let podCIDR = await api.changes == changes ? nil : api.nodes().first?["spec"]?["podCIDR"]?.string
         let file = await fixture.node.machine.text(at: CNIConfiguration.path)
         #expect(podCIDR.map { file?.contains($0) == true } ?? (file == nil))
         return podCIDR
     }
 
-    @Test(arguments: [false, true]) func theFirstNodeGetsTheFirstCIDR(isRegistered: Bool) async throws {
-        if isRegistered { await api.register(own) }
-        #expect(try await given() == "100.96.0.0/24")
-        #expect(await api.names == [own])
+    @Test func theFirstNodeGetsTheFirstCIDR() async throws { #expect(try await given() == "100.96.0.0/24") }
+
+    @Test func onlyKubeletCreatesItsNode() async throws {
+        #expect(try await given(isRegistered: false) == nil)
+        #expect(await api.applied.isEmpty)
     }
 
     @Test func theCIDRHasTheDeclaredSize() async throws {
@@ -54,8 +58,8 @@ import Testing
     }
 
     @Test func aNodeKeepsItsCIDR() async throws {
-        await api.register(own)
-        await api.change(node: own, by: ["spec": ["podCIDR": "100.96.7.0/24"]])
+        await api.register(own, ["known": "yes"])
+        try await api.change(node: own, by: ["spec": ["podCIDR": "100.96.7.0/24"]])
         #expect(try await given() == nil)
     }
 

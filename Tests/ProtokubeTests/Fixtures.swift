@@ -130,7 +130,8 @@ actor FakeAPI: ControlPlaneAPI {
     func servers() -> Int { 1 }
     func systemPod(_ name: String) -> JSONValue? { .none }
     func nodes() -> [JSONValue] { registered.sorted { $0.key < $1.key }.map(\.value) }
-    func change(node name: String, by patch: JSONValue) {
+    func change(node name: String, by patch: JSONValue) throws {
+        if refused.contains(name) { throw AddonError.permanent("refused") }
         changes += 1
         registered[name] = registered[name].map { $0.merged(with: patch) }
     }

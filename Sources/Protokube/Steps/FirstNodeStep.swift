@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Addons
 import ClusterAPI
 import Core
 import NodeBuilders
@@ -30,21 +29,19 @@ struct FirstNodeStep: Step {
         // First, because kubelet asks the runtime for its network once as soon as it sees the CIDR, and then every 5 s.
         try await CNIConfiguration.file(for: podCIDR).converge(on: pods.node)
         do {
-            // Creates the node if kubelet is between two attempts to register it.
-            _ = try await api.apply([
-                "apiVersion": "v1", "kind": "Node", "metadata": ["name": .string(inputs.boot.instance)],
-                "spec": ["podCIDR": .string("\(podCIDR)"), "podCIDRs": [.string("\(podCIDR)")]],
-            ])
+            let spec: JSONValue = ["podCIDR": .string("\(podCIDR)"), "podCIDRs": [.string("\(podCIDR)")]]
+            try await api.change(node: inputs.boot.instance, by: ["spec": spec])
         } catch {
             try await pods.node.remove(CNIConfiguration.path)
             throw error
         }
     }
 
+    /// A node that has not registered yet is left to the controller manager: kubelet 1.20 crashes on a node that
+    /// somebody else has created.
     private func isFirst(_ instance: String) async throws -> Bool {
-        try await api.nodes().allSatisfy {
-            $0["metadata"]?["name"]?.string == instance && $0["spec"]?["podCIDR"] == nil
-        }
+        let nodes = try await api.nodes()
+        return nodes.map { $0["metadata"]?["name"]?.string } == [instance] && nodes[0]["spec"]?["podCIDR"] == nil
     }
 
     /// The CIDR that the controller manager would hand out first; `nil` if the node has to wait for it.
