@@ -9,8 +9,8 @@ struct GetDrift: ContextCommand {
         commandName: "drift",
         abstract: "Show which machines have drifted from their configuration, and how.",
         discussion: """
-            AGE is that of a row's oldest report. A machine checks itself every half hour, or at once with systemctl \
-            start nodeup-drift.service. Exit status: 0 if no machine has drifted, 2 if any has.
+            Machines with the same differences share a row, named by a digest of them; AGE is that of its oldest \
+            report. Exit status: 0 if no machine has drifted, 2 if any has.
             """
     )
 

@@ -27,6 +27,11 @@ extension DriftView {
             let rows = unknown.map { [$0.node, $0.reason] }
             parts.append("UNKNOWN\n" + Table(["NAME", "REASON"], rows: rows, isSorted: false).text)
         }
+        if !unknown.isEmpty || groups.contains(where: { !$0.isAsDeclared }) {
+            parts.append(
+                "Machines check every half hour; to check one now, run systemctl start nodeup-drift.service on it.\n"
+            )
+        }
         return parts.isEmpty ? "the cluster has no machines\n" : parts.joined(separator: "\n")
     }
 

@@ -143,9 +143,9 @@ struct ClusterValidation {
 
     /// How to find out what is wrong on a machine; those on AWS cannot be entered.
     private func inspection(of machine: String) -> String {
-        if cluster.cluster.isAWS { return "; to see what is stopped or missing, run nodeup plan on it" }
-        return "; to see what is stopped or missing, run kopslite toolbox exec \(machine) --name \(cluster.name) --"
-            + " nodeup plan"
+        let advice = "; for kubelet's log, run journalctl -u kubelet on it; to see what is stopped or missing, run "
+        if cluster.cluster.isAWS { return advice + "nodeup plan" }
+        return advice + "kopslite toolbox exec \(machine) --name \(cluster.name) -- nodeup plan"
     }
 
     private func podProblems() -> [ValidationReport.Problem] {
