@@ -54,6 +54,10 @@ import Testing
             ("control-plane-a --host 10.0.0.2 --etcd-volume main=/srv/../tmp/x", "cannot keep its data"),
             ("control-plane-a --host 10.0.0.2 --etcd-volume main=/srv/%n", "cannot keep its data"),
             (
+                "control-plane-a --host 10.0.0.2 --etcd-volume main=/" + String(repeating: "x", count: 256),
+                "cannot keep"
+            ),
+            (
                 "control-plane-a --host 10.0.0.2 --etcd-volume main=/dev/sdb --etcd-volume events=/dev/sdb",
                 "cannot share"
             ),

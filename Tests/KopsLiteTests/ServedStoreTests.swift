@@ -50,14 +50,14 @@ import Testing
         #expect(await code { try await store.read(StoreKey("a.b/head")) } == "credentials-refused")
     }
 
-    @Test func aDeletedMachineLosesItsTokenOrTheOperatorIsToldHow() async throws {
+    @Test(arguments: ["rack2", nil]) func theAdviceRevokesADeletedMachinesToken(machine: String?) async throws {
         let store = try await server.client(server.grant("rack2 --role node --cluster a.b"))
-        let advice = await TokenRevocation(of: "a.b", store: ServedStore.url).revoke("rack2")
-        #expect(Remedy.commands(in: advice ?? "") == ["toolbox store revoke rack2 --cluster a.b --directory DIR"])
-        let tokens = TokenRevocation(of: "a.b", store: "file://\(server.path)/objects")
-        #expect(await tokens.revoke("rack2") == "Revoked the token of rack2")
+        let other = try await server.client(server.grant("rack2 --role node --cluster x.a.b"))
+        let advice = TokenAdvice.revoking(machine, of: "a.b", store: ServedStore.url)
+        let command = try #require(Remedy.commands(in: advice ?? "").first)
+        try await Bench().succeed(command.replacing("DIR", with: server.path))
         #expect(await code { try await store.read(StoreKey("a.b/head")) } == "credentials-refused")
-        #expect(await tokens.revoke("rack2") == nil)
+        #expect(try await other.read(StoreKey("x.a.b/head")) == nil)
     }
 
     @Test func aTokenGoesOnlyToItsStoreAndOnlyEncrypted() async throws {

@@ -57,11 +57,8 @@ struct DeleteClusterCommand: ContextCommand {
         try await repository.forget(name)
         try Kubeconfig.File(environment: context.world.environment)?.remove(name)
         context.console.line("Deleted cluster: \"\(name)\"")
-        let tokens = TokenRevocation(of: name, store: repository.store.url)
-        for host in hosts {
-            context.console.line(host.resetAdvice)
-            if let line = await tokens.revoke(host.name) { context.console.line(line) }
-        }
+        for host in hosts { context.console.line(host.resetAdvice) }
+        if let advice = TokenAdvice.revoking(of: name, store: repository.store.url) { context.console.line(advice) }
     }
 
     /// The cloud in the cluster's spec, or every one that needs no region if the spec is gone.

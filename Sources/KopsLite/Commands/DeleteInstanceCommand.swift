@@ -52,7 +52,8 @@ struct DeleteInstanceCommand: ContextCommand {
         context.console.line("Deleted machine/\(machine)")
         guard let host else { return }
         context.console.line(host.resetAdvice)
-        let tokens = TokenRevocation(of: cluster, store: repository.store.url)
-        if let line = await tokens.revoke(host.name) { context.console.line(line) }
+        if let advice = TokenAdvice.revoking(host.name, of: cluster, store: repository.store.url) {
+            context.console.line(advice)
+        }
     }
 }

@@ -17,13 +17,6 @@ struct ToolboxStore: ParsableCommand {
         var directory: String
     }
 
-    struct HolderArgument: ParsableArguments {
-        @Argument(help: "An operator's name, or that of a machine's node.")
-        var holder: String
-        @Option(help: "The machine's cluster.")
-        var cluster: String?
-    }
-
     struct Serve: ContextCommand {
         static let configuration = CommandConfiguration(abstract: "Answer one request, as a web server's CGI program.")
 
@@ -49,7 +42,10 @@ struct ToolboxStore: ParsableCommand {
             abstract: "Issue a token, and print the credentials file that contains it."
         )
 
-        @OptionGroup var who: HolderArgument
+        @Argument(help: "An operator's name, or that of a machine's node.")
+        var name: String
+        @Option(help: "The machine's cluster.")
+        var cluster: String?
         @OptionGroup var place: DirectoryOption
         @Option(help: "operator, who may do anything; or control-plane or node, with --cluster.")
         var role: String
@@ -65,26 +61,42 @@ struct ToolboxStore: ParsableCommand {
         }
 
         private func holder() throws -> TokenHolder {
-            if role == "operator", who.cluster == nil { return TokenHolder(who.holder) }
-            guard let role = InstanceRole(rawValue: role), let cluster = who.cluster else {
+            if role == "operator", cluster == nil { return TokenHolder(name) }
+            guard let role = InstanceRole(rawValue: role), let cluster else {
                 throw CommandFailure(
-                    "--role \(role) cannot be granted \(who.cluster == nil ? "without" : "with") --cluster",
+                    "--role \(role) cannot be granted \(cluster == nil ? "without" : "with") --cluster",
                     remedy: "use operator without it, or control-plane or node with it"
                 )
             }
-            return TokenHolder(who.holder, machine: TokenHolder.Machine(cluster: cluster, role: role))
+            return TokenHolder(name, machine: TokenHolder.Machine(cluster: cluster, role: role))
         }
     }
 
     struct Revoke: ContextCommand {
         static let configuration = CommandConfiguration(abstract: "Revoke a token.")
 
-        @OptionGroup var who: HolderArgument
+        @Argument(help: "An operator's name, or that of a machine's node.")
+        var holder: String?
+        @Option(help: "The machine's cluster.")
+        var cluster: String?
+        @Flag(help: "Revoke the tokens of all machines of the cluster.")
+        var all = false
         @OptionGroup var place: DirectoryOption
 
+        func validate() throws {
+            guard all ? holder == nil && cluster != nil : holder != nil else {
+                throw ValidationError("pass either a name, or --all with --cluster")
+            }
+        }
+
         func run(in context: CommandContext) async throws {
-            try await ServedDirectory(place.directory).revoke(who.holder, cluster: who.cluster)
-            context.console.line("Revoked the token of \(who.holder)")
+            let directory = try ServedDirectory(place.directory)
+            let holders = if let holder { [holder] } else { try await directory.machines(of: cluster ?? "") }
+            if holders.isEmpty { context.console.line("No machine of the cluster has a token") }
+            for holder in holders {
+                try await directory.revoke(holder, cluster: cluster)
+                context.console.line("Revoked the token of \(holder)")
+            }
         }
     }
 }

@@ -20,7 +20,9 @@ struct BakeRun {
     /// Finds one of etcd's databases: `--etcd-volume` may have put it anywhere, and a reset forgets where.
     private static var databaseSearch: Command {
         let words =
-            "/ -ignore_readdir_race -regex /\\(dev\\|proc\\|run\\|sys\\) -prune -o -path */member/snap/db -print -quit"
+            "/ -ignore_readdir_race -regex /\\(dev\\|proc\\|run\\|sys\\) -prune -o "
+            + ["nfs", "nfs4", "cifs", "fuse.sshfs"].map { "-fstype \($0) -prune -o " }.joined()
+            + "-path */member/snap/db -print -quit"
         return Command("find", words.split(separator: " ").map(String.init), timeout: .seconds(600))
     }
 

@@ -42,19 +42,21 @@ struct JoinRun {
 
     /// Uses up the document, and sets the machine up for nodeup.service without starting it.
     func apply() async throws {
+        var baseline = try await Baseline(of: node, joining: boot.clusterName, volumes: document.volumes)
         let keys: JoinTicket.Keys
         do {
-            // First, so that a full disk shows while the document is still good.
-            var baseline = try await Baseline(of: node, joining: boot.clusterName, volumes: document.volumes)
+            // A trial, so that a full disk shows while the document is still good. It must not outlive an interruption,
+            // since a machine with a baseline counts as joined.
             try await baseline.note(tasks(machineKey: [], readerKey: []), on: node)
             try await baseline.write(on: node)
+            try await node.remove(Baseline.path)
             keys = try await reachingStore { try await JoinTicket(of: document, in: store).redeem() }
         } catch {
-            // With a baseline, the machine would count as joined.
-            for path in [Baseline.path, Baseline.copies] { try? await node.remove(path) }
+            try? await node.remove(Baseline.copies)
             try? await Baseline.Original.noDirectory.restore(Baseline.path.removingLastComponent(), on: node)
             throw error
         }
+        try await baseline.write(on: node)
         for task in try await tasks(machineKey: keys.machine.encoded(), readerKey: keys.reader.encoded()) {
             try await task.converge(on: node)
         }
@@ -76,8 +78,7 @@ struct JoinRun {
             running: false,
             enabled: true
         )
-        let tasks: [any NodeTask] = files + [service]
-        return tasks
+        return files + [service]
     }
 
     /// Throws if a machine belongs to a cluster, or has not finished joining or leaving one.

@@ -55,7 +55,7 @@ struct HostVolumes {
         let path = FilePath(text).lexicallyNormalized()
         // The path becomes part of a unit.
         let isPlain = text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/._-:".contains($0)) }
-        guard isPlain, path.isAbsolute,
+        guard isPlain, text.count <= 255, path.isAbsolute,
             !Self.unsuitable.contains(where: { path.starts(with: $0) || $0.starts(with: path) })
         else {
             throw CommandFailure(

@@ -55,8 +55,12 @@ package struct ServedDirectory: Sendable {
         try await files.remove(Self.key(name), when: .always)
     }
 
-    func hasToken(_ holder: String, cluster: String?) async throws -> Bool {
-        try await files.read(Self.key(TokenHolder.tokenName(holder, cluster: cluster))) != nil
+    /// The machines of a cluster that have a token.
+    package func machines(of cluster: String) async throws -> [String] {
+        try await files.list(StoreKey("tokens")).compactMap { key in
+            let parts = key.parts.last?.split(separator: ".", maxSplits: 1) ?? []
+            return parts.count == 2 && parts[1] == cluster ? String(parts[0]) : nil
+        }
     }
 
     /// The holder of a token; `nil` if it is not valid.

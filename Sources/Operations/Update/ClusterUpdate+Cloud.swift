@@ -44,7 +44,7 @@ extension ClusterUpdate {
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }
         for machine in deleted where cluster.isMetal {
-            if let line = await TokenRevocation(of: cluster.name, store: store.url).revoke(machine) { progress(line) }
+            if let advice = TokenAdvice.revoking(machine, of: cluster.name, store: store.url) { progress(advice) }
         }
         let remains = MachineLeftovers(
             clusterName: cluster.name,
