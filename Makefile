@@ -82,6 +82,7 @@ bench: release assets
 	@bench/state
 	@bench/etcd
 	@bench/requests
+	@bench/aws
 	@bench/boot
 	@bench/rolling
 
