@@ -4,7 +4,7 @@ matches() { echo "{{NODEUP_SHA256}}  $1" | sha256sum --check --status 2>/dev/nul
 # A minimal image has no curl, but cloud-init brings Python.
 download() {
     if command -v curl > /dev/null; then
-        curl --fail --silent --show-error --location --connect-timeout 10 --retry 3 --output "$2" "$1"
+        curl --fail --silent --show-error --location --connect-timeout 10 --speed-limit 1 --speed-time 30 --retry 3 --output "$2" "$1"
     else
         python3 -c 'import socket, sys, urllib.request as r; socket.setdefaulttimeout(30); r.urlretrieve(*sys.argv[1:])' "$1" "$2"
     fi
