@@ -44,6 +44,7 @@ import Testing
         for (options, words) in [
             ("racks --host 10.0.0.7", "there is no instance group racks"),
             ("nodes --host 10.0.1.7", "address in 10.0.0.0/24"),
+            ("nodes --host 10.0.0.0", "address in 10.0.0.0/24"), ("nodes --host 10.0.0.255", "address in 10.0.0.0/24"),
             ("nodes --host 10.0.0.2", "first is already enrolled"),
             ("nodes --host 10.0.0.7 --machine first", "first is already enrolled"),
             ("nodes --host 10.0.0.7 --machine ../x", "cannot be the name of a node"),

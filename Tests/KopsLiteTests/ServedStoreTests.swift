@@ -60,6 +60,13 @@ import Testing
         #expect(try await other.read(StoreKey("x.a.b/head")) == nil)
     }
 
+    @Test func revokingAllFailsForAWrongNameOrDirectory() async throws {
+        for options in ["--cluster A.b --directory \(server.path)", "--cluster a.b --directory \(server.path)/objects"]
+        {
+            #expect(await Bench().run("toolbox store revoke --all \(options)").code != 0)
+        }
+    }
+
     @Test func aTokenGoesOnlyToItsStoreAndOnlyEncrypted() async throws {
         let credentials = try await server.admin()
         let plain = "http://127.0.0.1"

@@ -13,6 +13,12 @@ import Testing
         try #require(Data(base64Encoded: String(base64), options: .ignoreUnknownCharacters))
     }
 
+    @Test func aPathThatCannotBeWrittenEnrollsNobody() async throws {
+        let bench = try await Bench.withMetal()
+        #expect(await bench.run("\(export) --out /no/such/user-data").text.contains("cannot write to /no/such"))
+        #expect(try await bench.store.list(ClusterLayout(clusterName: "demo.example.com").joinTickets()).isEmpty)
+    }
+
     /// Launches a worker with a script of its own, and returns how `replace` has ended.
     private func launch(_ content: String, on bench: inout Bench) async throws -> Bench.Result {
         let part: JSONValue = ["name": "own.sh", "type": "text/x-shellscript", "content": .string(content)]
@@ -86,7 +92,7 @@ import Testing
             ] + urls.map { ("--credentials-url \($0)", "cannot hold this URL") }
             + urls.map { ("--apt-key KEY --apt-repository \($0)", "cannot hold this URL") }
         for (options, reason) in refusals {
-            let result = await bench.run("\(export) --out /nonexistent/user-data \(options)")
+            let result = await bench.run("\(export) --out \(NSTemporaryDirectory())/never-written \(options)")
             #expect(result.code == 1 && result.notes.contains(reason), "\(options): \(result.text)")
         }
         #expect(try await bench.hostNames == [])

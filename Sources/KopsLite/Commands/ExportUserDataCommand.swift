@@ -29,6 +29,7 @@ struct ExportUserDataCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         var apt: AptRepository?
         if let aptRepository, let aptKey { apt = try AptRepository(url: aptRepository, key: context.readFile(aptKey)) }
+        try JoinUserData.requireWritable(out, as: format)
         let enrollment = try await options.enrollment(in: context)
         let userData = try await JoinUserData(for: enrollment, apt: apt, credentialsFrom: credentialsUrl)
         try userData.write(format, to: out)

@@ -44,7 +44,9 @@ public struct Enrollment: Sendable {
                 remedy: "existing instance groups: \(cluster.groups.map(\.metadata.name).joined(separator: ", "))"
             )
         }
-        guard IPv4Address(login.address).map(cluster.networkCIDR.contains) == true,
+        let network = cluster.networkCIDR
+        guard let address = IPv4Address(login.address), network.contains(address),
+            network.lastUsable == nil || ![network.base, network.last].contains(address),
             login.address != cluster.network.apiAddress
         else {
             throw CommandFailure(
@@ -94,6 +96,13 @@ public struct Enrollment: Sendable {
         boot.minimumGeneration = generation.number
         let files = MachineCredentials(environment: world.environment)
         let access = withCredentials ? try credentials ?? files.bytes(for: machine) : nil
+        // nodeup reads documents of up to 1 MiB.
+        guard access?.count ?? 0 <= 512 << 10 else {
+            throw CommandFailure(
+                "the credentials of \(host.name) exceed 512 KiB",
+                remedy: "check that this is the right file"
+            )
+        }
         let document = JoinDocument(
             boot: boot,
             role: host.role,

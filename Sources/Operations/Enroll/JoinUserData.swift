@@ -52,6 +52,21 @@ public struct JoinUserData: Sendable {
         }
     }
 
+    /// Refuses a path that cannot be written, before a new join document replaces the earlier one.
+    ///
+    /// - Throws: ``CommandFailure``.
+    public static func requireWritable(_ path: String, as format: Format) throws {
+        let files = FileManager.default
+        var directory = URL(fileURLWithPath: path).standardizedFileURL
+        if format != .nocloud { directory.deleteLastPathComponent() }
+        while format == .nocloud, !files.fileExists(atPath: directory.path) { directory.deleteLastPathComponent() }
+        guard !files.isWritableFile(atPath: directory.path + "/.") else { return }
+        throw CommandFailure(
+            "--out: cannot write to \(directory.path)",
+            remedy: "use a directory that exists and is yours"
+        )
+    }
+
     /// Writes the file or the directory, whose files only their owner can read.
     public func write(_ format: Format, to path: String) throws {
         let bytes = Array(text.utf8)

@@ -57,7 +57,15 @@ package struct ServedDirectory: Sendable {
 
     /// The machines of a cluster that have a token.
     package func machines(of cluster: String) async throws -> [String] {
-        try await files.list(StoreKey("tokens")).compactMap { key in
+        // A wrong name or directory must not look like a cluster without tokens.
+        _ = try TokenHolder.tokenName("machine", cluster: cluster)
+        guard FileManager.default.fileExists(atPath: objects.directory.string) else {
+            throw CommandFailure(
+                "\(files.directory) is not a served store",
+                remedy: "pass the directory that holds objects and tokens"
+            )
+        }
+        return try await files.list(StoreKey("tokens")).compactMap { key in
             let parts = key.parts.last?.split(separator: ".", maxSplits: 1) ?? []
             return parts.count == 2 && parts[1] == cluster ? String(parts[0]) : nil
         }

@@ -4,7 +4,8 @@
 package enum TokenAdvice {
     /// The advice for one machine of a cluster, or for all; `nil` if the store has no tokens.
     package static func revoking(_ machine: String? = nil, of cluster: String, store url: String) -> String? {
-        guard url.hasPrefix("https://") else { return nil }
+        // On its server, a served store is the directory `objects`.
+        guard url.hasPrefix("https://") || url.contains(/^file:.*\/objects\/?$/) else { return nil }
         return "\(machine ?? "Its machines") can use the store until you run this as root on the store's server:"
             + " kopslite toolbox store revoke \(machine ?? "--all") --cluster \(cluster) --directory DIR"
     }
