@@ -19,6 +19,11 @@ struct NodeRun {
     /// Whether an operator is present, who has drained the node if necessary.
     var isAttended = true
 
+    /// Where a file takes effect just by being there, so that a revert has to remove it.
+    private static let tidied: [FilePath] = [
+        "/etc/systemd/system", "/etc/sysctl.d", NodePaths.cniConfiguration, NodePaths.manifests,
+    ]
+
     /// The name under which a cluster's tasks are recorded.
     static func list(of cluster: String) -> String { "cluster \(cluster)" }
 
@@ -101,7 +106,7 @@ struct NodeRun {
         try await Downloads(http: CurlClient()).fetch(config.assets, allowedBy: outcome.inputs.lock)
         try await copyAgents(of: config, from: store, to: node)
 
-        let run = try run(outcome.inputs, on: node)
+        let run = try await run(outcome.inputs, on: node)
         await reporter.enter(.converging, "planning", inputs: outcome.inputs)
         let restart = sealed.map { $0.config.kubeletSettings != config.kubeletSettings } == true ? Date() : nil
         let report = try await Baseline.keep(during: run.tasks, on: node) { try await converge(run) }
@@ -162,12 +167,10 @@ struct NodeRun {
         )
     }
 
-    private func run(_ inputs: NodeInputs, on node: LiveNode) throws -> ListRun {
-        try ListRun(
-            list: Self.list(of: inputs.boot.clusterName),
-            tasks: try NodeGraph.tasks(for: inputs),
-            on: node
-        )
+    private func run(_ inputs: NodeInputs, on node: LiveNode) async throws -> ListRun {
+        let tasks = try NodeGraph.tasks(for: inputs)
+        return try await ListRun(list: Self.list(of: inputs.boot.clusterName), tasks: tasks, on: node)
+            .tidying(Self.tidied)
     }
 
     private func copyAgents(of config: NodeConfig, from store: any StateStore, to node: LiveNode) async throws {

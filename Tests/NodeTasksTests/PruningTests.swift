@@ -165,6 +165,24 @@ struct PruningTests {
         return machine
     }
 
+    @Test func tidyingRemovesOnlyItsOwnFilesAndRestartsTheirService() async throws {
+        let node = FakeNode(Self.machine)
+        let service = ServiceTask("app.service", definition: KindCase.installable)
+        let dropIn: FilePath = "/etc/systemd/system/app.service.d/bad.conf"
+        await node.change { $0.put("theirs", at: "/srv/found") }
+        let paths: [FilePath] = [dropIn, "/srv/found", "/srv/changed", "/opt/elsewhere"]
+        var tasks: [any NodeTask] = [service]
+        for path in paths { tasks.append(FileTask(path, contents: "[Service]\n")) }
+        _ = try await run(tasks, on: node)
+        await node.change { $0.put("theirs", at: "/srv/changed") }
+        let tidy = try await ListRun(list: "list", tasks: [service], on: node).tidying(["/etc/systemd/system", "/srv"])
+        let report = try await run(tidy.tasks, on: node)
+        #expect(report.tasks.contains { $0.id == service.id && $0.changed }, "\(report.text)")
+        let machine = await node.machine
+        #expect(paths.filter { machine.text(at: $0) == nil } == [dropIn])
+        #expect(try await run(tidy.tasks, on: node).changedCount == 0)
+    }
+
     @Test func aDirectoryStaysWithWhatIsLeftInIt() async throws {
         let node = FakeNode(Self.machine)
         _ = try await run([DirectoryTask("/srv/d"), FileTask("/srv/d/f", contents: "ours")], on: node)

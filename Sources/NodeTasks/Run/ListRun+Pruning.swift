@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
 import NodeOS
+package import SystemPackage
 
 extension ListRun {
     /// Adds what an interrupted run intended to create but could not record, provided that it now exists.
@@ -24,11 +25,31 @@ extension ListRun {
 
     /// The removal of what this list created but no longer has, except what another list declares.
     func pruning(_ record: OwnershipRecord) async throws -> Pruning {
+        try await Pruning(try await removals(of: record.orphans(declared: declared)), in: record, on: node)
+    }
+
+    /// The same run, which also removes the files and kernel settings that the list created in some directories and no
+    /// longer has.
+    ///
+    /// Unlike pruning, this precedes the services that read them, which may not start otherwise, and restarts those.
+    package func tidying(_ directories: [FilePath]) async throws -> ListRun {
+        let record = try await recovered(try await OwnershipRecord.read(list, on: node))
+        let orphans = record.orphans(declared: declared).filter { key in
+            guard let task = try? Removal.task(key), task is FileTask || task is SysctlTask else { return false }
+            return task.claims.clears.allSatisfy { path in directories.contains { path.isWithin($0) } }
+        }
+        guard !orphans.isEmpty else { return self }
+        var all = tasks
+        for (key, task) in try await removals(of: orphans) {
+            if await Pruning.replacement(of: task, record.marks[key]?.trace, on: node) == nil { all.append(task) }
+        }
+        return try ListRun(list: list, tasks: all, on: node)
+    }
+
+    private func removals(of orphans: [String]) async throws -> [(key: ByteString, task: any DeclaredTask)] {
         let others = try await OwnershipRecord.others(than: list, on: node)
         let elsewhere = others.flatMap { record in record.marks.filter(\.value.isDeclared).keys.map(\.legible) }
-        let orphans = record.orphans(declared: declared)
-        let removals = try await Removal.tasks(orphans, sparing: tasks, and: elsewhere, on: node)
-        return try await Pruning(removals, in: record, on: node)
+        return try await Removal.tasks(orphans, sparing: tasks, and: elsewhere, on: node)
     }
 
     /// What the run created: everything it intended to, unless the task failed before the object existed.

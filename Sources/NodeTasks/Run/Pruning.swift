@@ -55,7 +55,7 @@ struct Pruning: Sendable {
     }
 
     /// What somebody has put in the place of an object, if that can be told.
-    private static func replacement(
+    static func replacement(
         of task: any DeclaredTask,
         _ trace: String?,
         on node: any NodeReader
