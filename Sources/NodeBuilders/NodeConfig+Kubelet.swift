@@ -1,13 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 import Core
+import FoundationEssentials
 
 extension NodeConfig {
-    /// A short digest of kubelet's program and declared flags, either of which can keep it from starting.
+    /// A short digest of what can keep kubelet from working: its program and flags, what pods start with, sysctls and
+    /// files.
+    ///
+    /// The audit policy is left out: API servers try it one after another, and its fix must not wait for them.
     package var kubeletSettings: String {
-        let flags = (flags["kubelet"] ?? [:]).map { "\($0)=\($1)" }.sorted()
-        return String((flags + [assets["kubelet"]?.sha256 ?? ""]).joined(separator: "\0").utf8.sha256.prefix(16))
+        var parts: [String] = []
+        for (name, value) in flags["kubelet"] ?? [:] { parts.append("--\(name)=\(value)") }
+        for name in ["kubelet", "pause", "cni-plugins"] { parts.append("\(name) \(assets[name]?.sha256 ?? "")") }
+        for (key, value) in sysctls { parts.append("\(key)=\(value)") }
+        for file in files ?? [] where file.path != auditPolicyPath {
+            parts.append("\(file.path) \(file.mode) \([UInt8](file.contents).sha256)")
+        }
+        return String(parts.sorted().joined(separator: "\0").utf8.sha256.prefix(16))
     }
+
+    /// The declared audit policy of the machine's API server.
+    package var auditPolicyPath: String? { flags["kube-apiserver"]?["audit-policy-file"] }
 }
 
 /// The annotation with which a node tells others that it tries new kubelet settings, and whether they work.

@@ -108,11 +108,13 @@ struct NodeRun {
 
         let run = try await run(outcome.inputs, on: node)
         await reporter.enter(.converging, "planning", inputs: outcome.inputs)
-        let restart = sealed.map { $0.config.kubeletSettings != config.kubeletSettings } == true ? Date() : nil
+        let began = Date()
         let report = try await Baseline.keep(during: run.tasks, on: node) { try await converge(run) }
         if let root = report.rootFailures.first {
             await reporter.end(.failed, root.id.name, failure: root.failure)
         } else {
+            let kubelet = TaskID("service:\(KubeletHealth.unit)")
+            let restart = report.tasks.contains { $0.id == kubelet && $0.changed } ? began : nil
             let warning = try await checkKubelet(outcome.inputs, acquisition.standing, restart: restart, node)
             try await Standing.noteConverged(on: node)
             await reporter.end(

@@ -141,9 +141,31 @@ import Testing
         #expect(try await b.admit(from: old, to: new, isUrged: false) != nil)
     }
 
+    @Test func filesAndSysctlsAreTriedFirstToo() async throws {
+        var (file, sysctl) = (old, old)
+        file.files = [NodeFile(path: "/etc/systemd/system/kubelet.service.d/a.conf", mode: 0o644, contents: Data())]
+        sysctl.sysctls["net.ipv4.ip_default_ttl"] = "1"
+        let (a, b) = await (machine("a"), machine("b"))
+        for changed in [file, sysctl] {
+            #expect(try await a.admit(from: old, to: changed, isUrged: false) == nil)
+            #expect(try await b.admit(from: old, to: changed, isUrged: false)?.code == "waits-for-canary")
+        }
+    }
+
+    @Test func aChangeThatTakesTheAPIDownCanBeReverted() async throws {
+        let a = await machine("a")
+        #expect(try await a.admit(from: old, to: new, isUrged: false) == nil)
+        #expect(try await a.pass(new) == nil)
+        await cluster.set(isDown: true)
+        #expect(try await a.admit(from: new, to: config(maxPods: 60), isUrged: false) != nil)
+        #expect(try await a.admit(from: new, to: old, isUrged: false) == nil)
+    }
+
     @Test func otherChangesNeedNoKubernetes() async throws {
         var other = old
         other.packages = ["jq"]
+        other.flags["kube-apiserver"] = ["audit-policy-file": "/srv/audit.yaml"]
+        other.files = [NodeFile(path: "/srv/audit.yaml", mode: 0o644, contents: Data())]
         await cluster.set(isDown: true)
         let a = await machine("a")
         #expect(try await a.admit(from: old, to: other, isUrged: false) == nil)

@@ -13,6 +13,8 @@ import SystemPackage
 struct KubeletCanary: Sendable {
     /// Holds the settings that this machine is about to use, until kubelet has been seen to work.
     static let marker: FilePath = "/var/lib/kopslite/kubelet-on-trial"
+    /// Holds the settings that this machine had before, to which it may return while the API server is down.
+    private static let former: FilePath = "/var/lib/kopslite/kubelet-former"
 
     let boot: BootConfig
     let node: any NodeWriter
@@ -51,14 +53,20 @@ struct KubeletCanary: Sendable {
         // A machine whose kubelet does not work has nothing to lose.
         let isBroken = (try? await node.read(Self.marker)) == [UInt8](before.utf8)
         try await node.write([UInt8](after.utf8), to: Self.marker, attributes: FileAttributes(mode: 0o600))
+        let isReturning = (try? await node.read(Self.former)) == [UInt8](after.utf8)
         let reason: String?
         do {
             reason = try await objection(to: after)
         } catch {
-            reason = "the API server does not say whether another machine has tried them: \(error)"
+            reason = isReturning ? nil : "the API server does not say whether another machine has tried them: \(error)"
         }
-        guard let reason, !isUrged, !isBroken else { return nil }
-        return waiting("\(boot.instance) has not applied the new kubelet settings yet, because \(reason)")
+        if let reason, !isUrged, !isBroken {
+            return waiting("\(boot.instance) has not applied the new kubelet settings yet, because \(reason)")
+        }
+        if !isBroken, !isReturning {
+            try await node.write([UInt8](before.utf8), to: Self.former, attributes: FileAttributes(mode: 0o600))
+        }
+        return nil
     }
 
     /// Waits up to a minute for a restarted kubelet to say that its node is ready, if the API server answers.

@@ -7,7 +7,7 @@ import NodeOS
 
 /// Waits until kubelet works, which systemd cannot tell: it starts one that exits at once again and again.
 struct KubeletHealth: Sendable {
-    private static let unit = "kubelet.service"
+    static let unit = "kubelet.service"
     private static let probe = HTTPRequest(
         method: "GET",
         url: "http://127.0.0.1:10248/healthz",
