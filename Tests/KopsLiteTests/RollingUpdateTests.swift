@@ -32,7 +32,17 @@ import Testing
     }
 
     static let costs = [
-        ("  nodeLabels:\n", "  nodeLabels:\n    team: blue\n", "reload 2 machines", "apply"),
+        ("  nodeLabels:\n", "  packages: [jq]\n  nodeLabels:\n", "reload 2 machines", "apply"),
+        ("  nodeLabels:\n", "  nodeLabels:\n    team: blue\n", "restart services on 2 machines", "apply"),
+        (
+            "  nodeLabels:\n", "  taints: [\"a=b:NoExecute\"]\n  nodeLabels:\n",
+            "restart services on 2 machines, 1 at a time (the taint a=b:NoExecute evicts pods", "apply"
+        ),
+        (
+            "  nodeLabels:\n",
+            "  fileAssets: [{name: a, path: /etc/systemd/system/a.service.d/a.conf, content: x}]\n  nodeLabels:\n",
+            "restart services on 2 machines", "apply"
+        ),
         ("  nodeLabels:\n", "  kubelet: {maxPods: 50}\n  nodeLabels:\n", "restart services on 2 machines", "apply"),
         ("  nodeLabels:\n", "  image: debian-13\n  nodeLabels:\n", "drain and replace 2 machines", "launch"),
     ]

@@ -33,6 +33,9 @@ extension MachineChange {
     }
 
     private static func restart(from old: NodeConfig, to new: NodeConfig) -> String? {
+        if let taint = new.taints.first(where: { $0.hasSuffix(":NoExecute") && !old.taints.contains($0) }) {
+            return "the taint \(taint) evicts pods from all its nodes at once, whatever their budgets"
+        }
         if old.kubernetesVersion != new.kubernetesVersion {
             return "Kubernetes changes from \(old.kubernetesVersion) to \(new.kubernetesVersion)"
         }
@@ -47,6 +50,19 @@ extension MachineChange {
         }
         let servers = [old, new].map { $0.controlPlane?.etcdClusters.map(\.name) }
         if old.network != new.network || servers[0] != servers[1] { return "the API servers change" }
-        return nil
+        return rereading(from: old, to: new)
+    }
+
+    /// A change of what services read only when they start.
+    private static func rereading(from old: NodeConfig, to new: NodeConfig) -> String? {
+        if KubeletLabels(old.nodeLabels).own != KubeletLabels(new.nodeLabels).own { return "kubelet's labels change" }
+        if old.taints != new.taints { return "kubelet's taints change" }
+        if (old.controlPlane?.encryptsSecrets == true) != (new.controlPlane?.encryptsSecrets == true) {
+            return "the encryption of Secrets changes"
+        }
+        let (before, after) = (old.files ?? [], new.files ?? [])
+        let changed: [NodeFile] = after.filter { !before.contains($0) } + before.filter { !after.contains($0) }
+        let file = changed.first { $0.path == new.auditPolicyPath || $0.path.contains(".service.d/") }
+        return file.map { "\($0.path) changes" }
     }
 }
