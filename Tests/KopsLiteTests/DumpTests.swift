@@ -153,7 +153,7 @@ import Testing
             for (path, text) in files { #expect(!text.contains("planted"), "\(path): \(text)") }
             for (path, words) in [
                 ("plan.txt", "+ spec.kubelet.maxPods: 44"), ("plan.txt", #"+ metadata.annotations.db: "[redacted]""#),
-                ("generation/assets.lock.json", "https://[redacted]@mirror.example.com/files/"),
+                ("generation/assets.lock.json", "https://[redacted]@mirror.example.com/[redacted]/kubelet"),
                 ("generation/nodes/nodes.json", #""anonymous-auth" : "false""#),
             ] {
                 #expect(files[path]?.contains(words) == true, "\(path): \(files[path] ?? "missing")")
@@ -161,12 +161,30 @@ import Testing
         }
     }
 
-    @Test func nothingOfAPlainClusterIsWithheld() async throws {
+    @Test func thePathOnAWebServerIsNowhereInTheArchive() async throws {
+        try await Bench.withOwnKeyring { bench in
+            try await bench.succeed(
+                "set cluster \(name) spec.assets.mirrors=https://mirror.example.com/planted/kubernetes/",
+                "update cluster \(name) --yes",
+                "set cluster \(name) spec.channel=https://gist.example.com/planted0123456789/raw"
+            )
+            bench.cloud = cloud(
+                logging: "https://mirror.example.com/planted/kubernetes/kubelet\nGET /planted0123456789 /etc/kubernetes"
+            )
+            let files = try await dump(bench)
+            for (path, text) in files { #expect(!text.contains("planted"), "\(path): \(text)") }
+            let log = "https://[redacted]/kubelet\nGET /[redacted] /etc/kubernetes"
+            #expect(files["machines/nodes-1/journal.log"] == log)
+            #expect(files["spec/cluster.json"]?.contains("https://mirror.example.com/[redacted]") == true)
+        }
+    }
+
+    @Test func onlyTheRepositoryOfAPlainClusterIsWithheld() async throws {
         let bench = try await Bench.withGeneration()
         for (path, bytes) in try await bench.repository.generations(of: name).current().objects() {
             var disclosure = Disclosure(of: path)
             _ = disclosure.shown(try JSONValue(parsing: bytes))
-            #expect(disclosure.withheld.isEmpty, "\(path)")
+            #expect(disclosure.withheld.allSatisfy { $0 == "10.0.0.1/files" }, "\(path)")
         }
     }
 

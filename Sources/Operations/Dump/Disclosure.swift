@@ -41,7 +41,7 @@ struct Disclosure {
         case .everything: return text
         case .word where text.allSatisfy({ Self.isPlain($0) }): return text
         case .numbers where text.allSatisfy({ " \t-0123456789".contains($0) }): return text
-        case .url: return shown(url: text)
+        case .url, .source: return shown(url: text, isSource: exposure == .source)
         case .sysctl:
             guard let sign = text.firstIndex(of: "=").map(text.index(after:)) else { return withhold(text) }
             return shown(String(text[..<sign]), as: .word) + shown(String(text[sign...]), as: .numbers)
@@ -50,7 +50,7 @@ struct Disclosure {
     }
 
     /// No parser can tell where a password with `@`, `/` or `?` in it ends, so every reading has to be safe.
-    private mutating func shown(url: String) -> String {
+    private mutating func shown(url: String, isSource: Bool) -> String {
         let scheme = url.prefixMatch(of: /[a-z][a-z0-9]*:\/\//).map { String($0.output) } ?? ""
         let rest = url.dropFirst(scheme.count)
         let start = rest.lastIndex(of: "@").map(rest.index(after:)) ?? rest.startIndex
@@ -66,11 +66,28 @@ struct Disclosure {
             // As in the header of basic authentication.
             withheld.append(Data((user.removingPercentEncoding ?? String(user)).utf8).base64EncodedString())
         }
-        result += rest[start..<end]
+        let location = String(rest[start..<end])
+        result += url.lowercased().hasPrefix("http") ? shown(webLocation: location, isSource: isSource) : location
         guard end < rest.endIndex else { return result }
         let query = rest[end...].dropFirst()
         withheld += query.split(separator: "&").map { String($0.drop { $0 != "=" }.dropFirst()) }
         return result + String(rest[end]) + withhold(String(query))
+    }
+
+    /// Private repositories and gists have their token in the path.
+    private mutating func shown(webLocation location: String, isSource: Bool) -> String {
+        let parts = location.split(separator: "/").map { String($0) }
+        // Only the spec's URL is looked for in logs, so that they still say which file was asked for.
+        if isSource { return parts.count > 2 ? "\(parts[0])/\(Redactor.mark)/\(parts[parts.count - 1])" : location }
+        guard parts.count > 1 else { return location }
+        // With its host, since a path such as /kubernetes stands in many other places.
+        withheld.append(parts.joined(separator: "/"))
+        withheld += parts.dropFirst().filter { Self.isLikeToken($0) }
+        return "\(parts[0])/\(Redactor.mark)"
+    }
+
+    private static func isLikeToken(_ part: String) -> Bool {
+        part.count >= 16 && !part.contains(".") && part.contains { $0.isNumber || $0.isUppercase }
     }
 
     private mutating func withhold(_ text: String) -> String {

@@ -10,8 +10,10 @@ enum Exposure {
     case word
     /// Only numbers.
     case numbers
-    /// All but the user and the query.
+    /// All but the user, the query and the path on a web server.
     case url
+    /// A file below one of the spec's URLs: as that, and the file's name.
+    case source
     /// The key of `key=value`, and the value if it is numbers.
     case sysctl
 
@@ -61,7 +63,7 @@ enum Exposure {
         }
     }
 
-    private static func ofAsset(_ names: [String]) -> Self { names.last == "sources" ? .url : .everything }
+    private static func ofAsset(_ names: [String]) -> Self { names.last == "sources" ? .source : .everything }
 
     /// That of the field which sets the flag.
     private static func ofFlag(_ flag: String, of program: String) -> Self {
