@@ -76,7 +76,7 @@ import Testing
         try await bench.succeed("set ig nodes spec.maxSize=5 --name demo.example.com")
         func plan(_ assignment: String) async throws -> Replacement {
             let changed = try FieldEdit.apply([FieldEdit(setting: assignment)], to: original)
-            return try await Replacement(changing: original, to: changed, in: bench.repository)
+            return try await Replacement(changing: original, to: changed, by: bench.author, in: bench.repository)
         }
         #expect(await refusalCode { _ = try await plan("spec.maxSize=3") }?.contains("theirs is 5") == true)
         let replacement = try await plan("spec.minSize=0")

@@ -40,7 +40,9 @@ import Testing
 
     @Test func changesOfOthersAreKeptAndConflictsRefused() async throws {
         var alice = try await checkout(by: "alice", of: Bench.withCluster("--zones local-a --node-count 2"))
-        try await alice.succeed("set ig nodes spec.maxSize=5 spec.packages=htop \(named)")
+        var bob = alice
+        bob.author = "bob"
+        try await bob.succeed("set ig nodes spec.maxSize=5 spec.packages=htop \(named)")
         var text = ""
         func run(_ option: String, writes: Bool) async {
             let count = await alice.store.count
@@ -55,6 +57,27 @@ import Testing
         await run(" --force-conflicts", writes: true)
         await run(" --force", writes: true)
         try expectGolden(text, "collision.txt")
+    }
+
+    @Test func anAuthorsOwnChangeIsNoConflict() async throws {
+        var alice = try await checkout(by: "alice", of: Bench.withCluster("--zones local-a --node-count 2"))
+        var bob = alice
+        bob.author = "bob"
+        try await alice.succeed("set ig nodes spec.maxSize=5 \(named)", replace)
+        #expect(try await nodes(alice).maxSize == 5)
+        try alice.change("maxSize: 2", "maxSize: 6")
+        #expect(try await alice.succeed(replace).contains("~ spec.maxSize: 5 -> 6"))
+        try await bob.succeed("set ig nodes spec.maxSize=5 \(named)")
+        try alice.change("maxSize: 6", "maxSize: 7")
+        #expect(await alice.run(replace).notes.contains("spec.maxSize: was 6, theirs is 5, yours is 7"))
+    }
+
+    @Test func anAuthorsOwnUpgradeIsNoConflict() async throws {
+        let scene = try await UpgradeScene("1.20.2")
+        var alice = try await checkout(by: "alice", of: scene.bench)
+        try await alice.succeed("\(UpgradeScene.upgrade) --kubernetes-version 1.20.3 --yes")
+        try alice.change("kubernetesVersion: 1.20.2", "kubernetesVersion: 1.20.4")
+        #expect(try await alice.succeed(replace).contains(#""1.20.3" -> "1.20.4""#))
     }
 
     @Test func anOutdatedCheckoutUndoesNothing() async throws {

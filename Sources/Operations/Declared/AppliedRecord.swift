@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Foundation
 import StateStore
@@ -8,6 +9,8 @@ struct AppliedRecord {
     private struct Entry: Codable {
         let author: String
         let document: JSONValue
+        /// The values that the author has since given to fields without a file, by path.
+        var edits: [String: String]?
     }
 
     /// A store authenticates only JSON objects.
@@ -49,12 +52,39 @@ struct AppliedRecord {
         return (applied.first { $0.author == author } ?? applied.first)?.document
     }
 
-    /// Notes what an author applies.
-    func change(to document: JSONValue, by author: String) throws -> ObjectChanges.Change {
-        let own = [Entry(author: author, document: document)]
+    /// Whether the stored value in a conflict is one that the author has set, and so not somebody else's.
+    func isOwn(_ conflict: ThreeWayMerge.Conflict, of author: String) -> Bool {
+        edits(of: author)[conflict.path.description] == FieldChange.text(conflict.theirs)
+    }
+
+    private func edits(of author: String) -> [String: String] { files.first { $0.author == author }?.edits ?? [:] }
+
+    /// Notes what an author changes without a file; `nil` if they have applied none.
+    func change(noting changes: [FieldChange], by author: String) throws -> ObjectChanges.Change? {
+        guard !changes.isEmpty, var next = content, let index = next.files.firstIndex(where: { $0.author == author })
+        else { return nil }
+        var values = edits(of: author)
+        for change in changes { values[change.path.description] = FieldChange.text(change.new) }
+        next.files[index].edits = values
+        return try writing(next)
+    }
+
+    /// Notes what an author applies; of their edits, only those that the file has left in force remain.
+    func change(
+        to document: JSONValue,
+        by author: String,
+        keeping kept: [FieldChange] = []
+    ) throws -> ObjectChanges.Change {
+        let paths = Set(kept.map(\.path.description))
+        let remaining = edits(of: author).filter { paths.contains($0.key) }
+        let own = [Entry(author: author, document: document, edits: remaining.isEmpty ? nil : remaining)]
         // An earlier deletion says nothing about who has deleted the object this time.
         let others = files.filter { $0.author != author && $0.document != Self.deletion }
-        var next = Content(files: Array((own + others).prefix(Self.authorLimit)))
+        return try writing(Content(files: Array((own + others).prefix(Self.authorLimit))))
+    }
+
+    private func writing(_ content: Content) throws -> ObjectChanges.Change {
+        var next = content
         while next.files.count > 1, try encodeForStore(next).count > StoredObject.sizeLimit / 2 {
             next.files.removeLast()
         }
@@ -63,6 +93,18 @@ struct AppliedRecord {
 }
 
 extension ClusterRepository {
+    /// The records to write after changes of specs, so that these do not conflict with their own author's next file.
+    func records(ofEdits specs: [ObjectChanges.Change], by author: String) async throws -> [ObjectChanges.Change] {
+        var records: [ObjectChanges.Change] = []
+        for spec in specs {
+            guard let before = spec.before?.bytes, let after = spec.after else { continue }
+            let changes = try FieldChange.between(JSONValue(parsing: before), and: JSONValue(parsing: after))
+            let record = try await AppliedRecord(of: spec.key, in: store)
+            if let change = try record.change(noting: changes, by: author) { records.append(change) }
+        }
+        return records
+    }
+
     /// Lets only whoever has deleted instance groups declare them again; the files of other authors are refused.
     ///
     /// A group that was never applied is noted too, since somebody may have exported it.

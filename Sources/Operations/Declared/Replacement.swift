@@ -66,8 +66,11 @@ package struct Replacement {
                 conflicts.append("\(object.reference): they deleted it")
             }
             let base = force == .everything ? nil : record.base(for: author)
-            conflicts += try add(object, from: base, over: found, at: key)
-            records.append(try record.change(to: object.document, by: author))
+            let merge = try add(object, from: base, over: found, at: key)
+            let foreign = merge.conflicts.filter { !record.isOwn($0, of: author) }
+            conflicts += foreign.map { "\(object.reference): \($0.line)" }
+            let kept = FieldChange.between(object.document, and: merge.merged)
+            records.append(try record.change(to: object.document, by: author, keeping: kept))
         }
         guard conflicts.isEmpty || force != .nothing else {
             throw refusal(
@@ -83,7 +86,12 @@ package struct Replacement {
     /// Plans to write an object that was read from the store and changed.
     ///
     /// - Throws: ``CommandFailure`` with every conflict.
-    package init(changing original: APIObject, to changed: APIObject, in repository: ClusterRepository) async throws {
+    package init(
+        changing original: APIObject,
+        to changed: APIObject,
+        by author: String,
+        in repository: ClusterRepository
+    ) async throws {
         clusterName = original.clusterName ?? ""
         self.repository = repository
         try changed.refuse(unlessNamedLike: original)
@@ -93,11 +101,13 @@ package struct Replacement {
             throw CommandFailure("somebody else has deleted \(original.reference); nothing was written")
         }
         guard Self.document(in: found) != nil else { throw unusable(key, overwrittenBy: "FILE") }
-        let conflicts = try add(declaration.all[0], from: original.document, over: found, at: key)
+        let merge = try add(declaration.all[0], from: original.document, over: found, at: key)
+        let conflicts = merge.conflicts.map { "\(original.reference): \($0.line)" }
         guard conflicts.isEmpty else {
             throw refusal(of: conflicts, since: "it was read", remedy: "use their values, or start again")
         }
         try await refuseUnprovenSpecs()
+        records = try await repository.records(ofEdits: specs, by: author)
     }
 
     /// The declared groups that files with a whole cluster lack; they stay.
@@ -113,13 +123,13 @@ package struct Replacement {
     /// Records come last: one that is behind causes a conflict at worst, but one that is ahead would drop the change.
     package func apply() async throws { try await ObjectChanges(specs + records).apply(in: repository.store) }
 
-    /// Adds an object, and returns its conflicts; without a base, or over a damaged spec, it is taken as it is.
+    /// Adds an object, and returns its merge; without a base, or over a damaged spec, it is taken as it is.
     private mutating func add(
         _ object: APIObject,
         from base: JSONValue?,
         over found: StoredObject?,
         at key: StoreKey
-    ) throws -> [String] {
+    ) throws -> ThreeWayMerge {
         let ours = object.document
         let theirs = found.flatMap(Self.document)
         let merge = ThreeWayMerge(base: base ?? theirs ?? ours, ours: ours, theirs: theirs ?? ours)
@@ -139,7 +149,7 @@ package struct Replacement {
                 }
             )
         )
-        return merge.conflicts.map { "\(object.reference): \($0.line)" }
+        return merge
     }
 
     /// `nil` if the spec is damaged or forged.

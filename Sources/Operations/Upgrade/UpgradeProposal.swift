@@ -54,7 +54,7 @@ extension ClusterUpgrade {
 
     /// Changes the spec, and nothing else.
     package func declare(_ proposal: UpgradeProposal) async throws {
-        try await declaration.declare(proposal.versions, channel: location)
+        try await declaration.declare(proposal.versions, channel: location, by: world.author)
     }
 
     /// The next minor release, unless an upgrade is unfinished, and then a patch release.

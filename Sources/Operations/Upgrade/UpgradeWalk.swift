@@ -31,7 +31,7 @@ package struct UpgradeWalk {
                     remedy: "see the change with kopslite log \(upgrade.name); to go on, run the same command again"
                 )
             }
-            try await declaration.declare(versions, channel: upgrade.location)
+            try await declaration.declare(versions, channel: upgrade.location, by: upgrade.world.author)
             expected = versions
             try await reconcile(declaration.cluster(with: versions, channel: upgrade.location))
         }

@@ -29,9 +29,10 @@ struct VersionDeclaration {
     }
 
     /// Writes versions and a channel, unless somebody has changed the spec since it was read.
-    func declare(_ versions: ClusterVersions, channel: String) async throws {
-        try await DeclarationEdit(of: cluster.name, from: specs, to: edited(versions, channel))
-            .changes.apply(in: repository.store)
+    func declare(_ versions: ClusterVersions, channel: String, by author: String) async throws {
+        let changes = try DeclarationEdit(of: cluster.name, from: specs, to: edited(versions, channel)).changes.changes
+        let records = try await repository.records(ofEdits: changes, by: author)
+        try await ObjectChanges(changes + records).apply(in: repository.store)
     }
 
     private static func resolved(

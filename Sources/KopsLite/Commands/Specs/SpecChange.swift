@@ -35,7 +35,12 @@ struct SpecChange {
     }
 
     private func save(_ changed: APIObject, check: (Declaration) async throws -> Void) async throws {
-        let replacement = try await Replacement(changing: original, to: changed, in: repository)
+        let replacement = try await Replacement(
+            changing: original,
+            to: changed,
+            by: context.world.author,
+            in: repository
+        )
         try await check(replacement.merged)
         try await replacement.apply()
         replacement.print(to: context.console)
