@@ -401,6 +401,7 @@ import Testing
             ("--instance-group gone", "has no published instance group gone"), ("--pause", "no unfinished rolling"),
             ("--instance-group-roles bastion", "is not a role"), ("--abort --yes", "no unfinished rolling"),
             ("--fail-on-validate-error=false", "always stops at an error"),
+            ("--instance-group ,", "cannot be empty"), ("--instance-group-roles ,", "cannot be empty"),
         ] {
             #expect(await world.run("\(Self.roll) \(options)").notes.contains(message), "\(options)")
         }

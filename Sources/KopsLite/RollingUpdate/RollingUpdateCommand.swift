@@ -43,6 +43,10 @@ struct RollingUpdateClusterCommand: ContextCommand {
 
     func validate() throws {
         if pause, abort { throw ValidationError("--pause and --abort exclude each other") }
+        // An unset variable in a script would otherwise choose every machine.
+        if (groups + roles).contains(where: { $0.split(separator: ",").isEmpty }) {
+            throw ValidationError("--instance-group and --instance-group-roles cannot be empty")
+        }
         if abort, !yes { throw ValidationError("--abort requires --yes") }
     }
 
