@@ -241,6 +241,7 @@ import Testing
         ("get all demo.example.com -o yaml", "get demo.example.com --output=yaml"),
         ("get ig --name demo.example.com", "--name demo.example.com --state=memory://store get instancegroups"),
         ("get ig nodes --name demo.example.com -o json", "get --name demo.example.com ig nodes -ojson"),
+        ("get ig --name demo.example.com", "-v 4 get ig --name demo.example.com --v=2 -v10"),
         ("delete cluster demo.example.com", "delete cluster --name=demo.example.com --yes=false"),
         (
             "create ig x --name demo.example.com --dry-run",
@@ -257,6 +258,7 @@ import Testing
         let line = ["--name", "a.b", "toolbox", "exec", "m", "--", "ls", "-otable", "--name", "x"]
         #expect(KopsSpelling.translate(line) == ["toolbox", "exec", "m", "--name", "a.b"] + line[5...])
         #expect(KopsSpelling.translate(["--admin=87600h"]) == ["--admin", "--validity", "87600h"])
+        #expect(KopsSpelling.translate(["update", "--create-kube-config=false"]) == ["update"])
     }
 }
 

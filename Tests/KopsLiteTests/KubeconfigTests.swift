@@ -208,7 +208,7 @@ struct KubeconfigTests {
         #expect(await bench.cloud.deleted == ["demo.example.com"])
     }
 
-    @Test("valid durations", arguments: [("10m", 600), ("1h30m", 5400), ("90s", 90), ("0s", 0)])
+    @Test("valid durations", arguments: [("10m", 600), ("1h30m", 5400), ("90s", 90), ("0s", 0), ("0", 0)])
     func durations(text: String, seconds: Int) {
         #expect(DurationArgument(argument: text)?.duration == .seconds(seconds))
     }

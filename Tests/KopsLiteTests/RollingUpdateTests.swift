@@ -264,7 +264,7 @@ import Testing
             if number == 1 { await fleet.stop(machine: "nodes-1", of: Fleet.cluster) }
             if number == 2 { await fleet.start(machine: "nodes-1", of: Fleet.cluster) }
         }
-        let result = await world.run("validate cluster demo.example.com --wait 5m --count 2")
+        let result = await world.run("validate cluster demo.example.com --wait 5m --count 2 --interval 7s")
         #expect(result.code == 0 && result.notes.ranges(of: "valid 1 of 2 times").count == 2, "\(result.text)")
     }
 
@@ -272,7 +272,10 @@ import Testing
     func pauses() async throws {
         let world = try await FleetWorld(workers: 1)
         await world.fleet.removePods()
-        for (options, seconds) in [("--fail-on-drain-error=true", 0), ("--post-drain-delay 2s --node-interval=3s", 5)] {
+        for (options, seconds) in [
+            ("--fail-on-drain-error=true", 0), ("--post-drain-delay 2s --node-interval=3s", 5),
+            ("--validate-count 2", 10),
+        ] {
             let start = await world.fleet.ticks
             try await world.succeed("\(Self.roll) --yes --force --instance-group nodes \(options)")
             #expect(await world.fleet.ticks - start == Fleet.bootTicks + 2 * seconds)

@@ -123,7 +123,7 @@ enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
 struct DurationArgument: ExpressibleByArgument {
     let duration: Duration
 
-    /// Parses numbers with the units `h`, `m` and `s`, such as `1h30m`; `nil` for anything else.
+    /// Parses numbers with the units `h`, `m` and `s`, such as `1h30m`, and `0`; `nil` for anything else.
     init?(argument: String) {
         var seconds = 0
         var number = ""
@@ -137,7 +137,7 @@ struct DurationArgument: ExpressibleByArgument {
             seconds += value * factor
             number = ""
         }
-        guard number.isEmpty, !argument.isEmpty else { return nil }
+        guard number.isEmpty || argument == "0", !argument.isEmpty else { return nil }
         duration = .seconds(seconds)
     }
 }

@@ -15,7 +15,9 @@ enum KopsSpelling {
         var rest = own.flatMap(words)[...]
         var (kept, moved) = ([String](), [String]())
         while let word = rest.popFirst() {
-            if movable.contains(word[...]), let value = rest.first, !value.hasPrefix("-") {
+            if word == "-v" || word == "--v", rest.first.flatMap({ Int($0) }) != nil {
+                rest.removeFirst()
+            } else if movable.contains(word[...]), let value = rest.first, !value.hasPrefix("-") {
                 moved += [word, rest.removeFirst()]
             } else if word.contains("="), movable.contains(word.prefix { $0 != "=" }) {
                 moved.append(word)
@@ -27,6 +29,8 @@ enum KopsSpelling {
     }
 
     private static func words(for word: String) -> [String] {
+        // There are no levels of logging, and no kubeconfig is written without --admin.
+        if word.wholeMatch(of: /--?v=?[0-9]+/) != nil || word == "--create-kube-config=false" { return [] }
         if let match = word.wholeMatch(of: /-o=?(.+)/) { return ["-o", String(match.1)] }
         if let match = word.wholeMatch(of: /--admin=(.+)/) { return ["--admin", "--validity", String(match.1)] }
         guard let match = word.wholeMatch(of: /(.+)=(true|false)/), let opposite = flags[match.1] else { return [word] }

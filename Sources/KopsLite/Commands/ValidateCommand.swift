@@ -28,8 +28,10 @@ struct ValidateClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(help: "How long to wait for the cluster to become ready, such as 10m.")
     var wait: DurationArgument?
-    @Option(help: "How many checks in a row have to pass, five seconds apart.")
+    @Option(help: "How many checks in a row have to pass.")
     var count = 1
+    @Option(help: "The time between checks; defaults to 5s.")
+    var interval: DurationArgument?
     @Option(help: "How many workers may be unready.")
     var maxUnreadyNodes = 0
     @Flag(help: "Also download and verify every generation and backup in the state store.")
@@ -56,6 +58,7 @@ struct ValidateClusterCommand: ContextCommand {
             world: context.world,
             wait: wait?.duration,
             count: count,
+            interval: max(interval?.duration ?? .seconds(5), .seconds(1)),
             maxUnreadyNodes: maxUnreadyNodes,
             checksWholeStore: wholeStore,
             note: context.console.note

@@ -16,6 +16,8 @@ struct RolloutArguments: ParsableArguments {
     @Option(name: [.long, .customLong("master-interval")], help: "The same for control planes.")
     var controlPlaneInterval: DurationArgument?
     @Option(help: .hidden)
+    var validateCount: UInt16 = 1
+    @Option(help: .hidden)
     var failOnDrainError = true
     @Option(help: .hidden)
     var failOnValidateError = true
@@ -38,8 +40,10 @@ struct RolloutArguments: ParsableArguments {
         options.drainTimeout = drainTimeout?.duration ?? options.drainTimeout
         options.validationTimeout = validationTimeout?.duration ?? options.validationTimeout
         options.postDrainDelay = postDrainDelay?.duration ?? .zero
-        options.intervals[.node] = nodeInterval?.duration
-        options.intervals[.controlPlane] = controlPlaneInterval?.duration
+        // kops leaves ten seconds between its checks.
+        let checking: Duration? = validateCount > 1 ? Duration.seconds(10 * (Int(validateCount) - 1)) : nil
+        options.intervals[.node] = nodeInterval?.duration ?? checking
+        options.intervals[.controlPlane] = controlPlaneInterval?.duration ?? checking
         return options
     }
 

@@ -66,14 +66,15 @@ extension ValidationReport {
     ///
     /// With `wait`, checks again until the cluster is valid and has applied the last update, only an operator can
     /// help, or the time is up; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
-    /// all generations and backups. The cluster has to be valid `count` times in a row, and up to `maxUnreadyNodes`
-    /// workers that are not ready are only a warning.
+    /// all generations and backups. The cluster has to be valid `count` times in a row, `interval` apart, and up to
+    /// `maxUnreadyNodes` workers that are not ready are only a warning.
     public static func validating(
         _ cluster: ResolvedCluster,
         in repository: ClusterRepository,
         world: any World,
         wait: Duration? = nil,
         count: Int = 1,
+        interval: Duration = .seconds(5),
         maxUnreadyNodes: Int = 0,
         checksWholeStore: Bool = false,
         note: (String) -> Void = { _ in }
@@ -90,7 +91,7 @@ extension ValidationReport {
             successes = report.isValid ? successes + 1 : 0
             if report.isValid, successes < count {
                 note("valid \(successes) of \(count) times")
-                try await world.clock.sleep(for: .seconds(5))
+                try await world.clock.sleep(for: interval)
                 continue
             }
             guard report.mayImprove, left > .zero else {
@@ -108,7 +109,7 @@ extension ValidationReport {
                 + " \(report.problems[0].message)"
             if line != said { note(line) }
             said = line
-            try await world.clock.sleep(for: min(.seconds(5), left))
+            try await world.clock.sleep(for: min(interval, left))
         }
     }
 }
