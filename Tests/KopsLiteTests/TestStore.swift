@@ -8,6 +8,10 @@ actor TestStore: StateStore {
     private static let marker = "kopslite-store.json"
     private var writes = 0
     private var writesLeft = Int.max
+    private var oldCopies: [StoreKey: StoredObject] = [:]
+    private var showsOldCopy: @Sendable (Int) -> Bool = { _ in false }
+    /// How often objects with an old copy have been read.
+    private(set) var contestedReads = 0
 
     /// Creates a store that has been used before.
     init(url: String = "memory://store") {
@@ -22,11 +26,22 @@ actor TestStore: StateStore {
     /// Restores a copy of all objects.
     func restore(_ copy: [StoreKey: StoredObject]) { objects = copy }
 
+    /// Answers some reads with old copies; the reads of these objects are numbered from 1.
+    func swapIn(_ copies: [StoreKey: StoredObject], atReads isChosen: @escaping @Sendable (Int) -> Bool) {
+        oldCopies = copies
+        showsOldCopy = isChosen
+        contestedReads = 0
+    }
+
     var count: Int { writes }
     /// All keys except for the store's own marker.
     var keys: [String] { objects.keys.sorted().map(\.description).filter { $0 != Self.marker } }
 
-    func read(_ key: StoreKey) -> StoredObject? { objects[key] }
+    func read(_ key: StoreKey) -> StoredObject? {
+        guard let old = oldCopies[key] else { return objects[key] }
+        contestedReads += 1
+        return showsOldCopy(contestedReads) ? old : objects[key]
+    }
 
     func list(_ prefix: StoreKey) -> [StoreKey] {
         objects.keys.filter { $0.parts.count > prefix.parts.count && $0.parts.starts(with: prefix.parts) }.sorted()

@@ -29,12 +29,12 @@ struct DeleteInstanceGroupCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
-        switch try await GroupDeletion.plan(groups, of: cluster, in: repository, context.world) {
+        let name = try nameOption.resolve(nil, in: context)
+        switch try await GroupDeletion.plan(groups, of: name, in: repository, context.world) {
         case .specs(let changes):
             try await undeclare(changes, in: repository, context.console)
             guard yes else { return }
-            try await repository.noteDeletion(ofGroups: groups, of: cluster.metadata.name, by: context.world.author)
+            try await repository.noteDeletion(ofGroups: groups, of: name, by: context.world.author)
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
             request.acceptsRollback = rollback.acceptRollback

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-package import ClusterAPI
+import ClusterAPI
 import Core
 import StateStore
 
@@ -13,16 +13,18 @@ package enum GroupDeletion {
 
     package static func plan(
         _ groups: [String],
-        of cluster: Cluster,
+        of name: String,
         in repository: ClusterRepository,
         _ world: any World
     ) async throws -> GroupDeletion {
-        let name = cluster.metadata.name
-        let before = try await repository.authenticSpecs(name)
+        // The update checks only the specs that the edit replaces, so everything has to come from those.
+        let view = try await repository.pinned(name)
+        let cluster = try await view.existing(name)
+        let before = try await view.authenticSpecs(name)
         let followed = try await existing(name, cluster, in: repository, world)
         let removal = GroupRemoval(
             cluster: cluster,
-            groups: try await repository.groups(of: name),
+            groups: try await view.groups(of: name),
             names: groups,
             followed: followed
         )
@@ -30,7 +32,7 @@ package enum GroupDeletion {
         let edit = try edit(of: name, from: before, to: rest.cluster, without: groups)
         // The head may be lost although there are machines.
         guard !followed.isEmpty else { return .specs(edit.changes) }
-        let resolved = try await repository.withSSHCredential(
+        let resolved = try await view.withSSHCredential(
             ResolvedCluster(rest.cluster, groups: rest.groups, store: repository.store.url)
         )
         var request = UpdateRequest(repository: repository, cluster: try await repository.withHosts(resolved))

@@ -67,6 +67,8 @@ package struct ObjectChanges: Sendable {
 struct DeclarationEdit: Sendable {
     /// The new specs by their names in a generation, such as `spec/cluster.json`.
     let declared: [String: [UInt8]]
+    /// The specs that they were made from.
+    let replaced: [String: StoredObject]
     /// The resulting changes to the store.
     let changes: ObjectChanges
     /// The instance groups that somebody has chosen to delete.
@@ -80,6 +82,7 @@ struct DeclarationEdit: Sendable {
         deletedGroups: [String] = []
     ) throws {
         self.declared = declared
+        replaced = before
         self.deletedGroups = Set(deletedGroups)
         changes = ObjectChanges(
             try Set(before.keys).union(declared.keys).sorted().map { name in

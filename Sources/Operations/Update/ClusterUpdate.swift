@@ -30,7 +30,8 @@ public struct ClusterUpdate: Sendable {
     /// The changes, without making any.
     public func plan() async throws -> UpdatePlan {
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
-        return try await preferring(found?.inventory.machines ?? []).plan(found)
+        let view = try await repository.pinned(cluster.name)
+        return try await preferring(found?.inventory.machines ?? []).reading(view).plan(found)
     }
 
     /// Makes the changes of a plan, and reports each one.
@@ -44,11 +45,19 @@ public struct ClusterUpdate: Sendable {
         return update
     }
 
+    private func reading(_ view: ClusterRepository) -> ClusterUpdate {
+        var update = self
+        update.request.repository = view
+        return update
+    }
+
     private func plan(_ found: (any CloudSnapshot)?) async throws -> UpdatePlan {
-        let missing = try await provision.missing()
-        let keyring =
-            try await provision.keyring() == nil ? nil : repository.currentKeyring(of: cluster.name, isPreview: true)
+        let hasKeyring = try await provision.keyring() != nil
+        // Before anything else pins the head, which would look like a rollback beside reports that are newer.
         let standing = try await repository.standing(of: cluster.name)
+        let missing = try await provision.missing()
+        let keyring: Keyring? =
+            if hasKeyring { try await repository.currentKeyring(of: cluster.name, isPreview: true) } else { nil }
         if let current = standing.generation {
             try await EtcdVersionCheck(cluster: cluster, store: store).run(against: current)
         }
@@ -71,7 +80,7 @@ public struct ClusterUpdate: Sendable {
             let older = try await repository.superseded(in: cluster.name).keys.sorted().map { "+ \($0)" }
             if !older.isEmpty { changes.append(ResourceChange(.modify, "accepted older copies", details: older)) }
         } else {
-            try await ReplayCheck(commands, specs: specs, in: repository).run(
+            try await ReplayCheck(commands, specs: request.edit?.replaced ?? specs, in: repository).run(
                 publishing: desired.objects,
                 over: standing
             )
@@ -88,6 +97,7 @@ public struct ClusterUpdate: Sendable {
             missing: missing,
             lock: lock,
             standing: standing,
+            view: repository,
             desired: (desired.objects, wanted),
             removal: removal,
             launched: found?.inventory.machines ?? []
@@ -103,9 +113,9 @@ public struct ClusterUpdate: Sendable {
         }
         for name in plan.missing { progress("create \(name)") }
         if try await provision.keyring()?.isRecovering == true { try await repository.currentKeyring(of: cluster.name) }
-        let keyring = try await provision.create()
-        let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
-        let desired = plan.missing.isEmpty ? plan.desired : try await desired(declared, plan.lock, keyring)
+        let checked = reading(plan.view)
+        let keyring = try await checked.provision.create()
+        let desired = try await checked.completed(plan, keyring)
         try await uploadAgents(of: plan, progress: progress)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
@@ -161,6 +171,19 @@ public struct ClusterUpdate: Sendable {
         return (try renderer.objects(), cloud)
     }
 
+    /// What a plan desires, with the keys that have been created since.
+    private func completed(
+        _ plan: UpdatePlan,
+        _ keyring: Keyring
+    ) async throws -> (objects: [String: [UInt8]], cloud: DesiredCloud) {
+        guard !plan.missing.isEmpty else { return plan.desired }
+        // Somebody else may have been faster to fill the place of a missing key.
+        if !request.acceptsRollback, let failure = try await ReplayCheck(commands, in: repository).superseded() {
+            throw failure
+        }
+        return try await desired(plan.desired.objects.filter { $0.key.hasPrefix("spec/") }, plan.lock, keyring)
+    }
+
     private func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {
         MachineRenderer(cluster, lock, keyring, in: repository, world)
     }
@@ -180,13 +203,15 @@ public struct ClusterUpdate: Sendable {
         guard request.past == nil, request.edit == nil else { return nil }
         let specs = try await repository.authenticSpecs(cluster.name)
         let again = try await PastGeneration.resolved(specs.mapValues(\.bytes), cluster.name, store: store.url)
-        guard again.cluster == cluster.cluster, again.groups == cluster.groups, again.bastions == cluster.bastions
+        guard again.cluster == cluster.cluster, again.groups == cluster.groups, again.bastions == cluster.bastions,
+            again.sshCredential == cluster.sshCredential
         else {
             throw CommandFailure(
                 "the specs of \(cluster.name) changed while they were being read",
                 remedy: "review the changes with kopslite update cluster \(cluster.name)"
             )
         }
+        try await repository.refuseLostGroup(besides: repository.groups(of: cluster.name), of: cluster.name)
         return specs
     }
 }

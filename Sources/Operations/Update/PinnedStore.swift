@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+import StateStore
+
+/// A view of a store in which what decides a cluster's next generation stays as it was first read.
+///
+/// So nobody can show an old copy to the code that signs, and the current one to the ``ReplayCheck``. The head and the
+/// generations are pinned too, since they are what the check compares with. What machines write is read anew each time.
+actor PinnedStore: StateStore {
+    private let base: any StateStore
+    private let cluster: String
+    /// `nil` for an object that was found missing.
+    private var objects: [StoreKey: StoredObject?] = [:]
+    /// By folder.
+    private var listings: [StoreKey: Set<StoreKey>] = [:]
+
+    init(_ base: any StateStore, cluster: String) {
+        self.base = base
+        self.cluster = cluster
+    }
+
+    nonisolated var url: String { base.url }
+
+    func read(_ key: StoreKey) async throws -> StoredObject? {
+        guard isPinned(key) else { return try await base.read(key) }
+        if let known = objects[key] { return known }
+        // An object that is kept out of the listing would be used without being checked.
+        let isListed = try await listing(around: key)?.contains(key) ?? true
+        let found: StoredObject? = if isListed { try await base.read(key) } else { nil }
+        // Another task may have been faster.
+        if let known = objects[key] { return known }
+        pin(found, at: key)
+        return found
+    }
+
+    /// Among specs and secrets, exactly those that can be read.
+    func list(_ prefix: StoreKey) async throws -> [StoreKey] {
+        guard let listed = try await listing(around: prefix) else { return try await base.list(prefix) }
+        let keys = Array(listed.union(objects.keys)).filter { $0 != prefix && $0.parts.starts(with: prefix.parts) }
+        return try await read(keys).keys.sorted()
+    }
+
+    /// The view shows what it has written, or after a conflict what somebody else has.
+    @discardableResult
+    func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
+        do {
+            let version = try await base.write(bytes, to: key, when: condition)
+            pin(StoredObject(bytes: bytes, version: version), at: key)
+            return version
+        } catch let error as StoreError {
+            if case .conflict = error, isPinned(key) { pin(try await base.read(key), at: key) }
+            throw error
+        }
+    }
+
+    func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
+        try await base.remove(key, when: condition)
+        pin(nil, at: key)
+    }
+
+    private func pin(_ object: StoredObject?, at key: StoreKey) {
+        if isPinned(key) { objects[key] = .some(object) }
+    }
+
+    private func isPinned(_ key: StoreKey) -> Bool {
+        guard let folder = folder(of: key) else { return false }
+        return ["spec", "pki", "head", "generations"].contains(folder) || ProtectedObject(at: key) == .secret
+    }
+
+    /// The first listing of all specs, or of all secrets; `nil` for a key that is among neither.
+    private func listing(around key: StoreKey) async throws -> Set<StoreKey>? {
+        guard let folder = folder(of: key), ["spec", "private"].contains(folder) else { return nil }
+        let prefix = try StoreKey(parts: [cluster, folder])
+        if let known = listings[prefix] { return known }
+        let found = try await base.list(prefix)
+        if listings[prefix] == nil { listings[prefix] = Set(found) }
+        return listings[prefix]
+    }
+
+    private func folder(of key: StoreKey) -> String? {
+        key.parts.first == cluster ? key.parts.dropFirst().first : nil
+    }
+}
+
+extension ClusterRepository {
+    /// The repository behind a new ``PinnedStore``, for one decision; whatever waits for a change must not use it.
+    func pinned(_ cluster: String) async throws -> ClusterRepository {
+        // Until codes are required nothing is authentic, and a copy from before they were added would be rejected.
+        guard try await keyringPlace(of: cluster).available()?.requiresCodes == true else { return self }
+        let view = PinnedStore(authenticated.base, cluster: cluster)
+        return ClusterRepository(store: AuthenticatedStore(view, keys: authenticated.keys))
+    }
+}
