@@ -111,7 +111,14 @@ struct NodeDrain {
         let owners = pod["metadata"]?["ownerReferences"]?.array ?? []
         return !owners.contains { $0["kind"]?.string == "DaemonSet" }
             && pod["metadata"]?["annotations"]?["kubernetes.io/config.mirror"]?.string == .none
-            && !["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
+            && (!["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string) || isLeaving(pod))
+    }
+
+    /// An evicted pod ends before kubelet has unmounted its volumes, and a StatefulSet replaces it only once it is gone.
+    ///
+    /// One that a finalizer keeps after that has no grace period left.
+    private static func isLeaving(_ pod: JSONValue) -> Bool {
+        pod["metadata"]?["deletionTimestamp"]?.string != .none && pod["metadata"]?["deletionGracePeriodSeconds"] != 0
     }
 
     private static func path(_ node: String) -> String { "/api/v1/nodes/\(node)" }
