@@ -61,6 +61,14 @@ import Testing
         try await world.expectTidy(workers: 2)
     }
 
+    @Test("one machine reloads before the others are told to")
+    func firstReload() async throws {
+        var world = try await FleetWorld(workers: 3)
+        try await world.bench.edit("ig nodes", "  role:", "  packages: [jq]\n  role:")
+        let text = try await world.succeed("\(Self.reconcile) --yes")
+        #expect(text.contains("\nnodes-1: up to date") && text.contains("\nnodes-2, nodes-3: up to date"), "\(text)")
+    }
+
     @Test("a machine keeps an earlier default image, until its group names another or no longer names one")
     func defaultImage() async throws {
         var world = try await FleetWorld(workers: 1)

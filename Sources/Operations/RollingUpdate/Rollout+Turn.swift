@@ -41,7 +41,6 @@ extension Rollout {
 
     /// Has machines apply a change that disturbs nothing, all at once.
     func reload(_ machines: [RolloutPlan.Machine]) async throws {
-        guard !machines.isEmpty else { return }
         let (elapsed, names) = (update.world.stopwatch(), machines.map(\.name))
         try await check(machines)
         if update.options.isCloudOnly { for machine in machines { await apply(on: machine) } }

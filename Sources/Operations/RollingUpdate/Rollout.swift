@@ -128,13 +128,8 @@ final class Rollout {
         }
         try await retire(group.spares)
         try await settle(group)
-        var missing = group.missing[...]
-        while !missing.isEmpty {
-            let batch = Array(missing.prefix(isProven ? missing.count : 1))
-            try await watch.complete(launch(batch))
-            missing.removeFirst(batch.count)
-        }
-        try await reload(group.outdated.filter { $0.cost < .restart })
+        for batch in batches(of: group.missing) { try await watch.complete(launch(batch)) }
+        for batch in batches(of: group.outdated.filter { $0.cost < .restart }) { try await reload(batch) }
         var waiting = group.outdated.filter { $0.cost >= .restart }[...]
         // A successor that does not work has its own turn first.
         if waiting.allSatisfy(\.isHealthy) { try await endDepartedTurns(of: group) }
@@ -146,6 +141,12 @@ final class Rollout {
         guard lease.record.request == nil else { return }
         try await endDepartedTurns(of: group)
         try await retire(group.surplus)
+    }
+
+    /// All machines at once, but after the first unless the generation is known to work.
+    private func batches<Machine>(of machines: [Machine]) -> [[Machine]] {
+        let first = isProven ? 0 : 1
+        return [Array(machines.prefix(first)), Array(machines.dropFirst(first))].filter { !$0.isEmpty }
     }
 
     private func mayContinue() async throws -> Bool {
