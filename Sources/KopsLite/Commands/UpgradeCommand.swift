@@ -107,6 +107,7 @@ struct UpgradeClusterCommand: ContextCommand {
     ) async throws {
         if walk.steps.isEmpty {
             console.note("No upgrade required")
+            if !yes { console.note("With --yes, the spec gets the published versions, and the cluster is reconciled.") }
         } else {
             let rows = walk.steps.enumerated().map { ["\($0 + 1)", $1.summary, $1.cost, $1.wayBack] }
             console.output(Table(["STEP", "CHANGE", "MACHINES", "WAY BACK"], rows: rows, isSorted: false).text)
