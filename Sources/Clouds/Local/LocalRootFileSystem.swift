@@ -88,6 +88,8 @@ struct LocalRootFileSystem: Sendable {
         try put("etc/resolv.conf", Self.resolverConfiguration())
         // /tmp is cleared at boot; with this line, mounts below it are spared (tmpfiles.d(5)).
         try put("etc/tmpfiles.d/tmp.conf", "q /tmp 1777 root root -\nq /var/tmp 1777 root root -\n")
+        // The kernel is the host's, so each machine would otherwise record what all the others make it say.
+        try put("etc/systemd/journald.conf.d/local.conf", "[Journal]\nReadKMsg=no\n")
 
         let program: FilePermissions = [.ownerReadWriteExecute, .groupReadExecute, .otherReadExecute]
         try put("usr/local/sbin/kopslite-local", LocalScripts.prepare, mode: program)
