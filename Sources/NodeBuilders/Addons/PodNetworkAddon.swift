@@ -39,7 +39,7 @@ struct PodNetworkAddon {
         let capabilities: JSONValue = ["drop": ["ALL"], "add": ["NET_ADMIN", "NET_RAW"]]
         // Each probe starts runc, which is expensive, and slow on a busy node.
         let ready: JSONValue = [
-            "exec": ["command": ["test", "-e", "/run/ready"]], "periodSeconds": 10, "timeoutSeconds": 5,
+            "exec": ["command": ["test", "-e", "/run/ready"]], "periodSeconds": 5, "timeoutSeconds": 5,
         ]
         let container: JSONValue = [
             "name": .string(Self.name),

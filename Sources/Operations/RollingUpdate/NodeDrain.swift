@@ -76,49 +76,35 @@ struct NodeDrain {
     private func evict(from name: String) async throws -> String? {
         guard let node = try await node(name) else { return nil }
         var (refusals, leaving) = ([String](), [String]())
-        for pod in try await pods(on: name) where Self.hasToLeave(pod) {
-            let metadata = pod["metadata"] ?? [:]
-            let (namespace, pod) = (metadata["namespace"]?.string ?? "", metadata["name"]?.string ?? "")
-            if metadata["deletionTimestamp"]?.string == .none, let refusal = try await evict(pod, in: namespace) {
-                refusals.append("pod \(namespace)/\(pod) on \(name) cannot be evicted: \(refusal)")
+        for pod in try await pods(on: name).map(DrainedPod.init) where pod.hasToLeave {
+            let subject = "pod \(pod.namespace)/\(pod.name) on \(name)"
+            if pod.isSpent, try await evict(pod) == nil { continue }
+            if !pod.isTerminating, let refusal = try await evict(pod) {
+                refusals.append("\(subject) cannot be evicted: \(refusal)")
             } else if node.isReady {
                 // A kubelet that is down would never confirm that its pods have ended.
-                leaving.append("pod \(namespace)/\(pod) on \(name) is terminating")
+                leaving.append("\(subject) is terminating")
             }
         }
         return refusals.first ?? leaving.first
     }
 
-    /// Returns why the API server has refused the eviction, if it has.
-    private func evict(_ pod: String, in namespace: String) async throws -> String? {
+    /// Evicts a pod, or deletes the object of a spent one; returns why the API server has refused, if it has.
+    private func evict(_ pod: DrainedPod) async throws -> String? {
         let version = try await api.get("/version")["gitVersion"]?.string ?? ""
         let isBeta = version.hasPrefix("v1.20.") || version.hasPrefix("v1.21.")
-        let eviction: JSONValue = [
+        var eviction: JSONValue = [
             "apiVersion": isBeta ? "policy/v1beta1" : "policy/v1", "kind": "Eviction",
-            "metadata": ["name": .string(pod), "namespace": .string(namespace)],
+            "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],
         ]
-        let path = "/api/v1/namespaces/\(namespace)/pods/\(pod)/eviction"
+        if pod.isSpent { eviction["deleteOptions"] = ["gracePeriodSeconds": 0, "preconditions": ["uid": pod.uid]] }
+        let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction"
         do {
             try await api.create(eviction, in: path)
             return nil
         } catch let error as KubeError {
             return error.code == 404 ? nil : String(error.message.trimmingPrefix("POST \(path): "))
         }
-    }
-
-    /// DaemonSets would put their pods back, and static pods belong to kubelet.
-    private static func hasToLeave(_ pod: JSONValue) -> Bool {
-        let owners = pod["metadata"]?["ownerReferences"]?.array ?? []
-        return !owners.contains { $0["kind"]?.string == "DaemonSet" }
-            && pod["metadata"]?["annotations"]?["kubernetes.io/config.mirror"]?.string == .none
-            && (!["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string) || isLeaving(pod))
-    }
-
-    /// An evicted pod ends before kubelet has unmounted its volumes, and a StatefulSet replaces it only once it is gone.
-    ///
-    /// One that a finalizer keeps after that has no grace period left.
-    private static func isLeaving(_ pod: JSONValue) -> Bool {
-        pod["metadata"]?["deletionTimestamp"]?.string != .none && pod["metadata"]?["deletionGracePeriodSeconds"] != 0
     }
 
     private static func path(_ node: String) -> String { "/api/v1/nodes/\(node)" }
