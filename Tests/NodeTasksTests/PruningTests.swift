@@ -183,6 +183,19 @@ struct PruningTests {
         #expect(try await run(tidy.tasks, on: node).changedCount == 0)
     }
 
+    @Test func aFileIsTidiedOnlyOnce() async throws {
+        let node = FakeNode(Self.machine)
+        _ = try await run([FileTask("/srv/f", contents: "same")], on: node)
+        let empty = try ListRun(list: "list", tasks: [], on: node)
+        let tidy = try await empty.tidying(["/srv"])
+        #expect(try await tidy.plan(ListRun.Request(prunes: true)).entries.count == 1)
+        let options = ConvergeOptions(clock: SimulatedClock(), random: Seeded(1))
+        #expect(try await tidy.converge(pid: 1, options: options).changedCount == 1)
+        #expect(try await OwnershipRecord.read("list", on: node).marks.isEmpty)
+        await node.change { $0.put("same", at: "/srv/f") }
+        #expect(try await empty.tidying(["/srv"]).tasks.isEmpty)
+    }
+
     @Test func aDirectoryStaysWithWhatIsLeftInIt() async throws {
         let node = FakeNode(Self.machine)
         _ = try await run([DirectoryTask("/srv/d"), FileTask("/srv/d/f", contents: "ours")], on: node)

@@ -25,7 +25,8 @@ extension ListRun {
 
     /// The removal of what this list created but no longer has, except what another list declares.
     func pruning(_ record: OwnershipRecord) async throws -> Pruning {
-        try await Pruning(try await removals(of: record.orphans(declared: declared)), in: record, on: node)
+        let orphans = record.orphans(declared: declared.union(tidied.values))
+        return try await Pruning(try await removals(of: orphans), in: record, on: node)
     }
 
     /// The same run, which also removes the files and kernel settings that the list created in some directories and no
@@ -40,10 +41,15 @@ extension ListRun {
         }
         guard !orphans.isEmpty else { return self }
         var all = tasks
+        var removed: [TaskID: ByteString] = [:]
         for (key, task) in try await removals(of: orphans) {
-            if await Pruning.replacement(of: task, record.marks[key]?.trace, on: node) == nil { all.append(task) }
+            guard await Pruning.replacement(of: task, record.marks[key]?.trace, on: node) == nil else { continue }
+            all.append(task)
+            removed[task.id] = key
         }
-        return try ListRun(list: list, tasks: all, on: node)
+        var run = try ListRun(list: list, tasks: all, on: node)
+        run.tidied = removed
+        return run
     }
 
     private func removals(of orphans: [String]) async throws -> [(key: ByteString, task: any DeclaredTask)] {

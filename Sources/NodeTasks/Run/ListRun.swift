@@ -28,6 +28,8 @@ public struct ListRun: Sendable {
     let graph: NodeTaskGraph
     /// The tasks' ownership keys.
     let keys: [TaskID: String]
+    /// The ownership keys of the orphans that some of the tasks remove.
+    var tidied: [TaskID: ByteString] = [:]
 
     /// Prepares a run.
     ///
@@ -113,6 +115,10 @@ public struct ListRun: Sendable {
         )
         record.note(declared: declared, created: try await created(journal, report))
         await describe(report, of: graph, in: &record)
+        // Whatever appears in their place later is somebody else's.
+        for task in report.tasks where task.isAsDeclared {
+            if let key = tidied[task.id] { record.marks[key] = nil }
+        }
         if let planned = removal {
             // Decided again, because somebody may have changed an object since the run began.
             let removal = (try? await pruning(record)) ?? planned
