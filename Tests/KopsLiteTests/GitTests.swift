@@ -72,6 +72,18 @@ import Testing
         #expect(await alice.run(replace).notes.contains("spec.maxSize: was 6, theirs is 5, yours is 7"))
     }
 
+    @Test(arguments: ["alice", "bob"])
+    func aListIsOnlyOwnIfNobodyElseHasAddedToIt(first: String) async throws {
+        var alice = try await checkout(by: "alice", of: Bench.withCluster("--zones local-a --node-count 2"))
+        var other = alice
+        other.author = first
+        try await other.succeed("set ig nodes spec.packages=htop \(named)")
+        try await alice.succeed("set ig nodes spec.packages=jq \(named)")
+        try alice.change("maxSize: 2", "maxSize: 2\n  packages: [git]")
+        let notes = await alice.run(replace).notes
+        #expect(notes.contains("spec.packages: was not set") == (first == "bob"), "\(notes)")
+    }
+
     @Test func anAuthorsOwnUpgradeIsNoConflict() async throws {
         let scene = try await UpgradeScene("1.20.2")
         var alice = try await checkout(by: "alice", of: scene.bench)

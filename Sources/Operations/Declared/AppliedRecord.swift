@@ -60,11 +60,19 @@ struct AppliedRecord {
     private func edits(of author: String) -> [String: String] { files.first { $0.author == author }?.edits ?? [:] }
 
     /// Notes what an author changes without a file; `nil` if they have applied none.
-    func change(noting changes: [FieldChange], by author: String) throws -> ObjectChanges.Change? {
+    func change(from before: JSONValue, to after: JSONValue, by author: String) throws -> ObjectChanges.Change? {
+        let changes = FieldChange.between(before, and: after)
         guard !changes.isEmpty, var next = content, let index = next.files.firstIndex(where: { $0.author == author })
         else { return nil }
         var values = edits(of: author)
-        for change in changes { values[change.path.description] = FieldChange.text(change.new) }
+        let foreign = FieldChange.between(next.files[index].document, and: before)
+            .filter { values[$0.path.description] != FieldChange.text($0.new) }.map(\.path.description)
+        for change in changes {
+            let path = change.path.description
+            // A list or a text of several lines may still hold what somebody else has added.
+            let hasParts = change.new?.array != nil || change.new?.string?.contains("\n") == true
+            values[path] = hasParts && foreign.contains(path) ? nil : FieldChange.text(change.new)
+        }
         next.files[index].edits = values
         return try writing(next)
     }
@@ -98,9 +106,9 @@ extension ClusterRepository {
         var records: [ObjectChanges.Change] = []
         for spec in specs {
             guard let before = spec.before?.bytes, let after = spec.after else { continue }
-            let changes = try FieldChange.between(JSONValue(parsing: before), and: JSONValue(parsing: after))
+            let (old, new) = (try JSONValue(parsing: before), try JSONValue(parsing: after))
             let record = try await AppliedRecord(of: spec.key, in: store)
-            if let change = try record.change(noting: changes, by: author) { records.append(change) }
+            if let change = try record.change(from: old, to: new, by: author) { records.append(change) }
         }
         return records
     }
