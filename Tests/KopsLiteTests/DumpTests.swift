@@ -194,7 +194,10 @@ import Testing
                 [[name], [name, "key"]] + paths(of: field.type).map { [name] + $0 }
             }
         }
-        let texts = ["https://me:a@planted/b@host", "me:planted@host", "http://me:planted?@host", "h/?a=b@c&d=planted"]
+        let texts = [
+            "https://me:a@planted/b@host", "me:planted@host", "http://me:planted?@host", "h/?a=b@c&d=planted",
+            "https://host/repository@planted/files",
+        ]
         for (object, type) in [("spec/cluster.json", "cluster"), ("spec/instancegroups/a.json", "instanceGroup")] {
             var disclosure = Disclosure(of: object)
             for path in paths(of: type) + [["unknown"]] {

@@ -67,7 +67,14 @@ struct Disclosure {
             withheld.append(Data((user.removingPercentEncoding ?? String(user)).utf8).base64EncodedString())
         }
         let location = String(rest[start..<end])
-        result += url.lowercased().hasPrefix("http") ? shown(webLocation: location, isSource: isSource) : location
+        if !url.lowercased().hasPrefix("http") {
+            result += location
+        } else if rest[..<start].first(where: { "/@".contains($0) }) == "/" {
+            // The sign may belong to the path, and then what follows it is no host.
+            result += withhold(location)
+        } else {
+            result += shown(webLocation: location, isSource: isSource)
+        }
         guard end < rest.endIndex else { return result }
         let query = rest[end...].dropFirst()
         withheld += query.split(separator: "&").map { String($0.drop { $0 != "=" }.dropFirst()) }
