@@ -87,6 +87,16 @@ struct UnitPastTests {
         #expect(try await node.list("/etc/rc5.d") == ["S01k"])
     }
 
+    @Test func aNewDropInIsReadBeforeTheRestartEvenIfSystemdHasNotNoticedIt() async throws {
+        let (node, unit) = (FakeNode(), ServiceTask("k.service", definition: "[Install]\nWantedBy=a.target\n"))
+        #expect(try await !converge([unit], on: node).failed)
+        try await FileTask("/etc/systemd/system/k.service.d/a.conf", contents: "[Service]\n")
+            .converge(on: node, restarting: unit)
+        var found = try await unit.find(on: node)
+        found?.unit.needsReload = false
+        #expect(try unit.plan(from: found) == [.reload(isShown: false), .restart])
+    }
+
     @Test func anInstanceFollowsItsTemplate() throws {
         let graph = try NodeTaskGraph([
             ServiceTask("k@one.service"), FileTask("/etc/systemd/system/k@.service", contents: ""),

@@ -35,6 +35,7 @@ extension ServiceTask {
             links: links,
             dropIns: dropIns,
             hasOwnDirectory: hasOwnDirectory,
+            hasOtherDropIns: try await hasDirectory(besides: hasOwnDirectory ? directory : nil, on: node),
             isRestartPending: isOwed,
             hasRun: try await hasRun(unit, on: node),
             idleTriggers: try await idleTriggers(on: node),
@@ -96,6 +97,13 @@ extension ServiceTask {
         guard !dropIns.isEmpty, try await node.status(of: directory) != nil else { return false }
         let own = Set(dropIns.keys.map { ByteString($0) })
         return try await node.list(directory).allSatisfy { own.contains($0) }
+    }
+
+    private func hasDirectory(besides own: FilePath?, on node: any NodeReader) async throws -> Bool {
+        for path in directories where path != own {
+            if try await node.status(of: path) != nil { return true }
+        }
+        return false
     }
 
     /// The links to remove for the unit and its drop-ins to be gone; a link to `/dev/null` masks them and is kept.

@@ -16,7 +16,9 @@ extension ServiceTask {
         let isIdle = state == .missing && !running && enabled == nil
         let remedy = isIdle ? .nothing : state.remedy(enabled: enabled)
         try refuseConflicts(found, files, state, remedy)
-        let isUnread = !files.isEmpty || found?.unit.needsReload == true
+        // systemd caches which directories exist, so at first it does not notice a drop-in in a new one.
+        let isDoubtful = running && found?.isRestartPending == true && found?.hasOtherDropIns == true
+        let isUnread = !files.isEmpty || found?.unit.needsReload == true || isDoubtful
         let changes = runningSteps(found, isOutdated: isUnread, state)
         let reload: [Step] = isUnread ? [.reload(isShown: files.isEmpty && changes.isEmpty)] : []
         let enabling = enabling(found, state, remedy)

@@ -38,6 +38,8 @@ public struct ServiceTask: DeclaredTask {
         var dropIns: [String: ContentSummary]
         /// Whether the drop-in directory exists and contains no other files.
         var hasOwnDirectory: Bool
+        /// Whether it has a directory of drop-ins that are not its own.
+        var hasOtherDropIns: Bool
         var isRestartPending: Bool
         /// Whether it has Type=oneshot and has run in this boot.
         var hasRun: Bool
@@ -149,6 +151,8 @@ public struct ServiceTask: DeclaredTask {
     }
     /// Where its unit file may be.
     var unitFiles: [FilePath] { names.map { Self.units.appending($0) } }
+    /// Where its drop-ins may be.
+    var directories: [FilePath] { names.map { Self.units.appending("\($0).d") } }
     /// The init script that takes the place of a unit file.
     private var scripts: [FilePath] {
         name.hasSuffix(".service") ? [FilePath("/etc/init.d").appending(String(name.dropLast(".service".count)))] : []
@@ -168,7 +172,6 @@ public struct ServiceTask: DeclaredTask {
         let files = dropIns.keys.sorted().map { path(ofDropIn: $0) }
         guard ensure == .present else { return Claims(owns: [unit], reactsTo: [directory], clears: [path] + files) }
         let owned = (definition == nil ? [] : [path]) + files
-        let directories = names.map { Self.units.appending("\($0).d") }
         return Claims(
             owns: [unit] + owned.map { .path($0) },
             reactsTo: definition == nil ? unitFiles + scripts + directories : directories
