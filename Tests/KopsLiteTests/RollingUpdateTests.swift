@@ -152,7 +152,8 @@ import Testing
         for line in [Self.reconcile, Self.roll] {
             let result = await world.run("\(line) --yes")
             #expect(
-                result.notes.contains("nodes-1 has failed to apply generation 3: [kubelet-unhealthy]"),
+                result.notes.contains("nodes-1 has failed to apply generation 3: [kubelet-unhealthy]")
+                    && result.notes.contains("revert to an earlier generation"),
                 "\(result.text)"
             )
         }
@@ -321,6 +322,12 @@ import Testing
         await world.fleet.require(available: 0)
         await world.fleet.clearLog()
         return world
+    }
+
+    @Test("a successor is listed beside its predecessor")
+    func listedSuccessor() async throws {
+        let text = try await stuckSurge().succeed("get instances demo.example.com")
+        #expect(text.contains(/\nnodes-1\t+NeedsUpdate.*\nnodes-1b\t+Extra/), "\(text)")
     }
 
     @Test("a run for other groups leaves a surge to the next run")

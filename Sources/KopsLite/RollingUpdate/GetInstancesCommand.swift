@@ -43,10 +43,12 @@ struct GetInstances: ContextCommand {
 
     private func planned(_ name: String, _ repository: ClusterRepository, _ world: any World) async throws -> [Row] {
         let plan = try await RollingUpdate(of: name, in: repository, world).plan()
-        return plan.groups.flatMap(\.machines).sorted { $0.name < $1.name }.map { machine in
-            Row(
+        let extra = plan.groups.flatMap(\.extra)
+        return (plan.groups.flatMap(\.machines) + extra).sorted { $0.name < $1.name }.map { machine in
+            let status = machine.isDetached ? "Detached" : machine.needsUpdate ? "NeedsUpdate" : "UpToDate"
+            return Row(
                 id: machine.name,
-                status: machine.isDetached ? "Detached" : machine.needsUpdate ? "NeedsUpdate" : "UpToDate",
+                status: extra.contains(machine) ? "Extra" : status,
                 roles: machine.role.rawValue,
                 state: machine.state,
                 internalIP: machine.address,

@@ -45,6 +45,8 @@ public struct RolloutPlan: Sendable {
         public let spec: InstanceGroup
         /// The machines that stay.
         public internal(set) var machines: [Machine] = []
+        /// The machines that have no turn of their own: successors, and those that the group does not need.
+        public internal(set) var extra: [Machine] = []
         /// The workers to launch.
         public internal(set) var missing: [String] = []
         /// The workers to drain and delete.

@@ -77,6 +77,8 @@ struct RolloutPlanner {
         let isFirst = { (machine: RolloutPlan.Machine) in machine.successor != nil || isUrgent(machine) }
         group.machines = group.machines.filter(isFirst) + group.machines.filter { !isFirst($0) }
         resumeSurges(in: &group)
+        let planned = Set(group.machines.map(\.name))
+        group.extra = existing.filter { !planned.contains($0.name) }.map(reported)
         if spec.spec.role.role == .node { pace(&group, size: places.count) }
         return group
     }
@@ -118,17 +120,21 @@ struct RolloutPlanner {
         group.width = max(1, group.surge + unavailable)
     }
 
-    private func plan(_ found: CloudInventory.Machine, in place: ResolvedMachine) -> RolloutPlan.Machine {
-        let name = found.name
-        let report = board.report(of: "nodeup", on: name)
-        var machine = RolloutPlan.Machine(
-            name: name,
+    private func reported(_ found: CloudInventory.Machine) -> RolloutPlan.Machine {
+        RolloutPlan.Machine(
+            name: found.name,
             group: found.instanceGroup,
             role: found.role,
             address: found.address,
             state: found.state,
-            generation: report?.generation
+            generation: board.report(of: "nodeup", on: found.name)?.generation
         )
+    }
+
+    private func plan(_ found: CloudInventory.Machine, in place: ResolvedMachine) -> RolloutPlan.Machine {
+        let name = found.name
+        let report = board.report(of: "nodeup", on: name)
+        var machine = reported(found)
         (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
         let template = target.template(of: place, launchedFrom: found.template)
         var change = MachineChange(launchedFrom: found.template, instead: template) ?? change(of: found, report)

@@ -163,7 +163,8 @@ final class RolloutWatch {
                     + (failure.hint.isEmpty ? "" : "; \(failure.hint)")
             ],
             details: [
-                "if only that machine is at fault: kopslite delete instance \(report.instance) --name \(cluster.name) --yes"
+                "if a change is at fault, revert to an earlier generation: kopslite log \(cluster.name)",
+                "if only that machine is at fault: kopslite delete instance \(report.instance) --name \(cluster.name) --yes",
             ]
         )
     }
