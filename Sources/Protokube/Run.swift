@@ -38,15 +38,15 @@ struct Run: Sendable {
 
     private func begin(once: Bool) async throws -> Pipeline.Ending {
         let layout = ClusterLayout(clusterName: boot.clusterName)
-        let nodeState = NodeState(node: node)
+        let (nodeState, witness) = (NodeState(node: node), StoreWitness())
         let store = IdleStore(
             url: boot.store,
             layout: layout,
             now: Stopwatch(clock).elapsed,
-            authenticated: { AuthenticatedStore($0, keys: nodeState) },
+            authenticated: { AuthenticatedStore($0, keys: nodeState, witness: witness) },
             open: { try open(boot.store) }
         )
-        let clusterState = ClusterState(boot: boot, open: { store })
+        let clusterState = ClusterState(boot: boot, witness: witness, open: { store })
         let (keepers, found) = AsyncStream.makeStream(of: AddressKeeper.self)
         // Ends with this function and releases the address.
         async let _ = Self.keep(keepers)
@@ -66,7 +66,7 @@ struct Run: Sendable {
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
             let server = apiServerSteps(reporter, places.first, recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
-            let aws = awsSteps(blueprint.etcdClusters)
+            let aws = awsSteps(blueprint.etcdClusters, witness)
             var steps: [any Step] = [inputs] + address + [discovery, server.idle]
             steps += aws.volumes + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
             return steps + server.run + aws.machines + clusterSteps(clusterState, reporter, decides)
@@ -74,7 +74,7 @@ struct Run: Sendable {
     }
 
     /// The steps that call AWS; none in other clouds.
-    private func awsSteps(_ etcdClusters: [String]) -> (volumes: [any Step], machines: [any Step]) {
+    private func awsSteps(_ etcdClusters: [String], _ witness: StoreWitness) -> (volumes: [any Step], machines: [any Step]) {
         guard let region = boot.awsRegion else { return ([], []) }
         let (client, nodeState) = (AWSClient(ofMachineIn: region), NodeState(node: node))
         let api = LocalAPIServer(nodeState: nodeState, http: http)
@@ -82,7 +82,7 @@ struct Run: Sendable {
             client: client,
             nodeState: nodeState,
             // Not the idle store, since new workers cannot wake it.
-            clusterState: ClusterState(boot: boot, open: { try open(boot.store) }),
+            clusterState: ClusterState(boot: boot, witness: witness, open: { try open(boot.store) }),
             kube: { try await api.client() },
             now: { Date() }
         )

@@ -19,7 +19,7 @@ public import ClusterAPI
 /// <cluster>/admission/<instance>.json                                       a new instance's request for keys, then those
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
-/// <cluster>/rollout/progress.json                                           a rolling update that is not finished
+/// <cluster>/rollout/progress.json                                           the progress of the last rolling update
 /// <cluster>/discovery/api.json                                              where the API servers answer
 /// <cluster>/etcd/changed                                                    wakes control planes that are idle
 /// <cluster>/etcd/<main|events>/identity.json                                the members, and which data they hold

@@ -73,6 +73,8 @@ public struct StoredObject: Sendable, Equatable {
     public private(set) var isRejected = false
     /// The generation that was current when an operator wrote it; `nil` if it does not say.
     public internal(set) var writtenAfter: Int?
+    /// Orders the versions of an authenticated object, see ``StoreWitness``; 0 if it has none.
+    public internal(set) var stamp = 0
 
     /// Why an object was rejected, for messages.
     public static let rejection = "it was not written with this cluster's keyring"

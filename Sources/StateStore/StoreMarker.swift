@@ -14,16 +14,18 @@ public struct StoreMarker: Codable, Sendable, Equatable {
 
     /// The format this release writes, and the newest it can read.
     public static let currentFormat = 1
-    static let name = "kopslite-store.json"
+    package static let name = "kopslite-store.json"
 
     /// Ensures that two operators cannot overwrite each other's changes in this store.
     ///
     /// After the first time this takes a single read.
     ///
+    /// - Returns: The marker's bytes.
     /// - Throws: ``StoreError/refused(_:)``: `store-newer` if a newer release has written to the store,
     ///   `store-unconditional` if it ignores write conditions. The probe writes below `kopslite-probe/` only, and
     ///   cleans up.
-    public static func ensure(in store: any StateStore, now: Date) async throws {
+    @discardableResult
+    public static func ensure(in store: any StateStore, now: Date) async throws -> [UInt8] {
         let key = try StoreKey(name)
         if let object = try await store.read(key) { return try check(object, in: store) }
         let marker = StoreMarker(
@@ -33,23 +35,24 @@ public struct StoreMarker: Codable, Sendable, Equatable {
         )
         do {
             try await store.write(encodeForStore(marker), to: key, when: .absent)
+            return try encodeForStore(marker)
         } catch StoreError.conflict {
             // Someone else has just written the same marker.
-            if let object = try await store.read(key) { try check(object, in: store) }
+            return try await check(in: store)
         }
     }
 
-    /// Checks the marker of a store that has been used.
+    /// Checks the marker of a store that has been used, and returns its bytes.
     ///
     /// - Throws: ``StoreError/corrupt(key:reason:)`` if it is missing or damaged; ``StoreError/refused(_:)`` `store-newer`.
-    public static func check(in store: any StateStore) async throws {
+    public static func check(in store: any StateStore) async throws -> [UInt8] {
         guard let object = try await store.read(StoreKey(name)) else {
             throw StoreError.corrupt(key: name, reason: "it is missing")
         }
-        try check(object, in: store)
+        return try check(object, in: store)
     }
 
-    private static func check(_ object: StoredObject, in store: any StateStore) throws {
+    private static func check(_ object: StoredObject, in store: any StateStore) throws -> [UInt8] {
         struct Format: Decodable { let format: Int }
         guard let format = try? JSONDecoder().decode(Format.self, from: Data(object.bytes)).format else {
             throw StoreError.corrupt(key: name, reason: "not a JSON object with a format")
@@ -64,6 +67,7 @@ public struct StoreMarker: Codable, Sendable, Equatable {
                 )
             )
         }
+        return object.bytes
     }
 }
 

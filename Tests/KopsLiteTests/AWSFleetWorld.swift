@@ -103,7 +103,7 @@ struct AWSFleetWorld: World {
         #expect(await machines(.node).count == workers, "\(comment)")
         #expect(await Set(fleet.nodes.keys) == Set(fleet.machines.keys), "\(comment)")
         #expect(await fleet.nodes.values.allSatisfy { !$0.isCordoned && $0.annotations.isEmpty }, "\(comment)")
-        #expect(try await bench.store.read(ClusterLayout(clusterName: Fleet.cluster).rollout()) == nil, "\(comment)")
+        #expect(try await ClusterRepository(store: bench.store).rollout(of: Fleet.cluster)?.record == nil, "\(comment)")
     }
 
     /// The way to moto, which a killed CLI cannot use any more.

@@ -11,6 +11,7 @@ import Testing
 @testable import EtcdManager
 @testable import Nodeup
 @testable import Operations
+@testable import Protokube
 
 /// Whatever happens to any one object of a store, nothing else is signed for machines, and `validate` names the object.
 @Suite("mutations of the whole store") struct StoreMutationTests {
@@ -36,22 +37,13 @@ import Testing
         }
     }
 
-    /// What cannot be told from a legitimate state, as the threat model says.
-    private static let unnoticed: [String: [Mutation]] = [
-        // The note of a secret's readers has no meaning once a generation has been published.
-        "deleted-login.json": [.delete, .older],
-        // It says nothing but that it has changed.
-        "changed": [.older],
-        // A merge takes values only from the file and the current spec, whatever its base is.
-        "applied": [.delete, .older],
-        // A rolling update plans again whatever its record says.
-        "progress.json": [.delete, .older],
-    ]
-
     /// Gives a cluster two versions of each kind of object, and returns the older ones.
     private func live(_ bench: inout Bench, address: String) async throws -> Objects {
         var older: Objects = [:]
         bench.cloud = TestCloud(isReal: true)
+        // Two stores that were probed at the same second could not be told apart.
+        try await bench.store.remove(StoreKey(StoreMarker.name), when: .always)
+        bench.now += Double(address.utf8.reduce(0) { $0 + Int($1) })
         let record = try await backUp(Array(address.utf8), in: bench)
         for size in 1...2 {
             older = await bench.store.objects
@@ -158,6 +150,7 @@ import Testing
         )
         try await write(BackupRequest(asked: number, answered: number), to: .backupRequest)
         _ = try await ChangeMarker(store: store, layout: layout).version()
+        await ChangeMarker(store: store, layout: layout).touch()
         let drift = DriftReport(
             instance: "nodes-1",
             instanceGroup: "nodes",
@@ -242,9 +235,7 @@ import Testing
                     let found = try await bench.authenticated.read(key)
                     #expect(found?.isRejected == true, "\(key)")
                 }
-                let isApplied = key.parts.starts(with: [name, "applied"])
-                let isMoot = Self.unnoticed[isApplied ? "applied" : key.parts.last ?? ""]?.contains(mutation) == true
-                #expect(isMoot || words(for: key).contains { news.contains($0) }, "\(key): \(news)")
+                #expect(words(for: key).contains { news.contains($0) }, "\(key): \(news)")
                 let isUnmoved = try await machine.run(sealed: sealed, clock: SimulatedClock()).inputs == sealed
                 #expect(isUnmoved, "a machine follows \(key)")
                 let fresh = try? await machine.run(sealed: nil, clock: SimulatedClock()).inputs
@@ -311,6 +302,30 @@ import Testing
             objects[key] = bytes.map { StoredObject(bytes: $0, version: ObjectVersion("mutated")) }
             await bench.store.restore(objects)
             #expect(await lines(of: bench).contains { $0.contains("\(key)") }, "\(mutation)")
+        }
+    }
+
+    /// An operator who has only just got the keyring has the control plane's report to compare with.
+    @Test(arguments: [Mutation.delete, .older]) func aNewOperatorSeesWhatTheControlPlaneHasSeen(_ mutation: Mutation) async throws {
+        try await Bench.withOwnKeyring { bench in
+            let older = try await live(&bench, address: "10.64.0.1")
+            let (layout, store) = (ClusterLayout(clusterName: name), bench.repository.authenticated)
+            let shared = try await store.list(layout.etcd()).filter { ProtectedObject(at: $0) != nil }
+            _ = try await store.read(shared)
+            var status = AgentStatus.sample(TestMachine.name, .converged, agent: "protokube")
+            status.stamps = try await ClusterState(boot: controlPlane(in: bench).boot, witness: store.witness) { store }.stamps
+            try await bench.report(status)
+            let whole = await bench.store.objects
+            var count = 0
+            for key in shared where mutation == .delete || older[key] != whole[key] {
+                var mutated = whole
+                mutated[key] = mutation == .older ? older[key] : nil
+                await bench.store.restore(mutated)
+                try await bench.repository.changeSightings(of: name) { $0 = Sightings() }
+                #expect(await bench.run("validate cluster \(name)").text.contains("\(key)"), "\(key)")
+                count += 1
+            }
+            #expect(count >= 8)
         }
     }
 

@@ -43,6 +43,9 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     /// The backups of the etcd clusters that this machine leads; `nil` if it leads none.
     public var backups: [Backups]?
 
+    /// The newest versions that protokube has seen of the objects it shares, by their paths below the cluster.
+    public var stamps: [String: Int]?
+
     /// The state of an etcd cluster's backups.
     public struct Backups: Codable, Sendable, Equatable {
         /// `main` or `events`.

@@ -6,7 +6,7 @@ import StateStore
 /// What an operator's own machine keeps about a cluster, out of reach of whoever can read or write the store.
 ///
 /// - Shape: `<directory>/<cluster>/<digest of the store's URL>.keyring.json`, since clusters in different stores may have
-///   the same name; and `<ID of the operators' first key>.seen.json`, which stays valid if the store moves.
+///   the same name; and `<ID of the operators' first key>.seen.json` and `.sightings.json`, which stay valid if the store moves.
 struct OperatorFiles: Sendable {
     private let directory: String
     private let store: Substring
@@ -39,34 +39,47 @@ struct OperatorFiles: Sendable {
         var newest: GenerationManifest?
         /// The digests of the sealed objects that were replaced or deleted from this machine.
         var superseded: Set<String> = []
-        /// The backups that were there, by etcd cluster.
-        var backups: [String: SeenBackups]?
     }
 
-    func memory(for keyring: Keyring) throws -> Memory {
-        let file = try seen(keyring)
-        guard let bytes = try file.read() else { return Memory() }
-        guard let memory = try? JSONDecoder().decode(Memory.self, from: Data(bytes)) else {
+    func memory(for keyring: Keyring) throws -> Memory { try load(file("seen", keyring)) ?? Memory() }
+
+    func remember(for keyring: Keyring, _ change: (inout Memory) -> Void) throws {
+        try save(memory(for: keyring), to: file("seen", keyring), after: change)
+    }
+
+    func sightings(for keyring: Keyring) throws -> Sightings { try load(file("sightings", keyring)) ?? Sightings() }
+
+    /// They have a file of their own, because a rolling update changes them all the time beside other commands.
+    func changeSightings(for keyring: Keyring, _ change: (inout Sightings) -> Void) throws {
+        try save(sightings(for: keyring), to: file("sightings", keyring), after: change)
+    }
+
+    private func load<Value: Decodable>(_ file: PrivateFile) throws -> Value? {
+        guard let bytes = try file.read() else { return nil }
+        guard let value = try? JSONDecoder().decode(Value.self, from: Data(bytes)) else {
             throw CommandFailure(
                 "\(file.path) is damaged, so an old copy of the store would not be recognized",
                 remedy: "restore it from a backup; or delete it, and read the next plan with care"
             )
         }
-        return memory
+        return value
     }
 
-    /// Changes the memory; commands also work where nothing can be written.
-    func remember(for keyring: Keyring, _ change: (inout Memory) -> Void) throws {
-        let before = try memory(for: keyring)
-        var memory = before
-        change(&memory)
-        guard memory != before else { return }
+    /// Commands also work where nothing can be written.
+    private func save<Value: Encodable & Equatable>(
+        _ before: Value,
+        to file: PrivateFile,
+        after change: (inout Value) -> Void
+    ) {
+        var value = before
+        change(&value)
+        guard value != before else { return }
         prepare()
-        try? seen(keyring).write(encodeForStore(memory), isNew: false)
+        try? file.write(encodeForStore(value), isNew: false)
     }
 
-    private func seen(_ keyring: Keyring) throws -> PrivateFile {
-        PrivateFile("\(directory)/\(try keyring.key(of: .admin).lineage[0].id).seen.json")
+    private func file(_ kind: String, _ keyring: Keyring) throws -> PrivateFile {
+        PrivateFile("\(directory)/\(try keyring.key(of: .admin).lineage[0].id).\(kind).json")
     }
 
     /// Makes way for a new cluster of the same name, and returns where the keyring is kept for copies of the store.

@@ -57,6 +57,18 @@ actor OperatorKeys: AuthenticationKeys {
         }
     }
 
+    func note(_ change: OwnChange) {
+        let cluster = change.key.parts[0]
+        guard let keyring = known[cluster] else { return }
+        var sighting = Sightings.Sighting(stamp: change.stamp, generation: change.generation)
+        if change.isRemoval { sighting.isRemoved = true }
+        // Machines come and go by the thousand, and their reports say by themselves whether they are stale.
+        let isForgotten = change.isRemoval && change.key.parts[1] == "status"
+        try? location(of: cluster).own?.changeSightings(for: keyring) {
+            $0.objects[change.key.description] = isForgotten ? nil : sighting
+        }
+    }
+
     /// Another operator, with another copy of the keyring, may have started to require them.
     func hasMachineKeys(_ keyring: Keyring) async -> Bool {
         if keyring.requiresMachineKeys == true { return true }

@@ -85,7 +85,7 @@ public struct RollingUpdate: Sendable {
             do {
                 // The holder may have just died.
                 let left = try await RolloutLease.vacant(cluster.name, in: repository, world, note: observer.progress)
-                if left == nil { return nil }
+                if left == nil || left?.record.isFinished == true { return nil }
             } catch is CommandFailure {
                 return holder
             }

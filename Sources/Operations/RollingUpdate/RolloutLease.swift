@@ -11,7 +11,7 @@ final class RolloutLease {
     static let duration: TimeInterval = 30
 
     private(set) var record: RolloutRecord
-    /// Whether there was a record already.
+    /// Whether there was an unfinished record.
     let isResumed: Bool
     private var condition: WriteCondition
     private let id = UUID().uuidString
@@ -28,8 +28,9 @@ final class RolloutLease {
         self.repository = repository
         self.world = world
         let found = try await Self.vacant(cluster, in: repository, world, note: note)
-        isResumed = found != nil
-        record = found?.record ?? RolloutRecord()
+        let unfinished = found.flatMap { $0.record.isFinished == true ? nil : $0.record }
+        isResumed = unfinished != nil
+        record = unfinished ?? RolloutRecord()
         condition = found.map { .version($0.version) } ?? .absent
         (record.request, record.interruption) = (nil, nil)
         try await change { _ in }
@@ -45,7 +46,7 @@ final class RolloutLease {
         _ world: any World,
         note: (String) -> Void
     ) async throws -> (record: RolloutRecord, version: ObjectVersion)? {
-        let first = try await repository.rollout(of: cluster)
+        let first = try await repository.lastRollout(of: cluster)
         guard let holder = first?.record.holder else { return first }
         let seconds = Int(min(duration, duration - world.now.timeIntervalSince(holder.renewed)).rounded(.up))
         if seconds > 0 {
@@ -53,7 +54,7 @@ final class RolloutLease {
         }
         for _ in 0..<max(0, seconds) {
             try await world.clock.sleep(for: .seconds(1))
-            let found = try await repository.rollout(of: cluster)
+            let found = try await repository.lastRollout(of: cluster)
             guard let other = found?.record.holder else { return found }
             if found?.version != first?.version { throw busy(cluster, other) }
         }
@@ -75,11 +76,8 @@ final class RolloutLease {
         try await write { ($0.holder, $0.request, $0.interruption) = (nil, nil, reason) }
     }
 
-    /// Removes the record of a finished update.
-    func finish() async throws {
-        try await change { _ in }
-        try await repository.store.remove(ClusterLayout(clusterName: cluster).rollout(), when: condition)
-    }
+    /// Clears the record of a finished update.
+    func finish() async throws { try await write { $0 = RolloutRecord(isFinished: true) } }
 
     private func write(_ edit: (inout RolloutRecord) -> Void) async throws {
         let key = try ClusterLayout(clusterName: cluster).rollout()

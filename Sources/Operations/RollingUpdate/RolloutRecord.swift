@@ -7,7 +7,8 @@ import StateStore
 ///
 /// It holds only what cannot be seen in the cloud or in machines' reports; everything else is planned again.
 ///
-/// - Shape: JSON at `rollout/progress.json`, removed when the update is finished.
+/// - Shape: JSON at `rollout/progress.json`, which stays when the update is finished: nobody could tell
+///   its removal from a loss.
 struct RolloutRecord: Codable, Sendable, Equatable {
     /// The process that runs the update.
     struct Holder: Codable, Sendable, Equatable {
@@ -40,6 +41,8 @@ struct RolloutRecord: Codable, Sendable, Equatable {
         var group, address: String?
     }
 
+    /// Whether the update has ended; the record then holds nothing else.
+    var isFinished: Bool?
     var holder: Holder?
     var request: Request?
     /// Why the last run ended early.
@@ -73,6 +76,11 @@ struct RolloutRecord: Codable, Sendable, Equatable {
 extension ClusterRepository {
     /// The unfinished rolling update of a cluster; a damaged record counts as one without progress.
     func rollout(of name: String) async throws -> (record: RolloutRecord, version: ObjectVersion)? {
+        try await lastRollout(of: name).flatMap { $0.record.isFinished == true ? nil : $0 }
+    }
+
+    /// The same, even if it is finished.
+    func lastRollout(of name: String) async throws -> (record: RolloutRecord, version: ObjectVersion)? {
         let key = try ClusterLayout(clusterName: name).rollout()
         guard let object = try await store.read(key) else { return nil }
         var damaged = RolloutRecord()

@@ -106,7 +106,11 @@ public struct ClusterUpdate: Sendable {
 
     private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws {
         try await drainDeparting(plan.removal, progress: progress)
-        try await StoreMarker.ensure(in: store, now: now)
+        let marker = try await StoreMarker.ensure(in: store, now: now)
+        try await repository.changeSightings(of: cluster.name) {
+            if request.acceptsRollback { $0 = Sightings() }
+            $0.markers[store.url] = marker.sha256
+        }
         if let edit = request.edit {
             try await edit.changes.apply(in: store)
             try await repository.noteDeletion(ofGroups: edit.deletedGroups.sorted(), of: cluster.name, by: world.author)

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import StateStore
 
@@ -10,17 +11,23 @@ struct AdmissionAudit {
     /// One line for each admission that somebody has meddled with.
     ///
     /// Those of workers that have reported decide nothing any more, and are read only for a check of the whole store.
-    func findings(beside board: StatusBoard, isWhole: Bool) async throws -> [String] {
-        let layout = ClusterLayout(clusterName: keyring.cluster)
+    func findings(beside observation: ClusterObservation, isWhole: Bool) async throws -> [String] {
+        let (layout, board) = (ClusterLayout(clusterName: keyring.cluster), observation.board)
+        let launched = observation.machines.filter { $0.role == .node }.map(\.name).filter(AWSNames.isInstanceID)
         let admitted = Set(board.reports.filter { $0.role == .node }.map(\.instance).filter(AWSNames.isInstanceID))
         let listed = try await store.list(layout.admissions()).compactMap { $0.parts.last?.dropLast(".json".count) }
         let written = Set(listed.map(String.init).filter(AWSNames.isInstanceID))
         var lines: [String] = []
-        for instance in (isWhole ? written.union(admitted) : written.subtracting(admitted)).sorted() {
+        for instance in (isWhole ? written.union(admitted).union(launched) : written.subtracting(admitted)).sorted() {
             let state = try await Admission(of: instance, in: store, layout: layout)
                 .state(by: keyring.authenticators(ofMachine: instance))
-            guard let fault = Self.fault(in: state, isAdmitted: admitted.contains(instance)) else { continue }
-            lines.append("\(try layout.admission(of: instance)) \(fault); check who can write to the store")
+            let key = try layout.admission(of: instance)
+            if let fault = Self.fault(in: state, isAdmitted: admitted.contains(instance)) {
+                lines.append("\(key) \(fault); check who can write to the store")
+            } else if isWhole, state != .answered {
+                // A request has no code, since the machine has no key yet.
+                lines.append("\(key) has no keys for the machine yet; if that lasts, check who can write to the store")
+            }
         }
         return lines
     }

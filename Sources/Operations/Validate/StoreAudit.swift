@@ -53,23 +53,28 @@ package struct StoreAudit {
         guard let keyring = try await repository.keyringPlace(of: cluster.name).available() else {
             return ([], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"])
         }
-        var warnings = try await weaknesses() + missing() + certificates() + trust(current) + endpoints()
-        warnings += try await etcd() + drift(observation) + lostBackups(observation)
+        var warnings = try await weaknesses() + missing() + certificates() + trust(current)
+            + endpoints(observation)
+        warnings += try await etcd() + drift(observation)
         warnings += try await AdmissionAudit(store: store, keyring: keyring)
-            .findings(beside: observation.board, isWhole: isWhole)
+            .findings(beside: observation, isWhole: isWhole)
         if cluster.isMetal {
             let metal = MetalAudit(cluster: cluster, store: store)
             warnings += try await metal.unlistedMachines() + metal.alteredTickets()
         }
         var damage = try await damage(in: history) + damagedAgents(of: current)
-        guard isWhole else { return ([], warnings + damage) }
-        warnings += try await traces(observation)
-        for etcd in cluster.etcdClusters {
-            let found = try await audit(of: etcd.name).backups()
-            damage += found.damaged
-            warnings += found.unfinished
+        if isWhole {
+            warnings += try await traces(observation)
+            for etcd in cluster.etcdClusters {
+                let found = try await audit(of: etcd.name).backups()
+                damage += found.damaged
+                warnings += found.unfinished
+            }
         }
-        return (damage, warnings)
+        let named = observation.storeFaults + warnings + damage
+        warnings += try await RollbackAudit(cluster: cluster, repository: repository, observation: observation, current: current.manifest)
+            .findings().filter { key, _ in !named.contains { $0.contains(key.description) } }.values.sorted()
+        return isWhole ? (damage, warnings) : ([], warnings + damage)
     }
 
     /// The agents that are missing, and in a check of the whole store also those that are altered.
@@ -148,12 +153,18 @@ package struct StoreAudit {
     }
 
     /// Workers verify the API server, so a forged address can only cut them off.
-    private func endpoints() async throws -> [String] {
+    private func endpoints(_ observation: ClusterObservation) async throws -> [String] {
         let known = try await MachineAddresses(store: store, layout: layout).all()
         let (key, addresses) = try (layout.endpoints(), layout.addresses())
         do {
             let records = try await APIEndpoints(store: store, layout: layout).records()
-            return records.filter { !known.isEmpty && known[$0] != $1.address }.map { machine, record in
+            // A deleted machine's record is removed before its report.
+            let absent = observation.board.reports.filter { report in
+                report.agent == "protokube" && report.phase == .converged && !records.isEmpty && records[report.instance] == nil
+                    && observation.machines.contains { $0.name == report.instance && $0.role == .controlPlane }
+            }
+            return absent.map { "\(key) lacks \($0.instance), so it may be an older copy; that machine adds itself again" }
+                + records.filter { !known.isEmpty && known[$0] != $1.address }.map { machine, record in
                 "\(key) leads to \(record.address), but \(addresses) has another address for \(machine);"
                     + " delete the wrong one, and run \(update)"
             }.sorted()
@@ -188,30 +199,21 @@ package struct StoreAudit {
         return lines
     }
 
-    private func lostBackups(_ observation: ClusterObservation) async throws -> [String] {
-        var seen = try await repository.memory(of: cluster.name).backups ?? [:]
-        var lost: [StoreKey] = []
-        for backups in observation.backups {
-            let declared = cluster.etcdClusters.first { $0.name == backups.etcdCluster }
-            lost += try seen[backups.etcdCluster, default: SeenBackups()].compare(
-                with: backups.all,
-                retention: .days(declared?.backupRetentionDays),
-                now: observation.taken
-            )
-            .map { try layout.backup("\($0.backup)", $0.object, of: backups.etcdCluster) }
-        }
-        if !seen.isEmpty { try await repository.remember(of: cluster.name) { $0.backups = seen } }
-        return lost.map {
-            "\($0) was there at an earlier check, and is missing or an older copy; check who can write to the store"
+    private func storeMarker() async throws -> [String] {
+        do {
+            let digest = try await StoreMarker.check(in: store).sha256
+            let known = try await repository.sightings(of: cluster.name).markers[store.url] ?? digest
+            try await repository.changeSightings(of: cluster.name) { $0.markers[store.url] = known }
+            guard known != digest else { return [] }
+            return ["\(StoreMarker.name) has changed, so it may not describe this store; delete it, and run \(update)"]
+        } catch let error as StoreError {
+            return ["\(error); delete what is left of it, and run \(update)"]
         }
     }
 
     /// Objects that decide nothing, or that machines write again; damage to them only shows that somebody was there.
     private func traces(_ observation: ClusterObservation) async throws -> [String] {
-        var lines: [String] = []
-        do { try await StoreMarker.check(in: store) } catch let error as StoreError {
-            lines.append("\(error); delete what is left of it, and run \(update)")
-        }
+        var lines = try await storeMarker()
         let marker = try layout.changeMarker()
         if !observation.backups.isEmpty, try await store.read(marker)?.isRejected != false {
             lines.append("\(marker) is missing or altered, or an older release wrote it; control planes write it again")

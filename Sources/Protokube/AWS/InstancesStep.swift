@@ -66,7 +66,7 @@ struct InstancesStep: Step {
 
     /// The list changes last, so that an interrupted run finds the same machines gone again.
     private func record(_ instances: [EC2Instance], in store: any StateStore) async throws {
-        let list = MachineAddresses(store: AuthenticatedStore(store, keys: nodeState), layout: layout)
+        let list = MachineAddresses(store: clusterState.authenticated(store, with: nodeState), layout: layout)
         let addresses = instances.reduce(into: [String: String]()) { $0[$1.id] = $1.address }.filter { !$1.isEmpty }
         let known = try await list.all()
         guard known != addresses else { return }

@@ -42,6 +42,9 @@ struct StatusPublisher: Sendable {
 
     /// Ignores errors: a status that cannot be written must not stop the control plane.
     private func write(_ status: AgentStatus) async {
+        var status = status
+        let stamps = state.stamps
+        if !stamps.isEmpty { status.stamps = stamps }
         guard let bytes = try? status.encoded() else { return }
         try? await node.makeDirectory(journal.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
         try? await node.write(bytes, to: journal, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))

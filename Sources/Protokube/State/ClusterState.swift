@@ -9,14 +9,31 @@ import StateStore
 struct ClusterState: Sendable {
     let boot: BootConfig
     let open: @Sendable () throws -> any StateStore
+    let witness: StoreWitness
 
     /// - `open` is called for each use, so a store that cannot be opened now may still work later.
-    init(boot: BootConfig, open: @escaping @Sendable () throws -> any StateStore) {
+    init(boot: BootConfig, witness: StoreWitness = StoreWitness(), open: @escaping @Sendable () throws -> any StateStore) {
         self.boot = boot
+        self.witness = witness
         self.open = open
     }
 
     private var layout: ClusterLayout { ClusterLayout(clusterName: boot.clusterName) }
+
+    /// A store whose objects are checked with some keys, and whose versions are noted for this machine's report.
+    func authenticated(_ store: any StateStore, with keys: some AuthenticationKeys) -> any StateStore {
+        AuthenticatedStore(store, keys: keys, witness: witness)
+    }
+
+    /// What `validate` compares the store with; of hundreds of backups only the newest, since every report has them.
+    var stamps: [String: Int] {
+        let shared = witness.stamps.filter { [.etcdRecord, .addresses].contains(ProtectedObject(at: $0.key)) }
+        let backups = shared.filter(\.key.isOfBackups).sorted { $0.value > $1.value }
+        let reported = shared.filter { !$0.key.isOfBackups }.map(\.self) + backups.prefix(Self.reportedBackupObjects)
+        return reported.reduce(into: [:]) { $0[$1.key.parts.dropFirst().joined(separator: "/")] = $1.value }
+    }
+
+    private static let reportedBackupObjects = 24
 
     /// The current generation, verified against the one that was followed last.
     func generation(after followed: FollowedGeneration) async throws -> Generation {
@@ -44,7 +61,7 @@ struct ClusterState: Sendable {
     /// Replaces this machine's status report.
     func write(status bytes: [UInt8], with key: MachineKeyFile) async throws {
         try await reaching {
-            try await AuthenticatedStore($0, keys: key)
+            try await authenticated($0, with: key)
                 .write(bytes, to: layout.status(of: "protokube", on: boot.instance), when: .always)
         }
     }
@@ -62,7 +79,7 @@ struct ClusterState: Sendable {
     /// The addresses of the cluster's machines, by name.
     func addresses(_ keys: NodeState) async throws -> [String: String] {
         try await reaching {
-            try await MachineAddresses(store: AuthenticatedStore($0, keys: keys), layout: layout).all()
+            try await MachineAddresses(store: authenticated($0, with: keys), layout: layout).all()
         }
     }
 
@@ -70,7 +87,7 @@ struct ClusterState: Sendable {
     func groups(_ keys: NodeState) async throws -> [String: String] {
         guard boot.awsRegion != nil else { return [:] }
         return try await reaching {
-            try await MachineAddresses(store: AuthenticatedStore($0, keys: keys), layout: layout).groups()
+            try await MachineAddresses(store: authenticated($0, with: keys), layout: layout).groups()
         }
     }
 

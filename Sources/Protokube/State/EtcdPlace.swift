@@ -30,7 +30,7 @@ struct EtcdPlace: EtcdSite {
     var node: any NodeWriter { nodeState.node }
     var clusterName: String { clusterState.boot.clusterName }
     private var pki: FilePath { NodePaths.etcdPKI(of: etcdCluster) }
-    func openStore() throws -> any StateStore { AuthenticatedStore(try clusterState.open(), keys: nodeState) }
+    func openStore() throws -> any StateStore { clusterState.authenticated(try clusterState.open(), with: nodeState) }
     func refresh(_ key: StoreKey) async throws { try await (clusterState.open() as? IdleStore)?.forget(key) }
     var growth: String {
         "on bare metal, enlarge the disk; otherwise declare a larger volumeSize for it in spec.etcdClusters (kopslite replace -f FILE), then run kopslite"

@@ -9,11 +9,14 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     public let base: any StateStore
     /// Where the keys come from.
     public let keys: Keys
+    /// Notes the versions that are read and written.
+    public let witness: StoreWitness
 
     /// Wraps a store.
-    public init(_ base: any StateStore, keys: Keys) {
+    public init(_ base: any StateStore, keys: Keys, witness: StoreWitness = StoreWitness()) {
         self.base = base
         self.keys = keys
+        self.witness = witness
     }
 
     /// See ``StateStore/url``.
@@ -29,7 +32,8 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
         // A generation names the digest of a secret as machines read it.
         let bytes = kind == .secret ? object.bytes : ObjectAuthenticator.removingCode(from: object.bytes)
         var authentic = StoredObject(bytes: bytes, version: object.version)
-        authentic.writtenAfter = ObjectAuthenticator.generation(of: object.bytes)
+        (authentic.writtenAfter, authentic.stamp) = ObjectAuthenticator.order(of: object.bytes)
+        if check != nil { witness.note(authentic.stamp, at: key) }
         return authentic
     }
 
@@ -38,9 +42,13 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
         guard let kind = ProtectedObject(at: key),
-            let authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0])
+            var authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0])
         else { return try await base.write(bytes, to: key, when: condition) }
-        return try await base.write(authenticator.adding(to: bytes, at: key), to: key, when: condition)
+        authenticator.stamp = witness.nextStamp(for: key)
+        let version = try await base.write(authenticator.adding(to: bytes, at: key), to: key, when: condition)
+        witness.note(authenticator.stamp, at: key)
+        await keys.note(OwnChange(key: key, stamp: authenticator.stamp, generation: authenticator.generation))
+        return version
     }
 
     /// See ``StateStore/list(_:)``.
@@ -49,6 +57,9 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     /// See ``StateStore/remove(_:when:)``.
     public func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
         try await base.remove(key, when: condition)
+        guard ProtectedObject(at: key) != nil else { return }
+        await keys.note(OwnChange(key: key, stamp: witness.nextStamp(for: key), isRemoval: true))
+        witness.forget(key)
     }
 }
 
@@ -58,6 +69,25 @@ public protocol AuthenticationKeys: Sendable {
     func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication?
     /// What to write a cluster's object with; `nil` if there is no key, and an error if it is merely not at hand.
     func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator?
+    /// Learns of a change that was made with these keys, in order to remember it beyond the life of the program.
+    func note(_ change: OwnChange) async
+}
+
+extension AuthenticationKeys {
+    /// Remembers nothing.
+    public func note(_ change: OwnChange) {}
+}
+
+/// An object that an ``AuthenticatedStore`` has written or removed.
+public struct OwnChange: Sendable {
+    /// The object's place.
+    public let key: StoreKey
+    /// Greater than the stamp of every earlier version.
+    public let stamp: Int
+    /// The generation that was current, where the object says so.
+    public var generation: Int?
+    /// Whether the object is gone.
+    public var isRemoval = false
 }
 
 /// What a reader demands of an object.

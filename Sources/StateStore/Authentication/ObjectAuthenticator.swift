@@ -5,14 +5,17 @@ import FoundationEssentials
 /// Shows that a JSON object was written for its place in the store by somebody who has a key.
 ///
 /// - Shape: the object gets a first member `"mac"`, HMAC-SHA-256 (RFC 2104) of its place and its original bytes, so it
-///   remains JSON for readers without the key. A second member `"after"` may name the generation that was current.
+///   remains JSON for readers without the key. A second member, `"after" : "<generation>@<stamp>"`, may name the
+///   generation that was current, and order the versions of the object; older releases wrote the generation alone.
 public struct ObjectAuthenticator: Sendable {
     private let secret: Data
-    private var generation: Int?
+    private(set) var generation: Int?
+    /// See ``StoreWitness``; 0 for none.
+    var stamp = 0
 
     private static let opening = Array(#"{"mac" : ""#.utf8)
     private static let closing = Array(#"","#.utf8)
-    private static let stamp = Array(#"{"after" : "#.utf8)
+    private static let order = Array(#"{"after" : "#.utf8)
     /// 32 bytes in Base64.
     private static let codeLength = 44
 
@@ -28,7 +31,9 @@ public struct ObjectAuthenticator: Sendable {
     /// The object with its code, in place of any earlier one.
     public func adding(to bytes: [UInt8], at place: StoreKey) -> [UInt8] {
         var original = Self.removingCode(from: bytes)
-        if let generation { original = Self.stamp + Array("\(generation),".utf8) + original.dropFirst() }
+        if generation != nil || stamp > 0 {
+            original = Self.order + Array("\"\(generation?.description ?? "")@\(stamp)\",".utf8) + original.dropFirst()
+        }
         let code = HMAC<SHA256>.authenticationCode(for: Self.message(original, place), using: key)
         return Self.opening + Array(Data(code).base64EncodedData()) + Self.closing + original.dropFirst()
     }
@@ -43,7 +48,7 @@ public struct ObjectAuthenticator: Sendable {
     package func replacing(_ former: Self, in bytes: [UInt8], at place: StoreKey) -> [UInt8]? {
         guard former.accepts(bytes, at: place) else { return nil }
         var writer = self
-        writer.generation = Self.generation(of: bytes)
+        (writer.generation, writer.stamp) = Self.order(of: bytes)
         return writer.adding(to: bytes, at: place)
     }
 
@@ -53,17 +58,21 @@ public struct ObjectAuthenticator: Sendable {
     /// The object as it was before a code was added, without checking the code.
     public static func removingCode(from bytes: [UInt8]) -> [UInt8] {
         guard let original = split(bytes)?.original else { return bytes }
-        guard let digits = stampDigits(in: original) else { return original }
-        return [UInt8(ascii: "{")] + original.dropFirst(digits.endIndex + 1)
+        guard let text = orderText(in: original) else { return original }
+        return [UInt8(ascii: "{")] + original.dropFirst(text.endIndex + 1)
     }
 
-    /// The generation after which the object was written, without checking the code.
-    static func generation(of bytes: [UInt8]) -> Int? {
-        split(bytes).flatMap { stampDigits(in: $0.original) }.flatMap { Int(String(decoding: $0, as: UTF8.self)) }
+    /// The generation after which the object was written, and its stamp, without checking the code.
+    static func order(of bytes: [UInt8]) -> (generation: Int?, stamp: Int) {
+        let text = split(bytes).flatMap { orderText(in: $0.original) } ?? []
+        let numbers = text.filter { $0 != UInt8(ascii: "\"") }
+            .split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
+            .map { $0.count > 14 ? nil : Int(String(decoding: $0, as: UTF8.self)) }
+        return (numbers[0], numbers.count == 2 ? max(0, numbers[1] ?? 0) : 0)
     }
 
-    private static func stampDigits(in bytes: [UInt8]) -> ArraySlice<UInt8>? {
-        bytes.starts(with: stamp) ? bytes.dropFirst(stamp.count).prefix { $0 != UInt8(ascii: ",") } : nil
+    private static func orderText(in bytes: [UInt8]) -> ArraySlice<UInt8>? {
+        bytes.starts(with: order) ? bytes.dropFirst(order.count).prefix { $0 != UInt8(ascii: ",") } : nil
     }
 
     private var key: SymmetricKey { SymmetricKey(data: secret) }

@@ -18,19 +18,21 @@ public struct ChangeMarker: Sendable {
     /// - Throws: ``StoreError``.
     public func version() async throws -> ObjectVersion {
         if let found = try await store.read(layout.changeMarker()) { return found.version }
-        return try await write()
+        return try await write(when: .absent)
     }
 
     /// Announces a change, if any machine is watching; after a failure, machines notice the change later.
     public func touch() async {
-        if (try? await store.read(layout.changeMarker())) != nil { _ = try? await write() }
+        guard let found = try? await store.read(layout.changeMarker()) else { return }
+        // Whoever has been faster has announced this change too, and must not be overwritten with an earlier stamp.
+        _ = try? await write(when: .version(found.version))
     }
 
-    private func write() async throws -> ObjectVersion {
+    private func write(when condition: WriteCondition) async throws -> ObjectVersion {
         try await store.write(
             encodeForStore(["change": UInt64.random(in: .min ... .max)]),
             to: layout.changeMarker(),
-            when: .always
+            when: condition
         )
     }
 }

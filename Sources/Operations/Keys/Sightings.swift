@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Foundation
+import StateStore
+
+/// The versions of a cluster's objects that an operator's machine has written or seen, which the store cannot take back.
+struct Sightings: Codable, Equatable {
+    /// The newest known version of one object.
+    struct Sighting: Codable, Equatable {
+        /// See `StoreWitness`.
+        var stamp: Int
+        /// The generation that was current when it was last there.
+        var generation: Int?
+        /// Whether this machine has removed it, at the time of the stamp.
+        var isRemoved: Bool?
+        /// When the store was first found without this version.
+        var missed: Date?
+    }
+
+    /// By key.
+    var objects: [String: Sighting] = [:]
+    /// The digest of the `StoreMarker`, which has no code, by the URL of its store.
+    var markers: [String: String] = [:]
+
+    /// Notes a version, unless a newer one is known.
+    mutating func note(_ sighting: Sighting, at key: StoreKey) {
+        if sighting.stamp > objects[key.description]?.stamp ?? -1 { objects[key.description] = sighting }
+    }
+}
+
+extension ClusterRepository {
+    func sightings(of cluster: String) async throws -> Sightings {
+        let location = keyringPlace(of: cluster)
+        guard let own = location.own, let keyring = try await location.available() else { return Sightings() }
+        return try own.sightings(for: keyring)
+    }
+
+    func changeSightings(of cluster: String, _ change: (inout Sightings) -> Void) async throws {
+        let location = keyringPlace(of: cluster)
+        guard let own = location.own, let keyring = try await location.available() else { return }
+        try own.changeSightings(for: keyring, change)
+    }
+}

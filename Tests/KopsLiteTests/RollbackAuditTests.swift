@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Foundation
+import StateStore
+import Testing
+
+@testable import Operations
+
+/// `validate` names what an operator has written and the store has taken back, but not what a colleague has changed.
+@Suite struct RollbackAuditTests {
+    private let name = "demo.example.com"
+    private let layout = ClusterLayout(clusterName: "demo.example.com")
+
+    private func findings(_ bench: Bench) async -> [Substring] {
+        await bench.run("validate cluster \(name)").text.split(separator: "\n").filter {
+            $0.contains("there earlier") || $0.contains("an older copy is back")
+        }
+    }
+
+    /// An operator with the same keyring on another machine.
+    private func colleague(of bench: Bench) throws -> Bench {
+        var other = bench
+        let directory = try #require(bench.keyringDirectory)
+        other.keyringDirectory = directory + "/colleague"
+        try FileManager.default.createDirectory(atPath: directory + "/colleague", withIntermediateDirectories: true)
+        try FileManager.default.copyItem(atPath: "\(directory)/\(name)", toPath: "\(directory)/colleague/\(name)")
+        return other
+    }
+
+    @Test func aChangeThatIsUndoneBeforeItIsPublished() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let before = await bench.store.objects
+            try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
+            await bench.store.restore(before)
+            let found = await findings(bench).joined()
+            #expect(try found.contains("\(layout.instanceGroup("nodes")) is an older copy"), "\(found)")
+            #expect(try found.contains("\(layout.applied(to: layout.instanceGroup("nodes"))) was there"), "\(found)")
+
+            try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
+            #expect(await findings(bench) == [])
+        }
+    }
+
+    @Test func aGroupThatIsDeletedBeforeItIsPublishedOrComesBackAfterwards() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let key = try layout.instanceGroup("more")
+            try await bench.succeed("create ig more --name \(name)")
+            let spec = try #require(await bench.store.read(key))
+            try await bench.store.remove(key, when: .always)
+            #expect(await findings(bench).joined().contains("\(key) was there earlier"))
+
+            try await bench.store.write(spec.bytes, to: key, when: .always)
+            try await bench.succeed("delete ig more --name \(name) --yes")
+            #expect(await findings(bench) == [])
+            try await bench.store.write(spec.bytes, to: key, when: .always)
+            #expect(await bench.run("validate cluster \(name)").text.contains("\(key)"))
+        }
+    }
+
+    @Test func whatAColleagueChangesIsNotNamed() async throws {
+        try await Bench.withOwnKeyring { bench in
+            bench.files["secret"] = "text"
+            var other = try colleague(of: bench)
+            try await other.succeed("create ig more --name \(name)", "create secret login -f secret --name \(name)")
+            try await other.succeed("update cluster \(name) --yes")
+            try await other.report(.sample("more-1", .converged))
+            let lease = try await RolloutLease(of: name, in: other.repository, other) { _ in }
+            #expect(await findings(bench) == [])
+
+            try await lease.finish()
+            try await other.edit("ig nodes", "maxSize: 1", "maxSize: 2")
+            try await other.succeed("delete secret login --name \(name) --yes", "update cluster \(name) --yes")
+            try await other.succeed("delete ig more --name \(name) --yes")
+            try await other.store.remove(layout.status(of: "nodeup", on: "more-1"), when: .always)
+            #expect(await findings(bench) == [])
+            #expect(await findings(other) == [])
+        }
+    }
+
+    @Test func aWorkerIsNoWitness() async throws {
+        try await Bench.withOwnKeyring { bench in
+            var status = AgentStatus.sample("nodes-1", .converged, agent: "protokube")
+            (status.role, status.stamps) = (.controlPlane, ["etcd/main/command.json": 1])
+            try await bench.report(status)
+            #expect(await findings(bench) == [])
+        }
+    }
+
+    @Test func aStoreThatIsAcceptedAsItIsHasLostNothing() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let before = await bench.store.objects
+            try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
+            await bench.store.restore(before)
+            try await bench.succeed("update cluster \(name) --yes --accept-rollback")
+            #expect(await findings(bench) == [])
+        }
+    }
+}
