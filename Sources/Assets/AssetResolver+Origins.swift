@@ -22,7 +22,8 @@ extension AssetResolver {
             var entry = try await resolve(request)
             switch request.origin {
             case .project(let url, let digests) where entry == nil && !isSealed:
-                entry = (try? await digest(of: request.path, at: digests)).map { request.entry(sha256: $0, at: url) }
+                let sha256 = try? await Self.digest(of: request.path, at: digests, http: http)
+                entry = sha256.map { request.entry(sha256: $0, at: url) }
             case .installation where entry == nil: entry = try installed(request)
             default: break
             }

@@ -66,7 +66,7 @@ package struct AssetResolver {
         let found = locked.first { $0.path == request.path }
         let sha256 =
             if let found { found.sha256 } else {
-                try await digest(of: request.path, at: "\(base)/\(request.path).sha256")
+                try await Self.digest(of: request.path, at: "\(base)/\(request.path).sha256", http: http)
             }
         return sha256.map { entry(request.name, request.path, sha256: $0, size: found?.size, image: request.image) }
     }
@@ -111,8 +111,9 @@ package struct AssetResolver {
     }
 
     /// A file's digest from a list, or from a single line; `nil` if there is none.
-    func digest(of path: String, at url: String) async throws -> String? {
-        let lines = String(decoding: try await read(url) ?? [], as: UTF8.self).split(whereSeparator: \.isNewline)
+    package static func digest(of path: String, at url: String, http: any HTTPClient) async throws -> String? {
+        let bytes = try await read(url, http: http) ?? []
+        let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
         let name = path.split(separator: "/").last ?? ""
         let line = lines.count == 1 ? lines.first : lines.first { $0.hasSuffix(name) }
         let digest = line?.prefix(while: \.isHexDigit).lowercased()
@@ -121,7 +122,7 @@ package struct AssetResolver {
 
     private func lockEntries() async throws -> [LockEntry] {
         struct Lock: Decodable { var assets: [LockEntry] }
-        guard let bytes = try await read("\(base)/\(AssetLock.objectName)") else { return [] }
+        guard let bytes = try await Self.read("\(base)/\(AssetLock.objectName)", http: http) else { return [] }
         do {
             return try JSONDecoder().decode(Lock.self, from: Data(bytes)).assets
         } catch {
@@ -136,7 +137,7 @@ package struct AssetResolver {
     }
 
     /// A small file; `nil` if it does not exist.
-    private func read(_ url: String) async throws -> [UInt8]? {
+    private static func read(_ url: String, http: any HTTPClient) async throws -> [UInt8]? {
         if let file = URL(string: url), file.isFileURL {
             return FileManager.default.contents(atPath: file.path).map { [UInt8]($0) }
         }

@@ -107,7 +107,7 @@ struct AWSBench: World {
     var environment: [String: String] {
         [
             "KOPS_STATE_STORE": store.url, "KOPS_CLUSTER_NAME": "demo.example.com",
-            "KOPSLITE_RELEASES": RepositoryHTTP.url,
+            "KOPSLITE_RELEASES": RepositoryHTTP.url, "KOPSLITE_TRUSTED_REPOSITORIES": RepositoryHTTP.url,
             "AWS_ENDPOINT_URL": endpoint, "AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing",
         ]
     }

@@ -225,7 +225,7 @@ struct Bench: World {
     /// Whether a control-plane machine has published its address.
     var hasEndpoint: @Sendable () -> Bool = { true }
     var files: [String: String] = [:]
-    var environment = ["KOPS_STATE_STORE": "memory://store/"]
+    var environment = ["KOPS_STATE_STORE": "memory://store/", "KOPSLITE_TRUSTED_REPOSITORIES": RepositoryHTTP.url]
     var clock: any Clock<Duration> = TestClock()
     var isTerminal = false
     var keyringDirectory: String?

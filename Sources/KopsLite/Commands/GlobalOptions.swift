@@ -98,7 +98,7 @@ struct TargetOption: ParsableArguments {
 }
 
 struct DigestOption: ParsableArguments {
-    @Flag(help: "Publish files even if their digests have changed in the file repository.")
+    @Flag(help: "Publish files even if their digests have changed in the file repository, or are not confirmed.")
     var acceptNewDigests = false
 }
 

@@ -61,15 +61,16 @@ extension AssetLock.Entry {
 }
 
 extension AssetLock {
-    /// Every file a cluster's machines download, as its file repository has them now; throws if any has changed.
+    /// Every file that machines download, as the file repository has them now; throws if an update would refuse any.
     package static func resolve(
         for cluster: ResolvedCluster,
         of repository: ClusterRepository,
         in world: any World
     ) async throws -> AssetLock {
-        let lock = try await AssetInventory(cluster: cluster, world: world).lock()
+        let inventory = AssetInventory(cluster: cluster, world: world)
+        let lock = try await inventory.lock()
         let commands = UpdateCommands(clusterName: cluster.name, leavesMachines: true)
-        try await DigestCheck(lock: lock, commands: commands).run(in: repository)
+        try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(in: repository)
         return lock
     }
 

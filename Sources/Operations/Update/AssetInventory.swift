@@ -22,16 +22,10 @@ struct AssetInventory {
     /// - Throws: ``Failure`` `no-file-repository`, `asset-unknown`, `image-not-in-repository`, `lock-damaged`.
     func lock() async throws -> AssetLock {
         let source = try repository()
-        var catalogue = AssetCatalogue(
-            release: try KubernetesRelease(cluster.servedVersion.description),
-            controlPlane: try KubernetesRelease(cluster.kubernetesVersion.description),
-            etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
-        )
-        catalogue.bootstrapper = cluster.bootstrapper
+        let catalogue = try self.catalogue()
         let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)
-        let roles = Set(cluster.groups.map(\.spec.role.role)).sorted { $0.rawValue < $1.rawValue }
         var entries = try await resolver.resolve(
-            roles.flatMap(catalogue.requests) + [catalogue.agent(Self.agent)],
+            requests(),
             isSealed: cluster.cluster.spec.assets?.sealed == true,
             installed: installed
         )
@@ -57,6 +51,24 @@ struct AssetInventory {
             )
         }
         return AssetLock(assets: entries.values.sorted { $0.name < $1.name })
+    }
+
+    /// The files that the cluster requires; the others are images that the repository names.
+    func requests() throws -> [AssetResolver.Request] {
+        let catalogue = try self.catalogue()
+        return roles.flatMap(catalogue.requests) + [catalogue.agent(Self.agent)]
+    }
+
+    private var roles: [InstanceRole] { Set(cluster.groups.map(\.spec.role.role)).sorted { $0.rawValue < $1.rawValue } }
+
+    private func catalogue() throws -> AssetCatalogue {
+        var catalogue = AssetCatalogue(
+            release: try KubernetesRelease(cluster.servedVersion.description),
+            controlPlane: try KubernetesRelease(cluster.kubernetesVersion.description),
+            etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
+        )
+        catalogue.bootstrapper = cluster.bootstrapper
+        return catalogue
     }
 
     /// An agent that came with the CLI, which `update` puts into the store.

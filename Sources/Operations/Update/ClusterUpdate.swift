@@ -64,7 +64,7 @@ public struct ClusterUpdate: Sendable {
         let versions = try await versionCheck.run()
         let lock = if let past = request.past { past.lock } else { try await assets.lock() }
         if request.past == nil, !request.acceptsNewDigests {
-            try await DigestCheck(lock: lock, commands: commands).run(in: repository)
+            try await DigestCheck(lock: lock, inventory: assets, commands: commands).run(in: repository)
         }
         let specs = try await validatedSpecs()
         let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]

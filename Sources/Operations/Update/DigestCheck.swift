@@ -4,13 +4,16 @@ import ClusterAPI
 import Foundation
 import StateStore
 
-/// Refuses files that have changed under the same name, because whoever runs a mirror can change their `.sha256` too.
+/// Refuses files that have changed under the same name, and new ones that only a mirror vouches for, because whoever
+/// runs a mirror can change their `.sha256` too.
 struct DigestCheck {
     /// The downloads that are about to be published.
     let lock: AssetLock
+    /// Where they were found.
+    let inventory: AssetInventory
     let commands: UpdateCommands
 
-    /// Compares the downloads with those that were published before.
+    /// Compares the downloads with those that were published before, and has the others confirmed.
     func run(in repository: ClusterRepository) async throws {
         let reader = try await repository.generations(of: commands.clusterName)
         var locks = try await self.locks(reader, limit: 1)
@@ -18,20 +21,29 @@ struct DigestCheck {
         if !Set(lock.assets.map(\.path)).isSubset(of: locks.joined().map(\.path)) {
             locks = try await self.locks(reader, limit: 100)
         }
-        guard let published = locks.first else { return }
+        let published = locks.first ?? []
         let earlier = locks.dropFirst().joined().filter { !AssetCatalogue.optionalImages.contains($0.name) }
         let gone = published.filter { old in
             AssetCatalogue.optionalImages.contains(old.name) && !lock.assets.contains { $0.name == old.name }
         }
-        let reasons =
-            lock.assets.compactMap { change(to: $0, since: published + earlier) }
-            + gone.map { "\($0.path) is no longer in the file repository" }
+        let used = published + earlier
+        var reasons: [String] = []
+        var new: [AssetLock.Entry] = []
+        for entry in lock.assets {
+            if !locks.isEmpty, let reason = change(to: entry, since: used) {
+                reasons.append(reason)
+            } else if !used.contains(where: { entry.isSameFile(as: $0) }) {
+                new.append(entry)
+            }
+        }
+        reasons += gone.map { "\($0.path) is no longer in the file repository" }
+        reasons += try await MirrorCheck(inventory: inventory).objections(to: new)
         guard !reasons.isEmpty else { return }
         throw CommandFailure(
             reasons: reasons,
             details: [
-                "check who can write to the file repository; if you expect this, as after installing another release:"
-                    + " \(commands.retry) --accept-new-digests"
+                "check who can write to the file repository; if you expect this, as after installing another release"
+                    + " or with files that you have built: \(commands.retry) --accept-new-digests"
             ]
         )
     }
@@ -56,8 +68,17 @@ struct DigestCheck {
         let old = published.first { old in
             isOptional ? old.name == new.name : old.path == new.path || new.image != nil && old.image == new.image
         }
-        guard let old else { return isOptional ? "\(new.path) is new in the file repository" : nil }
+        guard let old else {
+            return isOptional ? "\(new.path) is new in the file repository: its SHA-256 is \(new.sha256)" : nil
+        }
         guard old.sha256 != new.sha256 || old.image != new.image else { return nil }
         return "\(new.path) has changed in the file repository: its SHA-256 was \(old.sha256), and is \(new.sha256)"
+    }
+}
+
+extension AssetLock.Entry {
+    /// Whether both are the same bytes for the same purpose; a repository chooses the paths of images.
+    fileprivate func isSameFile(as other: AssetLock.Entry) -> Bool {
+        name == other.name && sha256 == other.sha256 && image == other.image && (image != nil || path == other.path)
     }
 }

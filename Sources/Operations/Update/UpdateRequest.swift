@@ -21,7 +21,7 @@ public struct UpdateRequest: Sendable {
     var withholdsFreeText = false
     /// Whether adding and removing workers is left to a ``RollingUpdate``, which does so after the control plane.
     public var defersWorkers = false
-    /// Whether to publish files whose digests have changed in the file repository.
+    /// Whether to publish files whose digests have changed in the file repository, or that nobody else confirms.
     public var acceptsNewDigests = false
     /// Whether to publish specs, secrets and keys that come from an older copy of the store.
     public var acceptsRollback = false
