@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
 import SystemPackage
 
@@ -8,7 +9,8 @@ enum LocalFile {
     /// The path of a `file://` URL; `nil` for other schemes.
     static func source(of url: String) throws(FetchError) -> FilePath? {
         guard url.hasPrefix("file:") else { return nil }
-        guard url.hasPrefix("file:///"), let path = percentDecoded(url.dropFirst(7)), !path.contains("\0") else {
+        guard url.hasPrefix("file:///"), let path = PercentEncoding.decode(url.dropFirst(7)), !path.contains("\0")
+        else {
             throw FetchError(
                 .permanent,
                 code: "url-invalid",
@@ -144,22 +146,5 @@ enum LocalFile {
             return FetchError(.permanent, code: "input-output-error", message, hint: hint)
         default: return FetchError(.transient, code: "file-failed", message, hint: "check dmesg, then try again")
         }
-    }
-
-    private static func percentDecoded(_ text: Substring) -> String? {
-        var bytes: [UInt8] = []
-        var rest = text.utf8[...]
-        while let byte = rest.popFirst() {
-            if byte == UInt8(ascii: "%") {
-                guard let digits = String(rest.prefix(2)), digits.count == 2, digits.allSatisfy(\.isHexDigit),
-                    let value = UInt8(digits, radix: 16)
-                else { return nil }
-                bytes.append(value)
-                rest = rest.dropFirst(2)
-            } else {
-                bytes.append(byte)
-            }
-        }
-        return String(validating: bytes, as: UTF8.self)
     }
 }

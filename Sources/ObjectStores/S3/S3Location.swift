@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import StateStore
 
 /// The location of an `s3://` store, and the options for writing to it.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import SystemPackage
 
 extension FileStore {
@@ -14,7 +15,7 @@ extension FileStore {
         guard rest.hasPrefix("/") else {
             throw .badURL(url, reason: "names another host or a relative path; write file:///absolute/directory")
         }
-        guard !rest.contains(where: { "?#".contains($0) }), let path = percentDecoded(rest),
+        guard !rest.contains(where: { "?#".contains($0) }), let path = PercentEncoding.decode(rest),
             !path.contains("\0")
         else { throw .badURL(url, reason: "has a query, a fragment or an invalid percent escape") }
         let directory = FilePath(path)
@@ -23,23 +24,4 @@ extension FileStore {
         }
         self.init(directory: directory)
     }
-}
-
-private func percentDecoded(_ text: Substring) -> String? {
-    var bytes: [UInt8] = []
-    var rest = text.utf8[...]
-    while let byte = rest.popFirst() {
-        guard byte == UInt8(ascii: "%") else {
-            bytes.append(byte)
-            continue
-        }
-        guard let digits = String(rest.prefix(2)), digits.count == 2, digits.allSatisfy(\.isHexDigit),
-            let value = UInt8(digits, radix: 16)
-        else {
-            return nil
-        }
-        bytes.append(value)
-        rest = rest.dropFirst(2)
-    }
-    return String(validating: bytes, as: UTF8.self)
 }
