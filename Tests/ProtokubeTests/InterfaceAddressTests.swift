@@ -9,7 +9,7 @@ import Testing
 @Suite struct InterfaceAddressTests {
     @Test("messages to the kernel have the format of rtnetlink(7)")
     func messages() throws {
-        let address = try IPv4Bytes("10.64.0.254")
+        let address = try IPv4Address(parsing: "10.64.0.254")
         let add = RouteMessage.add(address, interface: 7, seconds: 6).bytes
         #expect(add.count == 60)
         #expect(Array(add[0..<8]) == UInt32(60).native + UInt16(20).native + UInt16(0x505).native)
@@ -22,14 +22,14 @@ import Testing
     @Test("an announcement is an Ethernet frame as in RFC 826")
     func frame() throws {
         let hardware: [UInt8] = [2, 0, 0, 0, 0, 9]
-        let frame = ARPAnnouncement(address: try IPv4Bytes("10.64.0.254"), hardware: hardware).frame
+        let frame = ARPAnnouncement(address: try IPv4Address(parsing: "10.64.0.254"), hardware: hardware).frame
         #expect(Array(frame[0..<14]) == [255, 255, 255, 255, 255, 255, 2, 0, 0, 0, 0, 9, 8, 6])
         #expect(Array(frame[14..<22]) == [0, 1, 8, 0, 6, 4, 0, 1])
         #expect(Array(frame[22...]) == hardware + [10, 64, 0, 254, 0, 0, 0, 0, 0, 0, 10, 64, 0, 254])
     }
 
     @Test("an invalid address is refused", arguments: ["", "10.0.0", "10.0.0.256", "10.0.0.1 ", "010.0.0.1", "::1"])
-    func badAddress(text: String) { #expect(throws: Failure.self) { try IPv4Bytes(text) } }
+    func badAddress(text: String) { #expect(throws: Failure.self) { try IPv4Address(parsing: text) } }
 }
 
 /// Tests against the real kernel, in a network namespace of their own.

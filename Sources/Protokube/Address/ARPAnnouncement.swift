@@ -7,7 +7,7 @@ import Glibc
 /// - Source: RFC 5227, section 2.3: a request of the address for itself, which updates the caches of all neighbours
 ///   that know it.
 struct ARPAnnouncement: Equatable {
-    let address: IPv4Bytes
+    let address: IPv4Address
     let hardware: [UInt8]
 
     private static let protocolNumber: UInt16 = 0x0806

@@ -7,14 +7,14 @@ import SystemPackage
 ///
 /// It talks to the kernel directly, because a bare machine may have no other tools.
 struct InterfaceAddress: AddressLink {
-    let address: IPv4Bytes
+    let address: IPv4Address
     /// The machine's own address.
-    let own: IPv4Bytes
+    let own: IPv4Address
 
     /// - Throws: ``Failure`` `bad-address` if either text is not an IPv4 address.
     init(_ address: String, besides own: String) throws {
-        self.address = try IPv4Bytes(address)
-        self.own = try IPv4Bytes(own)
+        self.address = try IPv4Address(parsing: address)
+        self.own = try IPv4Address(parsing: own)
     }
 
     func hold(seconds: Int) throws {
@@ -44,29 +44,24 @@ struct InterfaceAddress: AddressLink {
     }
 }
 
-/// The four bytes of an IPv4 address in network order.
-struct IPv4Bytes: Sendable, Hashable, CustomStringConvertible {
-    let bytes: [UInt8]
-
+extension IPv4Address {
     /// - Throws: ``Failure`` `bad-address`.
-    init(_ text: String) throws {
-        let parts = text.split(separator: ".", omittingEmptySubsequences: false).compactMap { UInt8($0) }
-        guard parts.count == 4, parts.map(String.init).joined(separator: ".") == text else {
+    init(parsing text: String) throws {
+        guard let address = IPv4Address(text) else {
             throw Failure(.permanent, code: "bad-address", "\"\(text)\" is not an IPv4 address")
         }
-        bytes = parts
+        self = address
     }
 
-    init(_ bytes: [UInt8]) { self.bytes = bytes }
-
-    var description: String { bytes.map(String.init).joined(separator: ".") }
+    /// The four bytes in network order.
+    var bytes: [UInt8] { withUnsafeBytes(of: number.bigEndian) { Array($0) } }
 }
 
 /// A network interface.
 struct NetworkInterface: Sendable, Equatable {
     var name: String
     var index: UInt32
-    var addresses: [IPv4Bytes] = []
+    var addresses: [IPv4Address] = []
     /// Its hardware address; all zeros if it has none.
     var hardware = [UInt8](repeating: 0, count: 6)
 
@@ -82,7 +77,8 @@ struct NetworkInterface: Sendable, Equatable {
             let raw = UnsafeRawPointer(address)
             switch Int32(address.pointee.sa_family) {
             case AF_INET:
-                interface.addresses.append(IPv4Bytes((4..<8).map { raw.load(fromByteOffset: $0, as: UInt8.self) }))
+                let number = UInt32(bigEndian: raw.loadUnaligned(fromByteOffset: 4, as: UInt32.self))
+                interface.addresses.append(IPv4Address(number: number))
             // packet(7), sockaddr_ll: the length of the hardware address at 11, the address from 12 on.
             case AF_PACKET where raw.load(fromByteOffset: 11, as: UInt8.self) == 6:
                 interface.hardware = (12..<18).map { raw.load(fromByteOffset: $0, as: UInt8.self) }

@@ -34,7 +34,7 @@ struct RouteMessage: Equatable {
     var forgives: [Int32] = []
 
     /// Adds an address for a number of seconds, or restarts the count if it is there.
-    static func add(_ address: IPv4Bytes, interface: UInt32, seconds: UInt32) -> RouteMessage {
+    static func add(_ address: IPv4Address, interface: UInt32, seconds: UInt32) -> RouteMessage {
         // ifa_cacheinfo: preferred and valid for so many seconds, and two times that the kernel fills in.
         let lifetime = seconds.native + seconds.native + UInt32(0).native + UInt32(0).native
         return RouteMessage(
@@ -44,7 +44,7 @@ struct RouteMessage: Equatable {
         )
     }
 
-    static func remove(_ address: IPv4Bytes, interface: UInt32) -> RouteMessage {
+    static func remove(_ address: IPv4Address, interface: UInt32) -> RouteMessage {
         RouteMessage(
             // RTM_DELADDR with NLM_F_REQUEST and NLM_F_ACK.
             bytes: bytes(type: 21, flags: 0x5, address, interface: interface, []),
@@ -56,7 +56,7 @@ struct RouteMessage: Equatable {
     private static func bytes(
         type: UInt16,
         flags: UInt16,
-        _ address: IPv4Bytes,
+        _ address: IPv4Address,
         interface: UInt32,
         _ more: [(type: UInt16, value: [UInt8])]
     ) -> [UInt8] {
