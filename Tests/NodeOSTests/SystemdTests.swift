@@ -184,10 +184,8 @@ import Testing
         notifier.status("a\r\nWATCHDOG=1")
         notifier.alive()
         notifier.stopping()
-        notifier.extendTimeout(by: .seconds(60))
         let expected = [
             "READY=1\nSTATUS=3 of 3 READY=0", "STATUS=a WATCHDOG=1", "WATCHDOG=1", "STOPPING=1",
-            "EXTEND_TIMEOUT_USEC=60000000",
         ]
         #expect(sent.withLock { $0 } == expected)
     }

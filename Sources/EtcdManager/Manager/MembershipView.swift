@@ -71,11 +71,6 @@ public struct MembershipView: Sendable, Equatable {
             && healthyVoters.filter { $0 != member }.count >= Self.quorum(of: remaining.count)
     }
 
-    /// Whether there is still a quorum after a healthy learner is promoted.
-    public func hasQuorum(afterPromoting member: String) -> Bool {
-        isHealthy(member) && healthyVoters.count + 1 >= Self.quorum(of: record.voters.count + 1)
-    }
-
     /// A member's entry in etcd's own list.
     public func listing(of member: String) -> EtcdMember? {
         guard let listed, let found = record.members[member] else { return nil }

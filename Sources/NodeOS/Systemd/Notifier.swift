@@ -23,11 +23,6 @@ public struct Notifier: Sendable {
     /// Reports that the service is stopping.
     public func stopping() { send("STOPPING=1") }
 
-    /// Extends the time allowed for starting, counted from now (`EXTEND_TIMEOUT_USEC`).
-    public func extendTimeout(by duration: Duration) {
-        send("EXTEND_TIMEOUT_USEC=\(duration.components.seconds * 1_000_000)")
-    }
-
     /// The time without ``alive()`` after which the service manager kills the service; `nil` if there is no watchdog.
     public var watchdogInterval: Duration? {
         var microseconds: UInt64 = 0
