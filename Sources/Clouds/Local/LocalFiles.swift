@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Glibc
+import NodeOS
 import SystemPackage
 
+/// The host's files, by absolute paths.
 enum LocalFiles {
+    private static let host = FileTree(root: "/")
+
     /// Identifies a file independently of its path.
     struct Identity: Hashable, Sendable {
         var device: UInt64
@@ -42,18 +46,9 @@ enum LocalFiles {
 
     static func read(_ path: FilePath) throws -> [UInt8]? {
         do {
-            let file = try FileDescriptor.open(path, .readOnly, options: .closeOnExec)
-            return try file.closeAfter {
-                var bytes: [UInt8] = []
-                var buffer = [UInt8](repeating: 0, count: 65536)
-                while case let count = try buffer.withUnsafeMutableBytes({ try file.read(into: $0) }), count > 0 {
-                    bytes += buffer[..<count]
-                }
-                return bytes
-            }
-        } catch Errno.noSuchFileOrDirectory {
-            return nil
+            return try host.read(path)
         } catch {
+            if error.code == "not-found" { return nil }
             throw failure("read", path, error)
         }
     }
@@ -68,19 +63,11 @@ enum LocalFiles {
 
     /// The names in a directory, sorted; empty if it does not exist.
     static func list(_ path: FilePath) -> [String] {
-        guard let directory = opendir(path.string) else { return [] }
-        defer { closedir(directory) }
-        var names: [String] = []
-        while let entry = readdir(directory) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
-                pointer.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names.sorted()
+        guard let names = try? host.list(path) else { return [] }
+        return names.map(\.legible)
     }
 
-    /// Writes a file atomically: temporary file, mode, fsync(2), rename(2).
+    /// Writes a file atomically.
     static func write(
         _ bytes: [UInt8],
         to path: FilePath,
@@ -88,21 +75,8 @@ enum LocalFiles {
     )
         throws
     {
-        let temporary = FilePath(path.string + ".new")
         do {
-            let file = try FileDescriptor.open(
-                temporary,
-                .writeOnly,
-                options: [.create, .truncate, .closeOnExec],
-                permissions: mode
-            )
-            try file.closeAfter {
-                // open(2) applies the mode only to new files, and subject to the umask.
-                try check(fchmod(file.rawValue, mode.rawValue))
-                try file.writeAll(bytes)
-                try check(fsync(file.rawValue))
-            }
-            try check(Glibc.rename(temporary.string, path.string))
+            try host.write(bytes, to: path, FileAttributes(mode: UInt16(mode.rawValue)))
         } catch {
             throw failure("write", path, error)
         }
@@ -149,8 +123,11 @@ enum LocalFiles {
     }
 
     static func link(_ path: FilePath, to target: String) throws {
-        try remove(path)
-        guard symlink(target, path.string) == 0 else { throw failure("link", path, Errno(rawValue: errno)) }
+        do {
+            try host.link(path, to: target)
+        } catch {
+            throw failure("link", path, error)
+        }
     }
 
     static func remove(_ path: FilePath) throws {
@@ -171,7 +148,9 @@ enum LocalFiles {
         if result != 0 { throw Errno(rawValue: errno) }
     }
 
-    private static func failure(_ verb: String, _ path: FilePath, _ cause: any Error) -> Failure {
+    private static func failure(_ verb: String, _ path: FilePath, _ error: any Error) -> Failure {
+        // NodeOS has already named the attempt and the path, which would otherwise be printed twice.
+        let cause: any Error = (error as? Failure)?.cause ?? error
         let hint = (cause as? Errno) == .permissionDenied || (cause as? Errno) == .notPermitted ? "run as root" : nil
         return Failure(.permanent, code: "local-file", "cannot \(verb) \(path)", hint: hint, cause: cause)
     }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 import Crypto
 import Glibc
-import SystemPackage
+package import SystemPackage
 
 extension FileTree {
     /// Writes a file atomically; attributes left out stay as they were.
-    func write(_ bytes: [UInt8], to path: FilePath, _ attributes: FileAttributes) throws(Failure) {
+    package func write(_ bytes: [UInt8], to path: FilePath, _ attributes: FileAttributes) throws(Failure) {
         try replace(path, attributes) { (descriptor) throws(Failure) in
             try withBytes(of: bytes) { (buffer) throws(Failure) in try writeAll(buffer, to: descriptor, path) }
         }
@@ -57,7 +57,7 @@ extension FileTree {
     }
 
     /// Creates or replaces a symbolic link atomically; an existing link's owner is kept.
-    func link(_ path: FilePath, to target: String) throws(Failure) {
+    package func link(_ path: FilePath, to target: String) throws(Failure) {
         let place = try parent(of: path)
         let directory = try openDirectory(of: place)
         try swept.sweep(directory.raw, path)

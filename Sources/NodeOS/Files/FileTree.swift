@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 import Crypto
 import Glibc
-import SystemPackage
+package import SystemPackage
 
 /// The files below a root directory; with the root `/`, the machine's own.
 ///
 /// Everything works on descriptors relative to an open directory. Below another root, symbolic links are followed as if
 /// that root were `/`, and a path that would leave it is refused (``PathResolver``).
-struct FileTree: Sendable {
+package struct FileTree: Sendable {
     let root: FilePath
     let swept = SweptDirectories()
     private let digests = DigestCache()
+
+    package init(root: FilePath) { self.root = root }
 
     /// Whether these are the running machine's own files.
     var isMachine: Bool { root == "/" }
@@ -85,7 +87,7 @@ struct FileTree: Sendable {
     }
 
     /// Reads a file, following links; also files in /proc, whose reported size is 0.
-    func read(_ path: FilePath) throws(Failure) -> [UInt8] {
+    package func read(_ path: FilePath) throws(Failure) -> [UInt8] {
         let file = try openForReading(path)
         var status = stat()
         guard fstat(file.raw, &status) == 0 else { throw .system(errno, "cannot stat", path) }
@@ -112,7 +114,7 @@ struct FileTree: Sendable {
     }
 
     /// The names in a directory, sorted, without temporary files; empty if it does not exist.
-    func list(_ path: FilePath) throws(Failure) -> [ByteString] {
+    package func list(_ path: FilePath) throws(Failure) -> [ByteString] {
         let directory: Descriptor
         do {
             let place = try locate(path, followingLast: true)

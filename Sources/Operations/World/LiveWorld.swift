@@ -61,7 +61,8 @@ public struct LiveWorld: World {
         guard name == "local" else {
             throw CommandFailure("the cloud \(name) is not supported", remedy: "use local, metal or aws")
         }
-        return LocalCloud(cache: cacheDirectory.appending("machines"))
+        let cache = FilePath(FileManager.default.currentDirectoryPath).pushing(cacheDirectory)
+        return LocalCloud(cache: cache.appending("machines"))
     }
 
     /// A client for the addresses that the control plane has published.
