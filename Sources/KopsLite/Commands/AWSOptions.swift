@@ -12,9 +12,9 @@ struct AWSOptions: ParsableArguments {
         help: "On AWS: the instance type of the control plane; defaults to t3.medium."
     )
     var controlPlaneSize: String?
-    @Option(help: "On AWS: the networks that reach the API server, comma-separated; defaults to 0.0.0.0/0.")
+    @Option(help: "On AWS: the networks allowed to reach the API server, comma-separated; defaults to 0.0.0.0/0.")
     var adminAccess: String?
-    @Option(help: "On AWS: the networks that reach the machines by SSH, comma-separated; defaults to none.")
+    @Option(help: "On AWS: the networks allowed to reach the machines by SSH, comma-separated; defaults to none.")
     var sshAccess: String?
 
     func apply(to template: inout ClusterTemplate) throws {

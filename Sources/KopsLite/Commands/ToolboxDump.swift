@@ -6,7 +6,7 @@ struct ToolboxDump: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "dump",
         abstract: "Gather a cluster's specs, plans, reports, cloud objects and logs into one redacted tar archive.",
-        discussion: "Changes nothing. What cannot be gathered is named and left out."
+        discussion: "Changes nothing. Anything that cannot be gathered is listed and skipped."
     )
 
     @Argument(help: "The cluster's name.")
@@ -15,7 +15,7 @@ struct ToolboxDump: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(help: "The archive, which must not exist; defaults to NAME-TIME.tar.")
     var out: String?
-    @Flag(help: "Leave out consoles and logs, so that no machine is entered.")
+    @Flag(help: "Skip consoles and logs, so that nothing is run on any machine.")
     var skipMachines = false
 
     func run(in context: CommandContext) async throws {

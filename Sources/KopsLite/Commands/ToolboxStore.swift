@@ -49,7 +49,7 @@ struct ToolboxStore: ParsableCommand {
         @OptionGroup var place: DirectoryOption
         @Option(help: "operator, who may do anything; or control-plane or node, with --cluster.")
         var role: String
-        @Option(help: "The store's URL; the token is sent to no other.")
+        @Option(help: "The store's URL; the token is only sent there.")
         var url: String
         @Option(help: "A file with the certificate of the server or its CA, to trust instead of the system's CAs.")
         var certificate: String?

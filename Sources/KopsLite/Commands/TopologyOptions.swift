@@ -7,7 +7,7 @@ import Operations
 struct TopologyOptions: ParsableArguments {
     @Option(name: [.short, .long], help: "On AWS: public, or private for machines behind NAT gateways.")
     var topology: String?
-    @Flag(help: "On AWS: add a machine through which the private ones are reached by SSH.")
+    @Flag(help: "On AWS: add a bastion host for SSH access to private machines.")
     var bastion = false
     @Option(
         name: .customLong("api-loadbalancer-type"),
@@ -20,7 +20,7 @@ struct TopologyOptions: ParsableArguments {
     var dnsZone: String?
     @Option(
         name: [.customLong("control-plane-zones"), .customLong("master-zones")],
-        help: "Those of --zones that get a control-plane machine, comma-separated."
+        help: "The zones that get a control-plane machine, comma-separated; a subset of --zones."
     )
     var controlPlaneZones: String?
     @Option(
@@ -30,7 +30,7 @@ struct TopologyOptions: ParsableArguments {
     var networkID: String?
     @Option(help: "On AWS: existing subnets for the machines, comma-separated in the order of --zones.")
     var subnets: String?
-    @Option(help: "On AWS: existing public subnets of a private topology, likewise.")
+    @Option(help: "On AWS: existing public subnets of a private topology, in the order of --zones.")
     var utilitySubnets: String?
 
     /// The zones that were chosen for the control plane.

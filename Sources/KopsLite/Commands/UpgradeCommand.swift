@@ -31,9 +31,9 @@ struct UpgradeClusterCommand: ContextCommand {
     var channel: String?
     @Option(help: "The release to declare instead of the channel's, such as 1.34.3.")
     var kubernetesVersion: String?
-    @Option(help: "Take every step to a release such as 1.36 or 1.36.5, and bring each one to the machines.")
+    @Option(help: "Upgrade step by step to a release such as 1.36 or 1.36.5, rolling out each step.")
     var to: String?
-    @Flag(help: "Stop emulating the previous minor release, which ends the way back to it.")
+    @Flag(help: "Stop emulating the previous minor release, which rules out a rollback to it.")
     var finish = false
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false

@@ -13,7 +13,7 @@ struct ReconcileCommand: ParsableCommand {
 struct ReconcileClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
-        abstract: "Make a cluster and its machines match its spec; without --yes, only show what that takes.",
+        abstract: "Make a cluster and its machines match its spec; without --yes, only show the steps.",
         discussion: """
             Publishes the spec, updates the control plane one machine at a time, then adds and updates workers, \
             drains and deletes those that are no longer declared, and validates the cluster.

@@ -14,7 +14,7 @@ struct RollingUpdateCommand: ParsableCommand {
 struct RollingUpdateClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
-        abstract: "Bring machines to the last update, in order; without --yes, only show what that takes.",
+        abstract: "Roll out the last update to the machines; without --yes, only show the steps.",
         discussion: """
             Control planes come first, one at a time. A machine is drained or replaced only if the change needs it. \
             The update stops at the first machine that fails; running the command again, anywhere, resumes it.
@@ -33,7 +33,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
     var roles: [String] = []
     @Flag(help: "Replace machines even if they are up to date.")
     var force = false
-    @Flag(help: "Do without the Kubernetes API: drain nothing, and wait only for machines' reports.")
+    @Flag(help: "Skip the Kubernetes API: drain nothing, and wait only for machines' reports.")
     var cloudonly = false
     @OptionGroup var rollout: RolloutArguments
     @Flag(help: "Stop the running update, wherever it runs, once its current machines are ready.")

@@ -8,7 +8,7 @@ import SystemPackage
 struct ResetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "reset",
-        abstract: "Take this machine back to how it was before it joined; without --yes, only show the steps.",
+        abstract: "Restore this machine to its state before it joined; without --yes, only show the steps.",
         discussion: """
             Drain the node and delete the machine from its cluster first, which also checks that etcd keeps its quorum. \
             Needs no network, and can be run again after an interruption.

@@ -29,7 +29,7 @@ struct EtcdMigrateCommand: AsyncParsableCommand {
     var key: String?
     @Option(help: "File that records the progress of the migration.")
     var record = "/var/lib/kopslite/etcd-migration.json"
-    @Flag(name: .customLong("switch"), help: "Complete the migration: from then on, only version 3 counts.")
+    @Flag(name: .customLong("switch"), help: "Complete the migration: from then on, only version 3 is used.")
     var switches = false
     @Flag(help: "Undo the migration: remove every copy.")
     var rollback = false

@@ -9,7 +9,7 @@ struct SpecEditor {
 
     private static let instructions = [
         "Edit the object below; these first lines are ignored, and an empty file cancels.",
-        "A text that cannot be saved is kept.",
+        "Edits that cannot be saved are kept.",
     ]
 
     /// Edits an object until `save` accepts it; on a terminal, a rejected text is opened again below the reasons.
