@@ -11,22 +11,22 @@ struct Program: Sendable {
     func run() async {
         while !turns.isOver {
             let life = turns.life(of: machine)
-            let hands = Hands(turns: turns, machine: machine, life: life, clock: Clockwork())
+            let caller = SimulatedProcess(turns: turns, machine: machine, life: life, clock: ProcessClock())
             // However a life ends, the next one starts with only what is on disk.
-            try? await live(hands)
+            try? await live(caller)
         }
     }
 
-    private func live(_ hands: Hands) async throws {
+    private func live(_ caller: SimulatedProcess) async throws {
         let machine = machine
-        let member = try await hands.take("boot") { world -> String? in
+        let member = try await caller.take("boot") { world -> String? in
             world.machines[machine].volume.map { world.volumes[$0].member }
         }
         guard let member else {
-            _ = try await hands.take("wait", due: .seconds(1 << 40)) { _ in }
+            _ = try await caller.take("wait", due: .seconds(1 << 40)) { _ in }
             return
         }
-        let clock = hands.clock
+        let clock = caller.clock
         var agent = EtcdAgent(
             place: EtcdAgent.Place(
                 machine: "m\(machine)",
@@ -34,26 +34,26 @@ struct Program: Sendable {
                 address: "m\(machine)",
                 clientURL: Machine(number: machine, volume: nil).clientURL
             ),
-            holder: "m\(machine)-\(hands.life)",
+            holder: "m\(machine)-\(caller.life)",
             means: EtcdAgent.Dependencies(
-                registers: SimulatedRegisters(hands: hands),
-                host: SimulatedHost(hands: hands, rules: rules),
-                etcd: SimulatedEtcd(hands: hands),
-                backups: SimulatedBackups(hands: hands),
+                registers: SimulatedRegisters(caller: caller),
+                host: SimulatedHost(caller: caller, rules: rules),
+                etcd: SimulatedEtcd(caller: caller),
+                backups: SimulatedBackups(caller: caller),
                 now: { clock.now },
                 date: { Date(timeIntervalSince1970: 0) },
-                randomID: { "id-\(machine)-\(hands.life)" }
+                randomID: { "id-\(machine)-\(caller.life)" }
             ),
             rules: rules
         )
         while true {
-            let (spec, now) = try await hands.take("look at the spec") { world in (world.spec, world.now) }
+            let (spec, now) = try await caller.take("look at the spec") { world in (world.spec, world.now) }
             do {
                 _ = try await agent.tick(spec)
             } catch is Died {
                 throw Died()
             } catch {}
-            try await hands.take("sleep", due: now + .seconds(2)) { _ in }
+            try await caller.take("sleep", due: now + .seconds(2)) { _ in }
         }
     }
 }

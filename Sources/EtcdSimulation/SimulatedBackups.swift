@@ -4,21 +4,21 @@ import EtcdManager
 
 /// The backups, as seen from a machine.
 struct SimulatedBackups: BackupVault {
-    let hands: Hands
+    let caller: SimulatedProcess
 
     private static let lost = RegisterError.unavailable(reason: "no answer")
 
     func isEmpty() async throws -> Bool {
-        try await hands.take("list backups", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
+        try await caller.take("list backups", fates: Fate.travelling, lost: Self.lost) {
+            [machine = caller.machine] world in
             guard world.machines[machine].reachesStore else { throw Self.lost }
             return world.backups.isEmpty
         }
     }
 
     func take(before step: String, from endpoint: String) async throws {
-        try await hands.take("back up before \(step)", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
+        try await caller.take("back up before \(step)", fates: Fate.travelling, lost: Self.lost) {
+            [machine = caller.machine] world in
             guard world.machines[machine].reachesStore, let target = Machine.number(of: endpoint),
                 world.answers(target, to: machine)
             else { throw Self.lost }
@@ -29,8 +29,8 @@ struct SimulatedBackups: BackupVault {
     }
 
     func fault(of backup: String) async throws -> Failure? {
-        try await hands.take("test \(backup)", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
+        try await caller.take("test \(backup)", fates: Fate.travelling, lost: Self.lost) {
+            [machine = caller.machine] world in
             guard world.machines[machine].reachesStore else { throw Self.lost }
             guard world.isRotten(backup) else { return nil }
             return Failure(.permanent, code: "backup-differs", "\(backup) cannot be restored")

@@ -4,7 +4,7 @@ import EtcdManager
 
 /// A machine's own disk and etcd process.
 struct SimulatedHost: MemberHost {
-    let hands: Hands
+    let caller: SimulatedProcess
     let rules: SafetyRules
 
     private static let broken = Failure(.transient, code: "disk-error", "the disk failed")
@@ -13,8 +13,8 @@ struct SimulatedHost: MemberHost {
         _ label: String,
         _ body: @escaping @Sendable (inout World, Int) throws -> Value
     ) async throws -> Value {
-        try await hands.take(label, fates: [.answerLost, .refused], lost: Self.broken) {
-            [machine = hands.machine] world in
+        try await caller.take(label, fates: [.answerLost, .refused], lost: Self.broken) {
+            [machine = caller.machine] world in
             guard let volume = world.machines[machine].volume else {
                 throw Failure(.waiting, code: "volume-not-found", "no volume")
             }
@@ -24,7 +24,7 @@ struct SimulatedHost: MemberHost {
     }
 
     func look() async throws -> MemberObservation {
-        try await act("look") { [machine = hands.machine, rules] world, volume in
+        try await act("look") { [machine = caller.machine, rules] world, volume in
             try world.open(volume, on: machine, rules)
             let found = world.volumes[volume]
             let process = world.machines[machine].process
@@ -52,7 +52,7 @@ struct SimulatedHost: MemberHost {
     }
 
     func setAside(_ kind: DisplacedData) async throws {
-        try await act("set aside") { [machine = hands.machine] world, volume in
+        try await act("set aside") { [machine = caller.machine] world, volume in
             if world.machines[machine].process != nil { world.violate("the data of a running etcd was moved") }
             if let data = world.volumes[volume].data { world.volumes[volume].aside.append(data) }
             world.volumes[volume].data = nil
@@ -60,13 +60,13 @@ struct SimulatedHost: MemberHost {
     }
 
     func resolve(_ addresses: [String: String]) async throws {
-        try await act("resolve") { [machine = hands.machine] world, _ in
+        try await act("resolve") { [machine = caller.machine] world, _ in
             world.machines[machine].names = addresses.compactMapValues { $0.dropFirst().first?.wholeNumberValue }
         }
     }
 
     func stop() async throws {
-        try await act("stop") { [machine = hands.machine] world, _ in
+        try await act("stop") { [machine = caller.machine] world, _ in
             let isCommanded = world.isRestoring
             if case .restore(let restore)? = world.record?.operation, world.isRotten(restore.backup), world.isAvailable
             {
@@ -77,7 +77,7 @@ struct SimulatedHost: MemberHost {
     }
 
     func start(_ start: EtcdStart) async throws {
-        try await act("start \(start.state)") { [machine = hands.machine] world, volume in
+        try await act("start \(start.state)") { [machine = caller.machine] world, volume in
             guard start.release == world.release.release else { throw Self.broken }
             if let process = world.machines[machine].process {
                 if process.release == world.release { return }

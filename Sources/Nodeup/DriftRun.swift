@@ -12,14 +12,14 @@ import StateStore
 struct DriftRun: Sendable {
     let node: any NodeReader
     /// Looks at the run lock.
-    let lock: @Sendable () throws -> RunLock.Sight
+    let lock: @Sendable () throws -> RunLock.Snapshot
     let now: @Sendable () -> Date
 
     /// The result of a comparison.
     enum Outcome: Sendable {
         case compared(Plan, DriftReport, with: NodeInputs)
         /// A run was changing the machine, so the comparison means nothing.
-        case disturbed(by: RunLock.Sight)
+        case disturbed(by: RunLock.Snapshot)
     }
 
     /// Compares the machine with its sealed inputs; needs neither the store nor a network.

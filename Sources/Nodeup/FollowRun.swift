@@ -26,7 +26,7 @@ struct FollowRun: Sendable {
     let node: any NodeWriter
     let open: @Sendable (String) throws -> any StateStore
     /// Looks at the run lock.
-    let lock: @Sendable () throws -> RunLock.Sight
+    let lock: @Sendable () throws -> RunLock.Snapshot
     let now: @Sendable () -> Date
 
     /// Checks the store, and restarts nodeup.service if there is a reason.
@@ -37,24 +37,24 @@ struct FollowRun: Sendable {
     func run() async throws -> String? {
         guard try !lock().isHeld else { return nil }
         let inputs = try await SealedInputs.required(on: node, by: "follow", for: "there is no cluster to follow")
-        let sight = try await look(inputs)
+        let lookup = try await look(inputs)
         let last = try? JSONDecoder().decode(Attempt.self, from: Data(try await node.read(Self.memory)))
         let status = try? AgentStatus(parsing: try await node.read(StatusReporter.journal))
         let isReported = try await node.status(of: StatusPublisher.owed) == nil
-        guard Self.isDue(sight, status: status, isReported: isReported, last: last, at: now()),
-            try await !isTrying(sight, last)
+        guard Self.isDue(lookup, status: status, isReported: isReported, last: last, at: now()),
+            try await !isTrying(lookup, last)
         else {
             return nil
         }
-        try await note(Attempt(found: sight.found, began: now()))
+        try await note(Attempt(found: lookup.found, began: now()))
         do {
             try await node.changeUnit(Self.service, .restart)
         } catch let failure as Failure where ["unit-failed", "unit-timeout"].contains(failure.code) {}
-        return sight.text
+        return lookup.text
     }
 
     /// What a check found in the store.
-    struct Sight {
+    struct Lookup {
         /// As in ``Attempt``.
         var found: String
         /// Whether it is the generation that the machine already follows.
@@ -62,7 +62,7 @@ struct FollowRun: Sendable {
         var text: String
     }
 
-    private func look(_ inputs: NodeInputs) async throws -> Sight {
+    private func look(_ inputs: NodeInputs) async throws -> Lookup {
         do {
             let store = try open(inputs.boot.store)
             let layout = ClusterLayout(clusterName: inputs.boot.clusterName)
@@ -77,20 +77,20 @@ struct FollowRun: Sendable {
                 let found = try await APIEndpoints(store: store, layout: layout).records().values.map(\.address)
                     .sorted()
                 if !found.isEmpty, found != inputs.apiAddresses {
-                    return Sight(
+                    return Lookup(
                         found: "\(found)",
                         text: "the API server has moved to \(found.joined(separator: ", "))"
                     )
                 }
             }
-            return Sight(
+            return Lookup(
                 found: head.manifest,
                 isFollowed: isFollowed,
                 text: "generation \(head.generation) is current"
             )
         } catch let error as GenerationError {
             // An unusable head has to be reported, which is the job of the run.
-            return Sight(found: error.code, text: "\(error)")
+            return Lookup(found: error.code, text: "\(error)")
         } catch {
             throw Failure(acquiringFrom: inputs.boot.store, error)
         }
@@ -98,14 +98,14 @@ struct FollowRun: Sendable {
 
     /// Whether there is a reason to run: anything new at once, and a failure or an unusable head after a while.
     static func isDue(
-        _ sight: Sight,
+        _ lookup: Lookup,
         status: AgentStatus?,
         isReported: Bool = true,
         last: Attempt?,
         at now: Date
     ) -> Bool {
-        if sight.isFollowed, status?.phase == .converged, status?.failure == nil, isReported { return false }
-        guard last.map({ $0.found == sight.found }) ?? sight.isFollowed else { return true }
+        if lookup.isFollowed, status?.phase == .converged, status?.failure == nil, isReported { return false }
+        guard last.map({ $0.found == lookup.found }) ?? lookup.isFollowed else { return true }
         if status?.failure?.code == DisruptiveChange.code { return false }
         if status?.failure?.code == CanaryAnnotation.code { return true }
         let since = max(last?.began ?? .distantPast, status?.updated ?? .distantPast)
@@ -113,8 +113,8 @@ struct FollowRun: Sendable {
     }
 
     /// Whether nodeup.service is between two attempts at this generation, which it makes by itself.
-    private func isTrying(_ sight: Sight, _ last: Attempt?) async throws -> Bool {
-        guard sight.isFollowed || last?.found == sight.found else { return false }
+    private func isTrying(_ lookup: Lookup, _ last: Attempt?) async throws -> Bool {
+        guard lookup.isFollowed || last?.found == lookup.found else { return false }
         return try await node.unit(named: Self.service).active == "activating"
     }
 

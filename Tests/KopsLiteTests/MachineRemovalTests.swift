@@ -192,12 +192,12 @@ import Testing
 
     @Test("the only control-plane machine can be deleted, because its data is kept")
     func onlyOne() async throws {
-        let sight = EtcdClusterState(
+        let etcdState = EtcdClusterState(
             clusterName: "c",
             etcdCluster: "main",
             members: [.init(name: "a", machine: "m", hasVote: true)]
         )
-        #expect(sight.objection(toLosing: "m") == nil)
+        #expect(etcdState.objection(toLosing: "m") == nil)
     }
 
     /// The command would delete its successor, which has the same name.
@@ -247,7 +247,7 @@ import Testing
                 let declared = names.prefix(size).enumerated().filter { mask >> (size + $0.offset) & 1 == 1 }
                 guard !declared.isEmpty else { continue }
                 let plan = MemberRemovalPlan(
-                    sight: EtcdClusterState(clusterName: "c", etcdCluster: "main", members: members),
+                    etcdState: EtcdClusterState(clusterName: "c", etcdCluster: "main", members: members),
                     declared: declared.map {
                         .init(name: $0.element, group: "g-\($0.element)", machine: "m-\($0.element)")
                     },
@@ -273,7 +273,7 @@ import Testing
     func exchanged() throws {
         func plan(_ trouble: MachineHealth.Trouble?) -> MemberRemovalPlan {
             MemberRemovalPlan(
-                sight: EtcdClusterState(
+                etcdState: EtcdClusterState(
                     clusterName: "c",
                     etcdCluster: "main",
                     members: [.init(name: "a", machine: "m-a", hasVote: true, trouble: trouble)]
@@ -291,7 +291,7 @@ import Testing
     func renamed() throws {
         func refusal(_ declared: MemberRemovalPlan.Declared) -> String {
             let plan = MemberRemovalPlan(
-                sight: EtcdClusterState(
+                etcdState: EtcdClusterState(
                     clusterName: "c",
                     etcdCluster: "main",
                     members: [.init(name: "a", machine: "m-1", hasVote: true)]

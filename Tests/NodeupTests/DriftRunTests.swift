@@ -14,7 +14,7 @@ import Testing
 
 /// A machine that checks itself for drift.
 @Suite struct DriftRunTests {
-    private let free = RunLock.Sight(isHeld: false, owner: " (pid 7)", began: 1)
+    private let free = RunLock.Snapshot(isHeld: false, owner: " (pid 7)", began: 1)
 
     private func look(_ fixture: Fixture) async throws -> DriftReport {
         let run = DriftRun(node: fixture.node, lock: { [free] in free }, now: { Fixture.now })
@@ -84,8 +84,8 @@ import Testing
         held.isHeld = true
         var later = free
         later.began = 2
-        let sights = Mutex([[held], [free, held], [free, later]][moment])
-        let run = DriftRun(node: fixture.node, lock: { sights.withLock { $0.removeFirst() } }, now: { Fixture.now })
+        let snapshots = Mutex([[held], [free, held], [free, later]][moment])
+        let run = DriftRun(node: fixture.node, lock: { snapshots.withLock { $0.removeFirst() } }, now: { Fixture.now })
         guard case .disturbed(let lock) = try await run.compare() else {
             Issue.record("a report was made")
             return

@@ -75,7 +75,7 @@ import Testing
             let reason = try await FollowRun(
                 node: node,
                 open: { _ in store },
-                lock: { RunLock.Sight(isHeld: isHeld, owner: "", began: 0) },
+                lock: { RunLock.Snapshot(isHeld: isHeld, owner: "", began: 0) },
                 now: { Fixture.now.addingTimeInterval(age) }
             ).run()
             let effects = await node.effects.dropFirst(before)
@@ -150,7 +150,7 @@ import Testing
         let run = FollowRun(
             node: scene.node,
             open: { throw StoreError.unavailable(url: $0, reason: "no route") },
-            lock: { RunLock.Sight(isHeld: false, owner: "", began: 0) },
+            lock: { RunLock.Snapshot(isHeld: false, owner: "", began: 0) },
             now: { Fixture.now }
         )
         await #expect {

@@ -13,7 +13,7 @@ import Testing
         defer { try? FileManager.default.removeItem(at: root) }
         let path = FilePath(root.path)
 
-        #expect(try RunLock.look(below: path) == RunLock.Sight(isHeld: false, owner: "", began: 0))
+        #expect(try RunLock.look(below: path) == RunLock.Snapshot(isHeld: false, owner: "", began: 0))
         let run = try RunLock.acquire(below: path)
         let during = try RunLock.look(below: path)
         #expect(during.isHeld && during.owner == " (pid \(ProcessInfo.processInfo.processIdentifier))")

@@ -68,12 +68,12 @@ extension EtcdGateway {
     ///
     /// - Throws: ``EtcdError``.
     public func disarm(_ alarm: EtcdAlarm, at endpoint: String) async throws {
-        let request = Disarming(memberID: GatewayNumber(alarm.memberID), alarm: alarm.kind)
+        let request = DisarmRequest(memberID: GatewayNumber(alarm.memberID), alarm: alarm.kind)
         let _: EmptyResponse = try await call("/v3/maintenance/alarm", request, at: endpoint)
     }
 }
 
-private struct Disarming: Encodable {
+private struct DisarmRequest: Encodable {
     var action = "DEACTIVATE"
     var memberID: GatewayNumber<UInt64>
     var alarm: String

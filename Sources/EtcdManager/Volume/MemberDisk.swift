@@ -50,7 +50,7 @@ public struct MemberDisk: Sendable {
     }
 
     /// The attached volumes.
-    private struct Sight {
+    private struct Survey {
         var volumes: [AnnouncedVolume]
         /// The volume that is already mounted.
         var mounted: AnnouncedVolume?
@@ -60,7 +60,7 @@ public struct MemberDisk: Sendable {
 
     /// The member that the volume belongs to.
     func membership() async throws -> EtcdMembership {
-        let candidates = try await sight().candidates
+        let candidates = try await survey().candidates
         let volume = candidates.count == 1 ? candidates[0] : try await claimant.claim(among: candidates).volume
         return try EtcdMembership(label: volume.labels[label] ?? "", of: volume.name)
     }
@@ -69,14 +69,14 @@ public struct MemberDisk: Sendable {
     ///
     /// - Returns: Whether it is mounted; `false` if the volume is blank or only partly formatted by this machine.
     func open() async throws -> Bool {
-        let sight = try await sight()
+        let survey = try await survey()
         let claim: VolumeClaimant.Claim
         do {
-            claim = try await claimant.claim(among: sight.candidates)
+            claim = try await claimant.claim(among: survey.candidates)
         } catch let RegisterError.unavailable(reason) {
-            return try await openUnclaimed(sight, .unavailable(reason: reason))
+            return try await openUnclaimed(survey, .unavailable(reason: reason))
         }
-        if sight.mounted == nil {
+        if survey.mounted == nil {
             guard try await mount(claim.volume) else { return false }
         }
         try await note(claim.holder)
@@ -85,7 +85,7 @@ public struct MemberDisk: Sendable {
 
     /// Creates a file system on the volume, which must be blank or partly formatted, and mounts it.
     func format() async throws {
-        let claim = try await claimant.claim(among: try await sight().candidates)
+        let claim = try await claimant.claim(among: try await survey().candidates)
         let device = try await names.device(of: claim.volume)
         try await mounter.format(device)
         guard try await mount(claim.volume) else {
@@ -103,13 +103,13 @@ public struct MemberDisk: Sendable {
     ///
     /// - Returns: Whether it was too small. A mounted xfs may be too small on the disk for a while after it has grown.
     func grow() async throws -> Bool {
-        guard let volume = try await sight().mounted else { return false }
+        guard let volume = try await survey().mounted else { return false }
         return try await mounter.grow(try await names.device(of: volume))
     }
 
     /// Whether the mounted file system is smaller than its device, and can only grow by being remounted.
     func needsRemount() async throws -> Bool {
-        guard let volume = try await sight().mounted else { return false }
+        guard let volume = try await survey().mounted else { return false }
         return try await mounter.needsRemount(try await names.device(of: volume))
     }
 
@@ -145,9 +145,9 @@ public struct MemberDisk: Sendable {
     }
 
     /// Opens a volume without the store, if it last belonged to this machine and cannot belong to another one.
-    private func openUnclaimed(_ sight: Sight, _ error: RegisterError) async throws -> Bool {
-        guard let volume = sight.candidates.first, sight.candidates.count == 1 else { throw error }
-        if sight.mounted == nil {
+    private func openUnclaimed(_ survey: Survey, _ error: RegisterError) async throws -> Bool {
+        guard let volume = survey.candidates.first, survey.candidates.count == 1 else { throw error }
+        if survey.mounted == nil {
             try claimant.checkMount(volume)
             guard try await mount(volume) else { throw error }
         }
@@ -155,11 +155,11 @@ public struct MemberDisk: Sendable {
         return true
     }
 
-    private func sight() async throws -> Sight {
-        var sight = Sight(volumes: try await finder.volumes(labelled: label, of: clusterName))
+    private func survey() async throws -> Survey {
+        var survey = Survey(volumes: try await finder.volumes(labelled: label, of: clusterName))
         var devices: [(volume: AnnouncedVolume, path: FilePath)] = []
         var missing: Failure?
-        for volume in sight.volumes {
+        for volume in survey.volumes {
             do {
                 devices.append((volume, try await names.device(of: volume)))
             } catch let failure as Failure where failure.kind == .waiting {
@@ -167,9 +167,9 @@ public struct MemberDisk: Sendable {
             }
         }
         let mounted = try await mounter.mounted(among: devices.map(\.path))
-        sight.mounted = devices.first { $0.path == mounted }?.volume
+        survey.mounted = devices.first { $0.path == mounted }?.volume
         if devices.isEmpty, let missing { throw missing }
-        return sight
+        return survey
     }
 
     /// - Returns: Whether it is now mounted; `false` if it is blank or partly formatted.

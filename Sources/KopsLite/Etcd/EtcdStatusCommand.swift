@@ -19,16 +19,16 @@ struct EtcdStatusCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let place = try await options.place(in: context)
         let record = try await place.record()
-        let sights = try await place.sights(of: record.members.keys, now: context.world.now)
-        let rows = sights.map { sight in
+        let statuses = try await place.statuses(of: record.members.keys, now: context.world.now)
+        let rows = statuses.map { status in
             [
-                sight.name, record.members[sight.name]?.state.rawValue ?? "", sight.report?.machine ?? "-",
-                sight.data, sight.runs, sight.seen,
+                status.name, record.members[status.name]?.state.rawValue ?? "", status.report?.machine ?? "-",
+                status.data, status.runs, status.seen,
             ]
         }
         context.console.output(Table(["MEMBER", "STATE", "MACHINE", "DATA", "RUNS", "SEEN"], rows: rows).text + "\n")
-        for sight in sights {
-            if let trouble = sight.trouble { context.console.line("member \(sight.name): \(trouble)") }
+        for status in statuses {
+            if let trouble = status.trouble { context.console.line("member \(status.name): \(trouble)") }
         }
         context.console.line("cluster \(record.id), epoch \(record.epoch)")
         if let leader = try await place.registers.readReplaceable(.lease).value {
@@ -36,7 +36,7 @@ struct EtcdStatusCommand: ContextCommand {
         }
         context.console.line("under way: \(record.operation?.text ?? "nothing")")
         let backups = try await place.backups.list()
-        for line in try await restores(record, sights, backups, place, context.world) { context.console.line(line) }
+        for line in try await restores(record, statuses, backups, place, context.world) { context.console.line(line) }
         let health = BackupHealth(of: backups, begun: record.begun, now: context.world.now)
         context.console.line("backups: \(health.summary.text(now: context.world.now))")
         if let fault = health.fault { context.console.line("backup problem: \(fault)") }
@@ -49,7 +49,7 @@ struct EtcdStatusCommand: ContextCommand {
     /// What a restore is waiting for, and why the last one was refused.
     private func restores(
         _ record: ClusterRecord,
-        _ sights: [MemberStatus],
+        _ statuses: [MemberStatus],
         _ backups: [StoredBackup],
         _ place: EtcdPlace,
         _ world: any World
@@ -58,14 +58,16 @@ struct EtcdStatusCommand: ContextCommand {
         if let refusal = record.refusal {
             let hint = refusal.reason.hint.isEmpty ? "" : "; \(refusal.reason.hint)"
             let next = try await EtcdRestore(of: place, in: world)
-                .alternative(to: refusal.backup, among: backups, record: record, members: sights)
+                .alternative(to: refusal.backup, among: backups, record: record, members: statuses)
             lines.append(
                 "the restore of \(refusal.backup) was refused before any member was stopped: [\(refusal.reason.code)]"
                     + " \(refusal.reason.message)\(hint); \(next)"
             )
         }
         if case .restore(let restore)? = record.operation, restore.founder == nil, restore.isTried != false {
-            let awaited = sights.filter { !restore.lost.contains($0.name) && $0.report?.stoppedFor != restore.command }
+            let awaited = statuses.filter {
+                !restore.lost.contains($0.name) && $0.report?.stoppedFor != restore.command
+            }
             let gone = awaited.filter { !$0.isHeard }.map(\.name)
             if !gone.isEmpty {
                 let command = place.commands.restore(BackupName(restore.backup), lost: (restore.lost + gone).sorted())

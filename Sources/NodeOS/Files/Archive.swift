@@ -24,7 +24,7 @@ struct Archive: Sendable {
             )
         }
         let source = try files.sourcePath(of: archive)
-        let names = (try SpokenPath(source), try SpokenPath(try files.hostPath(of: directory)))
+        let names = (try PathArgument(source), try PathArgument(try files.hostPath(of: directory)))
         let command = Self.command(names.0.text, into: names.1.text, stripComponents)
         let result = try await runner.result(of: command)
         withExtendedLifetime(names) {}

@@ -22,20 +22,20 @@ package struct EtcdRestore {
         if let stranger = lost.first(where: { !members.contains($0) }) {
             throw CommandFailure("--lost: \(stranger) is not one of the members \(members.joined(separator: ", "))")
         }
-        let sights = try await place.sights(of: members, now: world.now)
+        let statuses = try await place.statuses(of: members, now: world.now)
         let backups = try await place.backups.list()
         let choice = BackupSelection(
             backups: backups,
             identity: record?.id,
             release: try await release(record, in: repository),
-            members: sights
+            members: statuses
         )
         let chosen =
             try backup.map { try choice.named($0, place.commands) } ?? choice.unnamed(place.commands, lost: lost)
         return RestorePlan(
             chosen: chosen,
             choice: choice,
-            members: sights,
+            members: statuses,
             lost: lost,
             record: record,
             now: world.now,

@@ -60,14 +60,14 @@ package struct MemberStatus {
 }
 
 extension EtcdPlace {
-    package func sights(of members: some Sequence<String>, now: Date) async throws -> [MemberStatus] {
-        var sights: [MemberStatus] = []
+    package func statuses(of members: some Sequence<String>, now: Date) async throws -> [MemberStatus] {
+        var statuses: [MemberStatus] = []
         for name in members.sorted() {
             let report = try await registers.readReplaceable(.report(of: name)).value
-            var sight = MemberStatus(name: name, report: report, now: now)
-            if let report { sight.agent = try await agent(on: report.machine) }
-            sights.append(sight)
+            var status = MemberStatus(name: name, report: report, now: now)
+            if let report { status.agent = try await agent(on: report.machine) }
+            statuses.append(status)
         }
-        return sights
+        return statuses
     }
 }

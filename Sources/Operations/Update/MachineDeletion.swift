@@ -91,8 +91,8 @@ package struct MachineDeletion {
         let running = await CurrentConfiguration(of: cluster, in: repository)?.etcdClusters ?? EtcdClusterConfig.names
         var duties: [String] = []
         for name in running {
-            guard let sight = try await EtcdClusterState(of: EtcdPlace(cluster, name, in: repository.store), facts),
-                let member = sight.members.first(where: { $0.machine == machine })
+            guard let etcdState = try await EtcdClusterState(of: EtcdPlace(cluster, name, in: repository.store), facts),
+                let member = etcdState.members.first(where: { $0.machine == machine })
             else { continue }
             guard isDeclared else {
                 throw CommandFailure(
@@ -100,9 +100,9 @@ package struct MachineDeletion {
                     remedy: "to remove the member, then the machine: kopslite update cluster \(cluster) --yes"
                 )
             }
-            if let objection = sight.objection(toLosing: machine) { throw objection }
+            if let objection = etcdState.objection(toLosing: machine) { throw objection }
             duties.append(
-                sight.voters.count > 1
+                etcdState.voters.count > 1
                     ? "etcd \(name) runs without member \(member.name) until the machine is back"
                     : "etcd \(name) has no other member and is down until \(comeback)"
             )

@@ -81,7 +81,7 @@ struct MachineLeftovers: Sendable {
             var report = held.value
             if report.isRunning {
                 // A restore needs this to tell how much an older backup gives up.
-                let lastServed = try await place.sights(of: [name], now: now).first?.lastServed
+                let lastServed = try await place.statuses(of: [name], now: now).first?.lastServed
                 report.ended = (lastServed ?? now).formatted(.iso8601)
             }
             report.isRunning = false

@@ -129,27 +129,27 @@ extension ClusterUpdate {
 
     /// While no machine runs an etcd cluster, its members cannot leave.
     private func refuseReturn(
-        of sight: EtcdClusterState,
+        of etcdState: EtcdClusterState,
         with declared: [String],
         _ inForce: CurrentConfiguration?
     ) throws {
-        guard let inForce, inForce.number != nil, !inForce.etcdClusters.contains(sight.etcdCluster),
-            sight.members.contains(where: { !declared.contains($0.name) })
+        guard let inForce, inForce.number != nil, !inForce.etcdClusters.contains(etcdState.etcdCluster),
+            etcdState.members.contains(where: { !declared.contains($0.name) })
         else { return }
         throw CommandFailure(
-            "etcd \(sight.etcdCluster) of \(cluster.name) was removed from the spec, and its data still belongs to the"
-                + " members \(sight.members.map(\.name).joined(separator: ", "))",
+            "etcd \(etcdState.etcdCluster) of \(cluster.name) was removed from the spec, and its data still belongs"
+                + " to the members \(etcdState.members.map(\.name).joined(separator: ", "))",
             remedy: "declare all of them again, or \(commands.undo(current: inForce.number))"
         )
     }
 
     /// On AWS members leave before the cloud changes, so those that should join first would have no machines yet.
-    private func refuseExchange(in sight: EtcdClusterState, for declared: [String]) throws {
-        let joining = declared.filter { name in !sight.members.contains { $0.name == name } }
+    private func refuseExchange(in etcdState: EtcdClusterState, for declared: [String]) throws {
+        let joining = declared.filter { name in !etcdState.members.contains { $0.name == name } }
         guard cluster.cluster.isAWS, !joining.isEmpty else { return }
         throw CommandFailure(
-            "on AWS, members cannot leave etcd \(sight.etcdCluster) of \(cluster.name) while others have yet to join:"
-                + " \(joining.joined(separator: ", "))",
+            "on AWS, members cannot leave etcd \(etcdState.etcdCluster) of \(cluster.name) while others have yet"
+                + " to join: \(joining.joined(separator: ", "))",
             remedy: "add members in one update, and remove members in another"
         )
     }
@@ -185,20 +185,20 @@ extension ClusterUpdate {
             let known = inForce?.members(of: etcd.name) ?? []
             guard isConcerned || known.contains(where: { !names.contains($0) }) else { continue }
             let facts = MachineHealth(launched: launched, board: try await board(), now: now)
-            guard let sight = try await EtcdClusterState(of: place, facts) else { continue }
-            try refuseReturn(of: sight, with: names, inForce)
+            guard let etcdState = try await EtcdClusterState(of: place, facts) else { continue }
+            try refuseReturn(of: etcdState, with: names, inForce)
             let plan = MemberRemovalPlan(
-                sight: sight,
+                etcdState: etcdState,
                 declared: etcd.etcdMembers.map { member in
                     let machine = cluster.machines.first { $0.group == member.instanceGroup }?.name
                     return .init(name: member.name, group: member.instanceGroup, machine: machine)
                 },
                 surplus: removal.controlPlanes,
                 commands: commands,
-                published: sight.members.allSatisfy { known.contains($0.name) } ? inForce?.number : nil
+                published: etcdState.members.allSatisfy { known.contains($0.name) } ? inForce?.number : nil
             )
             guard let departure = try plan.departure() else { continue }
-            try refuseExchange(in: sight, for: names)
+            try refuseExchange(in: etcdState, for: names)
             removal.departures.append(departure)
         }
         return removal

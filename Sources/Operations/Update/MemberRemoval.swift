@@ -20,7 +20,7 @@ struct MemberRemovalPlan {
         var machine: String?
     }
 
-    let sight: EtcdClusterState
+    let etcdState: EtcdClusterState
     let declared: [Declared]
     /// The machines that will be deleted.
     let surplus: Set<String>
@@ -33,21 +33,21 @@ struct MemberRemovalPlan {
     /// - Throws: ``CommandFailure`` if they cannot leave, or if a member that stays would lose its machine.
     func departure() throws -> MemberRemoval? {
         try refuseLoss()
-        let leaving = sight.members.filter { declaration(of: $0) == nil }
+        let leaving = etcdState.members.filter { declaration(of: $0) == nil }
         guard !leaving.isEmpty else { return nil }
         try refuseRenaming(leaving)
-        guard !sight.isRestored else {
+        guard !etcdState.isRestored else {
             throw CommandFailure(
                 "\(subject(leaving.map(\.name))) cannot leave \(etcd) while it is restored from a backup",
                 remedy: "try again after the restore; see its progress with"
-                    + " \(OperatorCommands(sight.clusterName, sight.etcdCluster).status)"
+                    + " \(OperatorCommands(etcdState.clusterName, etcdState.etcdCluster).status)"
             )
         }
         try requireDecider(leaving)
-        return MemberRemoval(etcdCluster: sight.etcdCluster, members: try order(leaving))
+        return MemberRemoval(etcdCluster: etcdState.etcdCluster, members: try order(leaving))
     }
 
-    private var etcd: String { "etcd \(sight.etcdCluster) of \(sight.clusterName)" }
+    private var etcd: String { "etcd \(etcdState.etcdCluster) of \(etcdState.clusterName)" }
 
     /// Whether stopped or missing declared machines are started or created before members leave.
     private var startsMachines: Bool { !commands.leavesMachines }
@@ -65,7 +65,7 @@ struct MemberRemovalPlan {
 
     /// Declared members never leave etcd, so their machines must not be deleted.
     private func refuseLoss() throws {
-        let robbed = sight.members.compactMap { member -> (member: EtcdClusterState.Member, declared: Declared)? in
+        let robbed = etcdState.members.compactMap { member -> (member: EtcdClusterState.Member, declared: Declared)? in
             guard let machine = member.machine, surplus.contains(machine) else { return nil }
             return declaration(of: member).map { (member, $0) }
         }
@@ -86,7 +86,7 @@ struct MemberRemovalPlan {
             // Other numbers of groups cannot be deleted.
             remedy: EtcdQuorum.sizes.contains(declared.count - groups.count)
                 ? "delete the groups together with their members: kopslite delete instancegroup"
-                    + " \(groups.joined(separator: " ")) --name \(sight.clusterName) --yes"
+                    + " \(groups.joined(separator: " ")) --name \(etcdState.clusterName) --yes"
                 : "set minSize and maxSize of \(names) to 1 again\(orUndo)"
         )
     }
@@ -107,7 +107,7 @@ struct MemberRemovalPlan {
     /// Only machines with a declared member can remove others.
     private func requireDecider(_ leaving: [EtcdClusterState.Member]) throws {
         guard !declared.contains(where: decides) else { return }
-        let silent = sight.members.filter { declaration(of: $0) != nil }
+        let silent = etcdState.members.filter { declaration(of: $0) != nil }
         throw CommandFailure(
             reasons: ["no machine can remove \(subject(leaving.map(\.name))) from \(etcd)"],
             details: silent.compactMap(complaint)
@@ -117,7 +117,7 @@ struct MemberRemovalPlan {
     /// Whether a declared member's machine works, or will by the time members leave.
     private func decides(_ declared: Declared) -> Bool {
         guard declared.machine != nil else { return false }
-        guard let member = sight.members.first(where: { $0.name == declared.name }) else { return true }
+        guard let member = etcdState.members.first(where: { $0.name == declared.name }) else { return true }
         switch member.trouble {
         case nil, .isDown: return true
         case .isStopped, .isGone: return startsMachines
@@ -128,9 +128,9 @@ struct MemberRemovalPlan {
     /// Simulates the changes in the order in which machines make them: new members join first, then members leave,
     /// starting with those that are down.
     private func order(_ leaving: [EtcdClusterState.Member]) throws -> [String] {
-        var voters = Set(sight.voters.map(\.name))
-        var serving = Set(sight.voters.filter(serves).map(\.name))
-        var joining = declared.map(\.name).filter { name in !sight.members.contains { $0.name == name } }
+        var voters = Set(etcdState.voters.map(\.name))
+        var serving = Set(etcdState.voters.filter(serves).map(\.name))
+        var joining = declared.map(\.name).filter { name in !etcdState.members.contains { $0.name == name } }
         var order = leaving.filter { !$0.hasVote }.map(\.name)
         var rest = leaving.filter(\.hasVote).map(\.name)
         while !rest.isEmpty {
@@ -169,7 +169,7 @@ struct MemberRemovalPlan {
     private func withoutQuorum(_ rest: [String]) -> CommandFailure {
         CommandFailure(
             reasons: ["\(subject(rest)) cannot leave \(etcd): too few members are running to keep a quorum"],
-            details: sight.voters.filter { !serves($0) }.compactMap(complaint)
+            details: etcdState.voters.filter { !serves($0) }.compactMap(complaint)
         )
     }
 
@@ -177,7 +177,7 @@ struct MemberRemovalPlan {
         let back =
             published.map { "restore it with \(commands.revert(to: $0))" }
             ?? "if it will not come back: "
-            + OperatorCommands(sight.clusterName, sight.etcdCluster).restore(lost: [member.name])
-        return sight.complaint(of: member, back: back)
+            + OperatorCommands(etcdState.clusterName, etcdState.etcdCluster).restore(lost: [member.name])
+        return etcdState.complaint(of: member, back: back)
     }
 }

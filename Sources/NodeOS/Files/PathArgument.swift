@@ -6,7 +6,7 @@ import SystemPackage
 /// A path as text for another program's command line, also if its name is not valid UTF-8.
 ///
 /// Such a file is held open and named by its descriptor in `/proc`, which works for as long as this value lives.
-final class SpokenPath: Sendable {
+final class PathArgument: Sendable {
     let text: String
     private let descriptor: Int32?
 

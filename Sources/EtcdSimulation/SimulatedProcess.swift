@@ -2,12 +2,12 @@
 import EtcdManager
 
 /// One life of a machine's process; everything it does to the world waits for its turn.
-struct Hands: Sendable {
+struct SimulatedProcess: Sendable {
     let turns: Turns
     let machine: Int
     let life: Int
     /// The machine's clock, updated on every turn.
-    let clock: Clockwork
+    let clock: ProcessClock
 
     func take<Value: Sendable>(
         _ label: String,
@@ -32,7 +32,7 @@ struct Hands: Sendable {
 
 /// The shared store, as seen from a machine.
 struct SimulatedRegisters: Registers {
-    let hands: Hands
+    let caller: SimulatedProcess
 
     private static let lost = RegisterError.unavailable(reason: "no answer")
 
@@ -45,8 +45,8 @@ struct SimulatedRegisters: Registers {
 
     func read<Value>(_ slot: Slot<Value>) async throws -> Held<Value>? {
         let path = slot.path
-        return try await hands.take("read \(path)", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
+        return try await caller.take("read \(path)", fates: Fate.travelling, lost: Self.lost) {
+            [machine = caller.machine] world in
             guard world.machines[machine].reachesStore else { throw Self.lost }
             guard let found = world.store.slots[path] else { return nil }
             guard let value = found.value as? Value else {
@@ -58,8 +58,8 @@ struct SimulatedRegisters: Registers {
 
     func write<Value>(_ value: Value, to slot: Slot<Value>, replacing version: SlotVersion?) async throws {
         let path = slot.path
-        try await hands.take("write \(path)", fates: Fate.travelling, lost: Self.lost) {
-            [machine = hands.machine] world in
+        try await caller.take("write \(path)", fates: Fate.travelling, lost: Self.lost) {
+            [machine = caller.machine] world in
             guard world.machines[machine].reachesStore else { throw Self.lost }
             try world.store.write(value, to: path, replacing: version)
             world.note("m\(machine) \(path): \(Self.text(value))")
@@ -69,7 +69,7 @@ struct SimulatedRegisters: Registers {
 
 /// etcd's members, as seen from a machine.
 struct SimulatedEtcd: EtcdAPI {
-    let hands: Hands
+    let caller: SimulatedProcess
 
     private static func unreachable(_ endpoint: String) -> EtcdError {
         .unreachable(endpoint: endpoint, reason: "no answer")
@@ -80,8 +80,8 @@ struct SimulatedEtcd: EtcdAPI {
         at endpoint: String,
         _ body: @escaping @Sendable (inout World, Int) throws -> Value
     ) async throws -> Value {
-        try await hands.take("\(label) at \(endpoint)", fates: Fate.travelling, lost: Self.unreachable(endpoint)) {
-            [machine = hands.machine] world in
+        try await caller.take("\(label) at \(endpoint)", fates: Fate.travelling, lost: Self.unreachable(endpoint)) {
+            [machine = caller.machine] world in
             guard let target = Machine.number(of: endpoint), world.answers(target, to: machine)
             else { throw Self.unreachable(endpoint) }
             return try body(&world, target)
@@ -93,11 +93,11 @@ struct SimulatedEtcd: EtcdAPI {
     }
 
     func statuses(of endpoints: [String]) async -> [String: EtcdStatus] {
-        let answers = try? await hands.take(
+        let answers = try? await caller.take(
             "statuses",
             fates: [.refused],
             lost: EtcdError.unreachable(endpoint: "all", reason: "no answer")
-        ) { [machine = hands.machine] world in
+        ) { [machine = caller.machine] world in
             var answers: [String: EtcdStatus] = [:]
             for endpoint in endpoints {
                 guard let target = Machine.number(of: endpoint), world.answers(target, to: machine) else { continue }

@@ -5,7 +5,7 @@ import SystemPackage
 
 extension RunLock {
     /// The state of the lock, seen without taking it; two equal values mean that no run began in between.
-    struct Sight: Sendable, Equatable {
+    struct Snapshot: Sendable, Equatable {
         /// Whether a run is under way.
         var isHeld: Bool
         /// ` (pid 42)` for the current or last run; empty if unknown.
@@ -16,25 +16,25 @@ extension RunLock {
 
     /// Whether this process is converging the tree now; the process ID alone may have been reused.
     static func isHeld(below root: FilePath, by pid: Int32) -> Bool {
-        guard let sight = try? look(below: root) else { return false }
-        return sight.isHeld && sight.owner == " (pid \(pid))"
+        guard let snapshot = try? look(below: root) else { return false }
+        return snapshot.isHeld && snapshot.owner == " (pid \(pid))"
     }
 
     /// Looks at the lock without writing anything.
-    static func look(below root: FilePath) throws -> Sight {
+    static func look(below root: FilePath) throws -> Snapshot {
         let path = path(below: root)
         let descriptor: FileDescriptor
         do {
             descriptor = try FileDescriptor.open(path, .readOnly, options: [.closeOnExec, .noFollow])
         } catch Errno.noSuchFileOrDirectory {
-            return Sight(isHeld: false, owner: "", began: 0)
+            return Snapshot(isHeld: false, owner: "", began: 0)
         }
         return try descriptor.closeAfter {
             var status = stat()
             guard fstat(descriptor.rawValue, &status) == 0 else { throw Errno(rawValue: errno) }
             let isFree = flock(descriptor.rawValue, LOCK_SH | LOCK_NB) == 0
             if isFree { flock(descriptor.rawValue, LOCK_UN) }
-            return Sight(
+            return Snapshot(
                 isHeld: !isFree,
                 owner: owner(of: descriptor),
                 began: Int64(status.st_mtim.tv_sec) * 1_000_000_000 + Int64(status.st_mtim.tv_nsec)

@@ -2,7 +2,7 @@
 import Synchronization
 
 /// The clock of a simulated process.
-final class Clockwork: Sendable {
+final class ProcessClock: Sendable {
     private let time = Mutex(Duration.zero)
     var now: Duration { time.withLock { $0 } }
     func set(_ now: Duration) { time.withLock { $0 = now } }
