@@ -35,7 +35,7 @@ struct Program: Sendable {
                 clientURL: Machine(number: machine, volume: nil).clientURL
             ),
             holder: "m\(machine)-\(caller.life)",
-            means: EtcdAgent.Dependencies(
+            dependencies: EtcdAgent.Dependencies(
                 registers: SimulatedRegisters(caller: caller),
                 host: SimulatedHost(caller: caller, rules: rules),
                 etcd: SimulatedEtcd(caller: caller),

@@ -122,7 +122,7 @@ final class AgentScene: MemberHost {
         EtcdAgent(
             place: EtcdAgent.Place(machine: "m", member: "a", address: "10.0.0.1", clientURL: "https://10.0.0.1:2379"),
             holder: "m-1",
-            means: EtcdAgent.Dependencies(
+            dependencies: EtcdAgent.Dependencies(
                 registers: registers,
                 host: self,
                 etcd: etcd,

@@ -132,7 +132,7 @@ extension EtcdSite {
         return EtcdAgent(
             place: place,
             holder: "\(place.machine)-\(randomID())",
-            means: EtcdAgent.Dependencies(
+            dependencies: EtcdAgent.Dependencies(
                 registers: registers,
                 host: machine(volume, place),
                 etcd: DeclaredGateway { try await gateway() },

@@ -59,11 +59,11 @@ public struct MemberMachine: MemberHost {
 
     /// Looks at the volume and at etcd, which needs a restart if its volume cannot grow otherwise.
     public func look() async throws -> MemberObservation {
-        let sight = MemberObservation(volume: try await lookAtVolume(), process: try await supervisor.process())
-        guard sight.process == .running(isCurrent: true), !pause.wasTried.withLock(\.self),
+        let observation = MemberObservation(volume: try await lookAtVolume(), process: try await supervisor.process())
+        guard observation.process == .running(isCurrent: true), !pause.wasTried.withLock(\.self),
             (try? await volume.needsRemount()) == true
-        else { return sight }
-        return MemberObservation(volume: sight.volume, process: .running(isCurrent: false))
+        else { return observation }
+        return MemberObservation(volume: observation.volume, process: .running(isCurrent: false))
     }
 
     /// Looks at the volume, and stops etcd if another machine has claimed it.

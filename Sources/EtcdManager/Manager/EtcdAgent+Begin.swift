@@ -8,14 +8,14 @@ extension EtcdAgent {
     ///
     /// - Returns: Whether etcd is running.
     func runWithoutStore(_ spec: EtcdSpec, isConfirmed: Bool = false) async throws -> Bool {
-        let sight = try await means.host.look()
-        if sight.isRunning { return true }
-        guard let note = sight.note else { return false }
+        let observation = try await dependencies.host.look()
+        if observation.isRunning { return true }
+        guard let note = observation.note else { return false }
         let isConfirmed = if isConfirmed { true } else { await isListed(by: note.witnesses) }
-        try rules.check(.startUnrecorded(note: note, hasData: sight.hasData, isConfirmed: isConfirmed))
-        try rules.check(.run(release: spec.release, member: note.member, data: sight.releases, record: nil))
-        try await commit(sight, to: spec.release)
-        try await means.host.start(
+        try rules.check(.startUnrecorded(note: note, hasData: observation.hasData, isConfirmed: isConfirmed))
+        try rules.check(.run(release: spec.release, member: note.member, data: observation.releases, record: nil))
+        try await commit(observation, to: spec.release)
+        try await dependencies.host.start(
             EtcdStart(
                 state: .existing,
                 token: "\(note.id)-\(note.epoch)",
@@ -42,10 +42,10 @@ extension EtcdAgent {
     /// revive a cluster that a restore has replaced.
     private func isListed(by witnesses: VolumeNote.Witnesses?) async -> Bool {
         guard let witnesses else { return false }
-        let answers = await means.etcd.statuses(of: witnesses.clientURLs)
+        let answers = await dependencies.etcd.statuses(of: witnesses.clientURLs)
         guard
             let (endpoint, leader) = answers.sorted(by: { $0.key < $1.key }).first(where: { $1.leader == $1.memberID }),
-            let listed = try? await means.etcd.members(at: endpoint).members,
+            let listed = try? await dependencies.etcd.members(at: endpoint).members,
             // Otherwise the member has run on another machine since.
             listed.first(where: { $0.id == witnesses.etcdID })?.clientURLs.allSatisfy({ $0 == place.clientURL }) == true
         else { return false }
@@ -58,66 +58,67 @@ extension EtcdAgent {
     /// Creates the cluster, which the store does not know, if that is certain to be safe.
     func begin(_ spec: EtcdSpec, replacing version: SlotVersion?) async throws -> Outlook {
         // Even if this machine is not a member: looking at its own volume ends its claim to another one.
-        let sight = try await means.host.look()
+        let observation = try await dependencies.host.look()
         guard spec.members.contains(place.member) else {
             return Outlook(member: "member \(place.member) to be declared")
         }
-        try await introduce(sight)
-        guard leadership.token(at: means.now()) != nil else {
+        try await introduce(observation)
+        guard leadership.token(at: dependencies.now()) != nil else {
             return Outlook(member: "another machine to create the cluster, or its lease to expire")
         }
         try rules.check(
             .begin(
                 spec: spec,
                 member: place.member,
-                sight: sight,
-                hasBackups: try await !means.backups.isEmpty()
+                observation: observation,
+                hasBackups: try await !dependencies.backups.isEmpty()
             )
         )
-        if rules.allow(.format(sight: sight, member: place.member)) { try await means.host.format() }
+        if rules.allow(.format(observation: observation, member: place.member)) { try await dependencies.host.format() }
         // The note is written before the record: a recorded founder without a note must have lost its disk.
         var note = VolumeNote(
             clusterName: spec.clusterName,
             etcdCluster: spec.etcdCluster,
-            id: means.randomID(),
+            id: dependencies.randomID(),
             epoch: 1,
             member: place.member,
             incarnation: 1,
             alone: true
         )
-        if let found = sight.note, found.clusterName == spec.clusterName, found.etcdCluster == spec.etcdCluster,
+        if let found = observation.note, found.clusterName == spec.clusterName, found.etcdCluster == spec.etcdCluster,
             found.member == place.member, found.epoch == 1, found.incarnation == 1
         {
             note.id = found.id
         }
-        if note != sight.note { try await means.host.write(note) }
+        if note != observation.note { try await dependencies.host.write(note) }
         let record = ClusterRecord(
             clusterName: spec.clusterName,
             etcdCluster: spec.etcdCluster,
             id: note.id,
             founder: place.member,
-            begun: means.date().formatted(.iso8601)
+            begun: dependencies.date().formatted(.iso8601)
         )
         // This took time. Another machine may have created the cluster meanwhile, and its record may have been lost.
-        guard leadership.token(at: means.now()) != nil else { return Outlook(member: "the lease to be renewed") }
-        try await means.registers.write(record, to: .record, replacing: version)
+        guard leadership.token(at: dependencies.now()) != nil else { return Outlook(member: "the lease to be renewed") }
+        try await dependencies.registers.write(record, to: .record, replacing: version)
         return Outlook(member: "the cluster to form", hasAdvanced: true)
     }
 
     /// Reports that this machine exists, since restoring a lost record takes the members from the reports.
-    func introduce(_ sight: MemberObservation) async throws {
+    func introduce(_ observation: MemberObservation) async throws {
         let held = try await report(of: place.member)
-        let isKnown = held.value?.epoch == sight.note?.epoch && held.value?.incarnation == sight.note?.incarnation
-        guard held.value == nil || sight.isRunning && !isKnown else { return }
+        let isKnown =
+            held.value?.epoch == observation.note?.epoch && held.value?.incarnation == observation.note?.incarnation
+        guard held.value == nil || observation.isRunning && !isKnown else { return }
         let report = MemberReport(
             machine: place.machine,
             address: place.address,
             clientURL: place.clientURL,
-            data: sight.hasData ? .foreign : .none,
-            incarnation: sight.note?.incarnation,
-            epoch: sight.note?.epoch,
-            isRunning: sight.isRunning
+            data: observation.hasData ? .foreign : .none,
+            incarnation: observation.note?.incarnation,
+            epoch: observation.note?.epoch,
+            isRunning: observation.isRunning
         )
-        try await means.registers.write(report, to: .report(of: place.member), replacing: held.version)
+        try await dependencies.registers.write(report, to: .report(of: place.member), replacing: held.version)
     }
 }

@@ -36,12 +36,12 @@ extension EtcdAgent {
     }
 
     /// Refuses a volume that another one has replaced, without reporting anything about the member.
-    func requireNotReplaced(_ sight: MemberObservation, _ record: ClusterRecord) async throws {
-        guard let note = sight.note, let member = record.members[place.member], member.state == .voter,
+    func requireNotReplaced(_ observation: MemberObservation, _ record: ClusterRecord) async throws {
+        guard let note = observation.note, let member = record.members[place.member], member.state == .voter,
             note.isOf(record), note.member == place.member, note.epoch == record.epoch, note.incarnation > 0,
             note.incarnation < member.incarnation
         else { return }
-        if sight.isRunning { try await means.host.stop() }
+        if observation.isRunning { try await dependencies.host.stop() }
         throw Failure(
             .permanent,
             code: "etcd-volume-replaced",
@@ -85,7 +85,7 @@ extension EtcdAgent {
     /// - Returns: The error, or the full volume that caused it.
     func told(_ error: any Error, _ round: Round) async -> any Error {
         guard var failure = error as? Failure else { return error }
-        if ["etcd-not-running", "disk-full"].contains(failure.code), let room = try? await means.host.room(),
+        if ["etcd-not-running", "disk-full"].contains(failure.code), let room = try? await dependencies.host.room(),
             room.isFull
         {
             failure = trouble(round).full(room, cause: failure)
@@ -94,7 +94,7 @@ extension EtcdAgent {
             report.machine == place.machine, report.trouble?.code != failure.code
         else { return failure }
         report.trouble = AgentFailure(of: failure)
-        try? await means.registers.write(report, to: .report(of: place.member), replacing: held.version)
+        try? await dependencies.registers.write(report, to: .report(of: place.member), replacing: held.version)
         return failure
     }
 

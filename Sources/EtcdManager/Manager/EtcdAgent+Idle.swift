@@ -13,16 +13,16 @@ extension EtcdAgent {
     /// It decides nothing, so to the other machines an idle agent is the same as a paused one.
     public mutating func isIdle(_ spec: EtcdSpec) async -> Bool {
         guard let round = lastRound, round.spec == spec, round.record.operation == nil, warning == nil,
-            Set(round.record.voters) == Set(spec.members), let found = try? await means.host.look(),
+            Set(round.record.voters) == Set(spec.members), let found = try? await dependencies.host.look(),
             found.process == .running(isCurrent: true), report(found, round.record).data == .good,
-            (try? await means.host.resolve(round.reports.mapValues(\.address))) != nil
+            (try? await dependencies.host.resolve(round.reports.mapValues(\.address))) != nil
         else { return false }
         let view = await view(of: round)
-        let room = try? await means.host.room()
-        let command = try? await means.registers.read(.command)?.value
+        let room = try? await dependencies.host.room()
+        let command = try? await dependencies.registers.read(.command)?.value
         return view.healthyVoters == round.record.voters && !view.hasUnknownVoters
             && view.statuses.values.allSatisfy(\.errors.isEmpty)
-            && watch.look(room, view.statuses[place.member], trouble(round), at: means.now()) == nil
+            && watch.look(room, view.statuses[place.member], trouble(round), at: dependencies.now()) == nil
             && LeaderStep.next(view, spec: spec, command: command, token: round.record.fence, rules: rules) == nil
             && SpaceStep.next(view, isFull: false, mayPause: { _ in true }) == nil
     }

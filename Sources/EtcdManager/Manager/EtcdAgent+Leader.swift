@@ -30,15 +30,15 @@ extension EtcdAgent {
     }
 
     private mutating func decide(_ round: Round) async throws -> LeaderResult {
-        sight = nil
-        guard let token = leadership.token(at: means.now()) else { return LeaderResult() }
+        lastView = nil
+        guard let token = leadership.token(at: dependencies.now()) else { return LeaderResult() }
         let view = await view(of: round)
-        sight = view
-        leadership.note(hears: !view.statuses.isEmpty || needsNoAnswer(round), at: means.now())
+        lastView = view
+        leadership.note(hears: !view.statuses.isEmpty || needsNoAnswer(round), at: dependencies.now())
         if view.hasUnknownVoters, let outlook = try await recall(round.spec, replacing: round.version) {
             return LeaderResult(step: outlook.cluster)
         }
-        let command = try await means.registers.readReplaceable(.command).value
+        let command = try await dependencies.registers.readReplaceable(.command).value
         let silent = view.record.voters.filter { !view.isHealthy($0) }
         guard
             let step = LeaderStep.next(
@@ -72,10 +72,10 @@ extension EtcdAgent {
         )
         let names = round.record.members.keys.sorted().filter { view.reports[$0] != nil }
         let endpoints = names.compactMap { view.reports[$0]?.clientURL }
-        let answers = await means.etcd.statuses(of: endpoints)
+        let answers = await dependencies.etcd.statuses(of: endpoints)
         for (name, endpoint) in zip(names, endpoints) { view.statuses[name] = answers[endpoint] }
-        if let endpoint = view.endpoint { view.listed = try? await means.etcd.members(at: endpoint).members }
-        view.stalled = stalls.look(view, at: means.now())
+        if let endpoint = view.endpoint { view.listed = try? await dependencies.etcd.members(at: endpoint).members }
+        view.stalled = stalls.look(view, at: dependencies.now())
         view.paused = paused
         return view
     }
@@ -83,14 +83,14 @@ extension EtcdAgent {
     private mutating func perform(_ step: LeaderStep, _ view: MembershipView, _ round: Round) async throws {
         var step = step
         if case .beginRestore(let command) = step { step = try await tried(command, view) }
-        if let changed = step.record(after: view.record, token: leadership.token(at: means.now()) ?? 0) {
+        if let changed = step.record(after: view.record, token: leadership.token(at: dependencies.now()) ?? 0) {
             if case .startFromBackup(let restore, _) = step { try rules.check(.startFromBackup(restore, view: view)) }
             if case .endRestore = step {
                 guard let endpoint = view.endpoint else { return }
-                try await means.clearStale(endpoint)
+                try await dependencies.clearStale(endpoint)
             }
-            try rules.check(.decide(token: leadership.token(at: means.now()), record: view.record))
-            return try await means.registers.write(changed, to: .record, replacing: round.version)
+            try rules.check(.decide(token: leadership.token(at: dependencies.now()), record: view.record))
+            return try await dependencies.registers.write(changed, to: .record, replacing: round.version)
         }
         guard let endpoint = view.endpoint else { return }
         switch step {
@@ -119,11 +119,11 @@ extension EtcdAgent {
     /// - Returns: The restore, or its refusal.
     private func tried(_ command: OperatorCommand, _ view: MembershipView) async throws -> LeaderStep {
         do {
-            if let fault = try await means.backups.fault(of: command.restore ?? "") {
+            if let fault = try await dependencies.backups.fault(of: command.restore ?? "") {
                 return .refuseRestore(command, AgentFailure(of: fault))
             }
             let (backup, commands) = (command.restore ?? "", view.record.commands)
-            if let mismatch = try await means.backups.mismatch(of: backup, with: command.digest, commands) {
+            if let mismatch = try await dependencies.backups.mismatch(of: backup, with: command.digest, commands) {
                 return .refuseRestore(command, AgentFailure(of: mismatch))
             }
         } catch let failure as Failure where failure.kind == .permanent {
@@ -138,17 +138,17 @@ extension EtcdAgent {
     /// the others are lost: as long as a quorum serves, the point of a restore is to go back.
     private func completed(_ command: OperatorCommand, _ view: MembershipView) async throws -> OperatorCommand {
         guard command.isNewest == true, view.endpoint == nil,
-            let kept = try await means.backups.taken(before: "restore \(command.restore ?? "")")
+            let kept = try await dependencies.backups.taken(before: "restore \(command.restore ?? "")")
         else { return command }
         do {
-            guard try await means.backups.fault(of: kept) == nil else { return command }
+            guard try await dependencies.backups.fault(of: kept) == nil else { return command }
         } catch let failure as Failure where failure.kind == .permanent {
             // A backup that cannot be tested on this machine must not hold up the restore of the one that was chosen.
             return command
         }
         var command = command
         command.restore = kept
-        command.digest = try await means.backups.digest(of: kept)
+        command.digest = try await dependencies.backups.digest(of: kept)
         return command
     }
 
@@ -159,7 +159,7 @@ extension EtcdAgent {
     private func keepLast(of view: MembershipView, before command: OperatorCommand) async throws {
         guard let endpoint = view.endpoint ?? view.furthest else { return }
         do {
-            try await means.backups.take(before: "restore \(command.restore ?? "")", from: endpoint)
+            try await dependencies.backups.take(before: "restore \(command.restore ?? "")", from: endpoint)
         } catch let error as CancellationError {
             throw error
         } catch let failure as Failure where failure.code == PendingBackup.underWay {
@@ -177,7 +177,7 @@ extension EtcdAgent {
         // Checked first, so that no backup is taken for nothing.
         try rules.check(.removeNow(member: member, view: view, hasBackup: true))
         let hasBackup = !rules.allow(.removeNow(member: member, view: view, hasBackup: false))
-        if hasBackup { try await means.backups.take(before: "remove \(member)", from: endpoint) }
+        if hasBackup { try await dependencies.backups.take(before: "remove \(member)", from: endpoint) }
         // The backup took time, so check again who is healthy.
         let now = await self.view(of: round)
         try rules.check(.removeNow(member: member, view: now, hasBackup: hasBackup))
@@ -186,7 +186,7 @@ extension EtcdAgent {
 
     /// Calls etcd as the leader; the next pass sees whether it worked.
     private func call(_ view: MembershipView, _ body: (any EtcdAPI) async throws -> Void) async throws {
-        try rules.check(.decide(token: leadership.token(at: means.now()), record: view.record))
-        try await body(means.etcd)
+        try rules.check(.decide(token: leadership.token(at: dependencies.now()), record: view.record))
+        try await body(dependencies.etcd)
     }
 }

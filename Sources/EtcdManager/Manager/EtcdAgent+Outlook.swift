@@ -55,7 +55,7 @@ extension EtcdAgent {
             return rules.objection(to: act).map { "its restart: \($0)" }
         }
         do {
-            guard try await means.etcd.status(of: place.clientURL).leader == 0 else { return nil }
+            guard try await dependencies.etcd.status(of: place.clientURL).leader == 0 else { return nil }
             return "etcd to become healthy after its restart: it sees no leader"
         } catch {
             return "etcd to become healthy after its restart: \(error)"

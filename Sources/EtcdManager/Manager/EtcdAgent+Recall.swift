@@ -13,23 +13,23 @@ extension EtcdAgent {
     /// - Returns: What is awaited; `nil` if no etcd is running here that could tell.
     /// - Throws: `Failure` (waiting) with the name of the violated rule as its code; ``RegisterError``, ``EtcdError``.
     mutating func recall(_ spec: EtcdSpec, replacing version: SlotVersion?) async throws -> Outlook? {
-        let sight = try await means.host.look()
-        guard let note = sight.note, note.initialised, sight.hasData, note.member == place.member,
+        let observation = try await dependencies.host.look()
+        guard let note = observation.note, note.initialised, observation.hasData, note.member == place.member,
             note.clusterName == spec.clusterName, note.etcdCluster == spec.etcdCluster
         else { return nil }
-        try await introduce(sight)
-        if !sight.isRunning {
+        try await introduce(observation)
+        if !observation.isRunning {
             guard try await runWithoutStore(spec, isConfirmed: isLatest(note, spec)) else { return nil }
         }
-        guard let token = leadership.token(at: means.now()) else {
+        guard let token = leadership.token(at: dependencies.now()) else {
             return Outlook(cluster: "the leader to rewrite the lost record of the members")
         }
         let draft = try await draft(of: note, spec, token: token)
         var view = await view(of: try await round(spec, draft, version))
         view.record.takeIncarnations(from: view.reports)
         try rules.check(.recall(view: view))
-        try rules.check(.decide(token: leadership.token(at: means.now()), record: view.record))
-        try await means.registers.write(view.record, to: .record, replacing: version)
+        try rules.check(.decide(token: leadership.token(at: dependencies.now()), record: view.record))
+        try await dependencies.registers.write(view.record, to: .record, replacing: version)
         return Outlook(cluster: "the rewritten record of the members to take effect", hasAdvanced: true)
     }
 
@@ -55,10 +55,10 @@ extension EtcdAgent {
         draft.epoch = note.epoch
         draft.fence = token
         // Commands given before the record was lost must not be carried out again.
-        let command = try await means.registers.readReplaceable(.command).value
+        let command = try await dependencies.registers.readReplaceable(.command).value
         draft.lastCommand = command?.id
         draft.commandNumber = [command?.number, note.commandNumber].compactMap(\.self).max()
-        let voters = try await means.etcd.members(at: place.clientURL).members.filter { !$0.isLearner }
+        let voters = try await dependencies.etcd.members(at: place.clientURL).members.filter { !$0.isLearner }
         draft.members = Dictionary(
             voters.map { ($0.name, MemberRecord(incarnation: 0, state: .voter, etcdID: $0.id)) },
             uniquingKeysWith: { first, _ in first }

@@ -8,26 +8,26 @@ extension EtcdAgent {
     func follow(
         _ restore: Operation.Restore,
         _ round: Round,
-        _ sight: MemberObservation
+        _ observation: MemberObservation
     ) async throws -> MemberReport? {
         let record = round.record
         // Until the backup is known to be good, the members' data may be all there is.
-        if restore.isTried == false { return report(sight, record) }
+        if restore.isTried == false { return report(observation, record) }
         guard let founder = restore.founder else {
             // Another member may found the new cluster, so from now on this one must ask the store before it starts.
-            if var note = sight.note, note.alone || note.witnesses != nil {
+            if var note = observation.note, note.alone || note.witnesses != nil {
                 note.alone = false
                 note.witnesses = nil
-                try await means.host.write(note)
+                try await dependencies.host.write(note)
             }
-            if sight.isRunning { try await means.host.stop() }
-            var report = report(try await means.host.look(), record)
+            if observation.isRunning { try await dependencies.host.stop() }
+            var report = report(try await dependencies.host.look(), record)
             report.stoppedFor = restore.command
             return report
         }
         guard founder == place.member, let member = record.members[founder] else { return nil }
-        if sight.note?.isOf(founder, in: record) == true { return nil }
-        try await lay(restore, round, member, sight)
+        if observation.note?.isOf(founder, in: record) == true { return nil }
+        try await lay(restore, round, member, observation)
         return nil
     }
 
@@ -36,14 +36,20 @@ extension EtcdAgent {
         _ restore: Operation.Restore,
         _ round: Round,
         _ member: MemberRecord,
-        _ sight: MemberObservation
+        _ observation: MemberObservation
     ) async throws {
         let record = round.record
-        try rules.check(.prepare(member: place.member, machine: place.machine, sight: sight, record: record))
-        if let mismatch = try await means.backups.mismatch(of: restore.backup, with: restore.digest, record.commands) {
+        try rules.check(
+            .prepare(member: place.member, machine: place.machine, observation: observation, record: record)
+        )
+        if let mismatch = try await dependencies.backups.mismatch(
+            of: restore.backup,
+            with: restore.digest,
+            record.commands
+        ) {
             throw mismatch
         }
-        try await clear(sight, for: record)
+        try await clear(observation, for: record)
         let start = EtcdStart(
             state: .new,
             token: record.token,
@@ -54,12 +60,12 @@ extension EtcdAgent {
         var note = VolumeNote(of: place.member, in: record, member)
         // This is nobody's incarnation: data from a failed attempt is not kept next to data that has served.
         note.incarnation = 0
-        if note != sight.note { try await means.host.write(note) }
-        try await means.host.lay(backup: restore.backup, for: start)
+        if note != observation.note { try await dependencies.host.write(note) }
+        try await dependencies.host.lay(backup: restore.backup, for: start)
         note.incarnation = member.incarnation
         // From now on the cluster relies on this data.
         note.initialised = true
         note.releases = round.spec.release.map { ReleaseRange($0) }
-        try await means.host.write(note)
+        try await dependencies.host.write(note)
     }
 }

@@ -72,7 +72,7 @@ public struct EtcdAgent: Sendable {
     }
 
     let place: Place
-    let means: Dependencies
+    let dependencies: Dependencies
     let rules: SafetyRules
     var leadership: Leadership
     var stalls = StallWatch()
@@ -80,7 +80,7 @@ public struct EtcdAgent: Sendable {
     /// What the last pass found in the store; `nil` if it did not get to its end.
     var lastRound: Round?
     /// The cluster as this machine last saw it as its leader; `nil` if it does not lead.
-    public internal(set) var sight: MembershipView?
+    public internal(set) var lastView: MembershipView?
     /// A problem that needs an operator although this machine's member is serving; `nil` if there is none.
     public private(set) var warning: AgentFailure?
     /// The member that is being defragmented and cannot do anything else.
@@ -89,15 +89,15 @@ public struct EtcdAgent: Sendable {
     /// Creates an agent that does not lead yet.
     ///
     /// - `holder` must be different every time the program starts.
-    public init(place: Place, holder: String, means: Dependencies, rules: SafetyRules = .all) {
+    public init(place: Place, holder: String, dependencies: Dependencies, rules: SafetyRules = .all) {
         self.place = place
-        self.means = means
+        self.dependencies = dependencies
         self.rules = rules
         leadership = Leadership(holder: holder)
     }
 
     /// Whether this machine leads the cluster now.
-    public var leads: Bool { leadership.token(at: means.now()) != nil }
+    public var leads: Bool { leadership.token(at: dependencies.now()) != nil }
 
     /// Runs one pass: looks at the cluster and does what is due.
     ///
@@ -109,11 +109,11 @@ public struct EtcdAgent: Sendable {
             // A machine that is not part of the declared cluster must not lead it, not even for the rest of its lease: it
             // may not know which members are to stay.
             if spec.members.contains(place.member) {
-                try await leadership.pursue(means.registers, generation: spec.generation, now: means.now)
+                try await leadership.pursue(dependencies.registers, generation: spec.generation, now: dependencies.now)
             } else {
                 leadership.resign()
             }
-            record = try await means.registers.readReplaceable(.record)
+            record = try await dependencies.registers.readReplaceable(.record)
         } catch let error as RegisterError {
             guard try await runWithoutStore(spec) else { throw error }
             var outlook = Outlook(cluster: "a readable cluster record: \(error)")
@@ -126,7 +126,7 @@ public struct EtcdAgent: Sendable {
                 return try await begin(spec, replacing: record.version)
             } catch {
                 // Another machine may be able to, so let it try.
-                if leads { leadership.note(hears: spec.members.count < 2, at: means.now()) }
+                if leads { leadership.note(hears: spec.members.count < 2, at: dependencies.now()) }
                 throw error
             }
         }
@@ -135,7 +135,7 @@ public struct EtcdAgent: Sendable {
         // A leader keeps working for the others even if its own member has a problem.
         let local: Result<MemberReport, any Error>
         do {
-            try await means.host.resolve(round.reports.mapValues(\.address))
+            try await dependencies.host.resolve(round.reports.mapValues(\.address))
             let report = try await keepMember(round)
             try await publish(report, after: round)
             round.reports[place.member] = report
@@ -188,16 +188,16 @@ public struct EtcdAgent: Sendable {
     private func publish(_ report: MemberReport, after round: Round) async throws {
         var report = report
         if !report.isRunning, let last = round.reports[place.member] {
-            report.ended = last.isRunning ? means.date().formatted(.iso8601) : last.ended
+            report.ended = last.isRunning ? dependencies.date().formatted(.iso8601) : last.ended
         }
         if round.reports[place.member] == report { return }
         let held = try await self.report(of: place.member)
         guard held.value != report else { return }
-        try await means.registers.write(report, to: .report(of: place.member), replacing: held.version)
+        try await dependencies.registers.write(report, to: .report(of: place.member), replacing: held.version)
     }
 
     /// The report on a member; one that cannot be parsed counts as missing, and its machine rewrites it.
     func report(of member: String) async throws -> (value: MemberReport?, version: SlotVersion?) {
-        try await means.registers.readReplaceable(.report(of: member))
+        try await dependencies.registers.readReplaceable(.report(of: member))
     }
 }

@@ -50,8 +50,8 @@ extension SafetyRules {
         Rule(name: "remove-only-with-quorum") { act in
             let (member, view): (String, MembershipView)
             switch act {
-            case .remove(let found, let sight, _): (member, view) = (found, sight)
-            case .removeNow(let found, let sight, _): (member, view) = (found, sight)
+            case .remove(let found, let seen, _): (member, view) = (found, seen)
+            case .removeNow(let found, let seen, _): (member, view) = (found, seen)
             default: return nil
             }
             if view.hasQuorum(afterRemoving: member) { return nil }

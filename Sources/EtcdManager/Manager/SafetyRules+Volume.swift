@@ -10,17 +10,17 @@ extension SafetyRules {
                 + " before and the record of its members was lost"
         },
         Rule(name: "begin-never-on-data") { act in
-            guard case .begin(_, let member, let sight, _) = act else { return nil }
-            guard sight.hasData || sight.note?.initialised == true else { return nil }
+            guard case .begin(_, let member, let observation, _) = act else { return nil }
+            guard observation.hasData || observation.note?.initialised == true else { return nil }
             return "the volume of member \(member) holds data, and the store does not know which cluster it is from"
         },
         Rule(name: "format-only-blank") { act in
-            guard case .format(let sight, let member) = act, sight.volume != .blank else { return nil }
+            guard case .format(let observation, let member) = act, observation.volume != .blank else { return nil }
             return "the volume of member \(member) is not blank"
         },
         Rule(name: "prepare-only-who-has-no-vote") { act in
-            guard case .prepare(let member, _, let sight, let record) = act else { return nil }
-            if sight.note?.isOf(member, in: record) == true {
+            guard case .prepare(let member, _, let observation, let record) = act else { return nil }
+            if observation.note?.isOf(member, in: record) == true {
                 return "the volume of member \(member) holds, or held, the data that the cluster relies on"
             }
             if case .restore(let restore)? = record.operation, restore.founder == member { return nil }
@@ -34,8 +34,10 @@ extension SafetyRules {
             return "member \(member) joins from machine \(chosen), which also has a volume for it"
         },
         Rule(name: "prepare-only-known-data") { act in
-            guard case .prepare(let member, _, let sight, let record) = act, sight.hasData else { return nil }
-            if sight.note?.isOf(record) == true { return nil }
+            guard case .prepare(let member, _, let observation, let record) = act, observation.hasData else {
+                return nil
+            }
+            if observation.note?.isOf(record) == true { return nil }
             return "the volume of member \(member) holds data of another or an unknown cluster"
         },
     ]
@@ -64,13 +66,15 @@ extension SafetyRules {
     /// Rules that keep etcd from starting with the wrong data, or without data it should have.
     static let startRules: [Rule] = [
         Rule(name: "start-only-own-data") { act in
-            guard case .start(_, let member, let sight, let record) = act else { return nil }
-            if sight.note?.isOf(member, in: record) == true { return nil }
+            guard case .start(_, let member, let observation, let record) = act else { return nil }
+            if observation.note?.isOf(member, in: record) == true { return nil }
             return "the volume of member \(member) does not hold the data that the cluster relies on"
         },
         Rule(name: "start-never-emptied") { act in
-            guard case .start(_, let member, let sight, let record) = act, !sight.hasData else { return nil }
-            guard sight.note?.initialised == true || record.members[member]?.state == .voter else { return nil }
+            guard case .start(_, let member, let observation, let record) = act, !observation.hasData else {
+                return nil
+            }
+            guard observation.note?.initialised == true || record.members[member]?.state == .voter else { return nil }
             return "the data of member \(member) is gone from its volume"
         },
         Rule(name: "found-only-as-founder") { act in

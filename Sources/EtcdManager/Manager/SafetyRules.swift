@@ -13,15 +13,15 @@ public enum RiskyAction: Sendable, Equatable {
     /// Uses a mounted volume although the store cannot say whose it is; the note on it names its last owner.
     case useUnclaimed(AnnouncedVolume, machine: String, note: VolumeClaims.Holder?)
     /// Creates a cluster that the store does not know.
-    case begin(spec: EtcdSpec, member: String, sight: MemberObservation, hasBackups: Bool)
+    case begin(spec: EtcdSpec, member: String, observation: MemberObservation, hasBackups: Bool)
     /// Rewrites the lost record of a running cluster; the view already contains it.
     case recall(view: MembershipView)
     /// Creates a file system on a member's volume.
-    case format(sight: MemberObservation, member: String)
+    case format(observation: MemberObservation, member: String)
     /// Prepares a volume for the recorded incarnation of a member, moving other data out of the way.
-    case prepare(member: String, machine: String, sight: MemberObservation, record: ClusterRecord)
+    case prepare(member: String, machine: String, observation: MemberObservation, record: ClusterRecord)
     /// Starts etcd on a member's volume.
-    case start(EtcdUnit.ClusterState, member: String, sight: MemberObservation, record: ClusterRecord)
+    case start(EtcdUnit.ClusterState, member: String, observation: MemberObservation, record: ClusterRecord)
     /// Starts etcd from the volume alone, because the store cannot be read.
     case startUnrecorded(note: VolumeNote, hasData: Bool, isConfirmed: Bool)
     /// Runs a release on data that another one may have written; `data` is `nil` if the member has none.

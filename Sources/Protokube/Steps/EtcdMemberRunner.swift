@@ -36,7 +36,7 @@ actor EtcdMemberRunner {
     var leads: Bool { (isIdle ? agent?.led : agent?.leads) == true }
 
     /// The cluster as this machine last saw it; `nil` unless it holds the lease now.
-    var sight: MembershipView? { agent?.leads == true ? agent?.sight : nil }
+    var lastView: MembershipView? { agent?.leads == true ? agent?.lastView : nil }
     /// A problem of this machine's member that needs a person, although the member serves.
     var warning: AgentFailure? { agent?.warning }
 

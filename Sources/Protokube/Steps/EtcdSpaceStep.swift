@@ -20,7 +20,7 @@ struct EtcdSpaceStep: Step {
     let isEssential = false
 
     func converge(_ observer: any StepObserver) async throws {
-        if let view = await member.sight {
+        if let view = await member.lastView {
             pass.begin { [self] in
                 try await site.keepSpace(view, history, pauses: { [member] in member.paused.value = $0 })
             }

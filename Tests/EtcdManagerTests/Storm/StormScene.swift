@@ -98,7 +98,7 @@ struct StormScene: Sendable {
                 clientURL: cluster.endpoint(name)
             ),
             holder: "\(name)-\(life)",
-            means: EtcdAgent.Dependencies(
+            dependencies: EtcdAgent.Dependencies(
                 registers: registers,
                 host: MemberMachine(
                     volume: volume,
