@@ -33,7 +33,11 @@ public struct MachineKeyFile: AuthenticationKeys {
     public func authentication(toRead kind: ProtectedObject, of cluster: String) -> Authentication? { nil }
 
     /// The authenticator for reports.
-    public func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator? {
+    public func authenticator(
+        toWrite kind: ProtectedObject,
+        of cluster: String,
+        in store: any StateStore
+    ) async throws -> ObjectAuthenticator? {
         guard case .report = kind else { return nil }
         return try await read().map(ObjectAuthenticator.init)
     }

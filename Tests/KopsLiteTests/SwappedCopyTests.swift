@@ -21,6 +21,57 @@ import Testing
         }
     }
 
+    /// Every command that writes again what it has read, with the object that it would make look new.
+    @Test(arguments: [
+        ("set cluster spec.kubernetesVersion=1.20.3", "spec/cluster.json"),
+        ("replace -f cluster.yaml", "spec/cluster.json"),
+        ("upgrade cluster --kubernetes-version 1.20.3 --yes", "spec/cluster.json"),
+        ("revert 1 --yes", "spec/instancegroups/draft.json"),
+        ("create keypair node-reader --force", "private/node/file-login.json"),
+    ])
+    func noOldHeadMakesAnOldCopyLookNew(command: String, path: String) async throws {
+        let (bench, old) = try await benchWithoutMemory()
+        let (line, key, head) = ("\(command) --name \(name)", try StoreKey("\(name)/\(path)"), try layout.head())
+        var start = await bench.store.objects
+        start[key] = old[key]
+        try await bench.succeed(line)
+        for isOldFirst in [true, false] {
+            for number in 1... {
+                await bench.store.restore(start)
+                await bench.store.swapIn(old.filter { $0.key == head }) { ($0 <= number) == isOldFirst }
+                let result = await bench.run(line)
+                let reads = await bench.store.contestedReads
+                await bench.store.swapIn([:]) { _ in false }
+                let isNamed = try await isNamedAsOld(key, on: bench)
+                #expect(isNamed, "\(number), \(isOldFirst): \(result.text)")
+                if reads <= number { break }
+            }
+        }
+    }
+
+    @Test func anOldCopyStaysOldWhenAChangeToItIsTakenBack() async throws {
+        let (bench, old) = try await benchWithoutMemory()
+        let (key, taken, bytes) = (try layout.cluster(), try layout.instanceGroup("nodes"), Array("{}".utf8))
+        try await bench.store.write(old[key]?.bytes ?? [], to: key, when: .always)
+        let found = try await bench.authenticated.read(key)
+        let changes = ObjectChanges([
+            .init(key: key, before: found, after: bytes), .init(key: taken, before: nil, after: bytes),
+        ])
+        await #expect(throws: StoreError.self) { try await changes.apply(in: bench.authenticated) }
+        #expect(try await bench.authenticated.read(key)?.bytes == found?.bytes)
+        #expect(try await isNamedAsOld(key, on: bench))
+    }
+
+    @Test func noKeysetIsChangedBesideAnOldHead() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let old = try await makeHistory(&bench)
+            await bench.store.restore(old)
+            try await bench.repository.remember(of: name) { $0.superseded = [] }
+            let notes = await bench.run("create keypair kubernetes-ca --force --name \(name)").notes
+            #expect(notes.contains("no longer has generation 3"), "\(notes)")
+        }
+    }
+
     @Test func aViewSeesOnlyItsOwnWritesAndThoseThatItConflictsWith() async throws {
         let store = TestStore()
         let view = PinnedStore(store, cluster: name)
@@ -56,6 +107,28 @@ import Testing
         try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
         try await bench.succeed(secret, update, "create secret other -f secret --name \(name)")
         return old
+    }
+
+    /// A cluster at generation 3, of which the operator remembers nothing, and its store at generation 2.
+    private func benchWithoutMemory() async throws -> (Bench, Objects) {
+        var bench = try await Bench.withGeneration()
+        let (secret, update) = ("create secret login -f secret --name \(name) --force", "update cluster \(name) --yes")
+        bench.files["secret"] = "text"
+        try await bench.succeed(secret, "set cluster \(name) spec.kubelet.maxPods=77", update)
+        try await bench.succeed("create ig draft --name \(name) --edit=false")
+        let old = await bench.store.objects
+        await bench.store.remove(try layout.instanceGroup("draft"), when: .always)
+        try await bench.succeed(secret, "set cluster \(name) spec.kubelet.maxPods=88", update)
+        let file = try await bench.succeed("get cluster \(name) -o yaml")
+        bench.files["cluster.yaml"] = file
+        try await bench.succeed("replace -f cluster.yaml")
+        bench.files["cluster.yaml"] = file.replacing("1.20.2", with: "1.20.3")
+        return (bench, old)
+    }
+
+    private func isNamedAsOld(_ key: StoreKey, on bench: Bench) async throws -> Bool {
+        let failure = try await ReplayCheck(of: name, in: bench.repository).failure()
+        return failure?.description.contains("\(key) was written before") == true
     }
 
     /// Runs a command with an old copy at the n-th read only, and at all others, for every n.

@@ -31,8 +31,8 @@ struct DeleteInstanceGroupCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(nil, in: context)
         switch try await GroupDeletion.plan(groups, of: name, in: repository, context.world) {
-        case .specs(let changes):
-            try await undeclare(changes, in: repository, context.console)
+        case .specs(let changes, let view):
+            try await undeclare(changes, in: view, context.console)
             guard yes else { return }
             try await repository.noteDeletion(ofGroups: groups, of: name, by: context.world.author)
         case .update(var request):

@@ -6,8 +6,8 @@ import StateStore
 
 /// What it takes to delete instance groups.
 package enum GroupDeletion {
-    /// The cluster has no machines, so only its specs change.
-    case specs(ObjectChanges)
+    /// The cluster has no machines, so only its specs change, in the view that shows this.
+    case specs(ObjectChanges, in: ClusterRepository)
     /// An update changes the specs and removes the machines.
     case update(UpdateRequest)
 
@@ -21,7 +21,7 @@ package enum GroupDeletion {
         let view = try await repository.pinned(name)
         let cluster = try await view.existing(name)
         let before = try await view.authenticSpecs(name)
-        let followed = try await existing(name, cluster, in: repository, world)
+        let followed = try await existing(name, cluster, in: view, world)
         let removal = GroupRemoval(
             cluster: cluster,
             groups: try await view.groups(of: name),
@@ -31,7 +31,7 @@ package enum GroupDeletion {
         let rest = try removal.rest()
         let edit = try edit(of: name, from: before, to: rest.cluster, without: groups)
         // The head may be lost although there are machines.
-        guard !followed.isEmpty else { return .specs(edit.changes) }
+        guard !followed.isEmpty else { return .specs(edit.changes, in: view) }
         let resolved = try await view.withSSHCredential(
             ResolvedCluster(rest.cluster, groups: rest.groups, store: repository.store.url)
         )

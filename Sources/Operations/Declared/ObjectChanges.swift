@@ -56,7 +56,7 @@ package struct ObjectChanges: Sendable {
     private static func takeBack(_ change: Change, _ version: ObjectVersion?, in store: any StateStore) async throws {
         let condition = version.map { WriteCondition.version($0) } ?? .absent
         if let before = change.before {
-            try await store.write(before.bytes, to: change.key, when: condition)
+            try await ClusterRepository(store: store).putBack(before, at: change.key, when: condition)
         } else if version != nil {
             try await store.remove(change.key, when: condition)
         }

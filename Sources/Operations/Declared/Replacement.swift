@@ -49,6 +49,7 @@ package struct Replacement {
         force: Force,
         in repository: ClusterRepository
     ) async throws {
+        let repository = try await repository.pinned(files.clusterName)
         clusterName = files.clusterName
         self.repository = repository
         let source = files.source ?? "FILE"
@@ -92,6 +93,7 @@ package struct Replacement {
         by author: String,
         in repository: ClusterRepository
     ) async throws {
+        let repository = try await repository.pinned(original.clusterName ?? "")
         clusterName = original.clusterName ?? ""
         self.repository = repository
         try changed.refuse(unlessNamedLike: original)

@@ -126,7 +126,9 @@ struct PastGeneration: Sendable {
     }
 
     /// Replaces the current specs, unless somebody else has changed them in the meantime.
-    func declare(_ cluster: String, in repository: ClusterRepository) async throws {
+    ///
+    /// Only drafts that were written after `generation`, which the update has checked and replaced, count as new.
+    func declare(_ cluster: String, over generation: Int?, in repository: ClusterRepository) async throws {
         let today = try await repository.declared(cluster)
         for (name, bytes) in declared.sorted(by: { $0.key < $1.key }) where today[name]?.bytes != bytes {
             try await repository.store.write(
@@ -136,7 +138,7 @@ struct PastGeneration: Sendable {
             )
         }
         // Written again, so that the next update does not take them for old copies.
-        for (name, object) in today where drafts[name] == object.version {
+        for (name, object) in today where drafts[name] == object.version && object.writtenAfter == generation {
             try await repository.store.write(
                 object.bytes,
                 to: StoreKey("\(cluster)/\(name)"),

@@ -47,7 +47,9 @@ package struct KeysetChange {
         do {
             let found = try await secrets.keyset(name)
             // Changing an old copy would make it look new.
-            if let replayed = try await ReplayCheck(of: cluster.name, in: repository).superseded() { throw replayed }
+            let check = ReplayCheck(of: cluster.name, in: repository)
+            if let replayed = try await check.superseded() { throw replayed }
+            if let older = try await check.olderHead() { throw older }
             return (found.keyset, .version(found.version))
         } catch let failure as Failure where failure.code == "keyset-lost" && isForced {
             let usage = KeysetUsage(store: secrets.store, layout: secrets.layout)

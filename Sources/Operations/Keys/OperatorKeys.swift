@@ -46,14 +46,20 @@ actor OperatorKeys: AuthenticationKeys {
         }
     }
 
-    func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator? {
+    /// Specs and secrets name the generation that the view shows, since that is what their writer has checked them against.
+    func authenticator(
+        toWrite kind: ProtectedObject,
+        of cluster: String,
+        in view: any StateStore
+    ) async throws -> ObjectAuthenticator? {
         guard let keyring = try await required(for: cluster) else { return nil }
         switch kind {
         case .report(let machine): return try keyring.authenticators(ofMachine: machine).first
         case .etcdRecord, .addresses: return ObjectAuthenticator(try keyring.primaryKey(of: .controlPlane))
         case .certificates, .rollout: return ObjectAuthenticator(try keyring.key(of: .admin))
         case .spec, .secret:
-            return try await ObjectAuthenticator(keyring.key(of: .admin), after: generation(signedWith: keyring))
+            let current = try await generation(in: view, signedWith: keyring)
+            return ObjectAuthenticator(try keyring.key(of: .admin), after: current)
         }
     }
 
@@ -73,7 +79,7 @@ actor OperatorKeys: AuthenticationKeys {
     func hasMachineKeys(_ keyring: Keyring) async -> Bool {
         if keyring.requiresMachineKeys == true { return true }
         if let known = publishesMachineKeys[keyring.cluster] { return known }
-        guard let current = try? await generations(signedWith: keyring).current(),
+        guard let current = try? await generations(in: store, signedWith: keyring).current(),
             let name = current.manifest.objects.keys.filter({ $0.hasPrefix("nodes/") }).min(),
             let config = try? await NodeConfig(name, in: current)
         else { return false }
@@ -81,7 +87,7 @@ actor OperatorKeys: AuthenticationKeys {
         return config.hasMachineKeys == true
     }
 
-    private func generations(signedWith keyring: Keyring) -> GenerationReader {
+    private func generations(in store: any StateStore, signedWith keyring: Keyring) -> GenerationReader {
         GenerationReader(
             store: store,
             layout: ClusterLayout(clusterName: keyring.cluster),
@@ -90,8 +96,8 @@ actor OperatorKeys: AuthenticationKeys {
     }
 
     /// The current generation; `nil` if there is none.
-    private func generation(signedWith keyring: Keyring) async throws -> Int? {
-        let reader = generations(signedWith: keyring)
+    private func generation(in store: any StateStore, signedWith keyring: Keyring) async throws -> Int? {
+        let reader = generations(in: store, signedWith: keyring)
         do { return try await reader.head()?.head.generation } catch is GenerationError { return nil }
     }
 

@@ -112,7 +112,7 @@ public struct ClusterUpdate: Sendable {
             $0.markers[store.url] = marker.sha256
         }
         if let edit = request.edit {
-            try await edit.changes.apply(in: store)
+            try await edit.changes.apply(in: plan.view.store)
             try await repository.noteDeletion(ofGroups: edit.deletedGroups.sorted(), of: cluster.name, by: world.author)
         }
         for name in plan.missing { progress("create \(name)") }
@@ -121,6 +121,7 @@ public struct ClusterUpdate: Sendable {
         let keyring = try await checked.provision.create()
         let desired = try await checked.completed(plan, keyring)
         try await uploadAgents(of: plan, progress: progress)
+        let replaced = try? await plan.view.generations(of: cluster.name).head()?.head.generation
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
         if request.acceptsRollback {
@@ -129,7 +130,7 @@ public struct ClusterUpdate: Sendable {
         }
         await ChangeMarker(store: store, layout: layout).touch()
         // If publishing fails, the specs must not change either.
-        try await request.past?.declare(cluster.name, in: repository)
+        try await request.past?.declare(cluster.name, over: replaced, in: repository)
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.details.joined())") }
         if request.leavesMachines { return }
         var cloud = desired.cloud

@@ -5,6 +5,8 @@ import StateStore
 ///
 /// So nobody can show an old copy to the code that signs, and the current one to the ``ReplayCheck``. The head and the
 /// generations are pinned too, since they are what the check compares with. What machines write is read anew each time.
+///
+/// What is written through the view is dated by the view's head, so an old head that fools the check leaves an old date.
 actor PinnedStore: StateStore {
     private let base: any StateStore
     private let cluster: String
@@ -83,7 +85,7 @@ actor PinnedStore: StateStore {
 
 extension ClusterRepository {
     /// The repository behind a new ``PinnedStore``, for one decision; whatever waits for a change must not use it.
-    func pinned(_ cluster: String) async throws -> ClusterRepository {
+    package func pinned(_ cluster: String) async throws -> ClusterRepository {
         // Until codes are required nothing is authentic, and a copy from before they were added would be rejected.
         guard try await keyringPlace(of: cluster).available()?.requiresCodes == true else { return self }
         let view = PinnedStore(authenticated.base, cluster: cluster)

@@ -76,6 +76,14 @@ struct ReplayCheck {
             ? nil : refusal("somebody has put back what you replaced or deleted: \(keys.joined(separator: ", "))")
     }
 
+    /// Says that the head is missing or older than one that this operator has seen; `nil` if it is neither.
+    func olderHead() async throws -> CommandFailure? {
+        guard let seen = try await repository.memory(of: name).newest?.generation else { return nil }
+        let current = try? await repository.generations(of: name).head()?.head.generation
+        return (current ?? 0) >= seen
+            ? nil : refusal("\(repository.store.url) no longer has generation \(seen) of \(name)")
+    }
+
     private var acceptance: String { "if this is the state that you want: \(commands.retry) --accept-rollback" }
 
     private func refusal(_ reason: String) -> CommandFailure {

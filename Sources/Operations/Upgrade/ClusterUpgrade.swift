@@ -8,8 +8,6 @@ import Core
 /// interrupted upgrade goes on where it stopped.
 package struct ClusterUpgrade {
     let declaration: VersionDeclaration
-    /// The versions of the current generation; `nil` if there is none.
-    let published: ClusterVersions?
     /// Where the channel is.
     let location: String
     let repository: ClusterRepository
@@ -19,6 +17,7 @@ package struct ClusterUpgrade {
     private let chosen: Channel?
 
     var name: String { declaration.cluster.name }
+    var published: ClusterVersions? { declaration.published }
     var start: ClusterVersions { published ?? declaration.versions }
 
     /// Reads the specs and the current generation; `channel` replaces `spec.channel`.
@@ -30,9 +29,7 @@ package struct ClusterUpgrade {
         world: any World
     ) async throws {
         let declaration = try await VersionDeclaration(of: name, in: repository)
-        let current = await CurrentConfiguration(of: name, in: repository)
         self.declaration = declaration
-        self.published = current.flatMap { $0.number == nil ? nil : ClusterVersions($0) }
         self.location = channel ?? declaration.cluster.cluster.spec.channel
         self.repository = repository
         self.world = world

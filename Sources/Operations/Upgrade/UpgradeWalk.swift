@@ -23,16 +23,18 @@ package struct UpgradeWalk {
         reconcile: (ResolvedCluster) async throws -> Void
     ) async throws {
         var expected = upgrade.declaration.versions
+        var hasBegun = false
         func take(_ versions: ClusterVersions) async throws {
             let declaration = try await VersionDeclaration(of: upgrade.name, in: upgrade.repository)
-            guard declaration.versions == expected else {
+            // The steps may have been planned from an old head.
+            guard declaration.versions == expected, hasBegun || declaration.published == upgrade.published else {
                 throw CommandFailure(
                     "somebody else has changed the versions of \(upgrade.name) during the upgrade",
                     remedy: "see the change with kopslite log \(upgrade.name); to go on, run the same command again"
                 )
             }
             try await declaration.declare(versions, channel: upgrade.location, by: upgrade.world.author)
-            expected = versions
+            (expected, hasBegun) = (versions, true)
             try await reconcile(declaration.cluster(with: versions, channel: upgrade.location))
         }
         // The last published step may not have reached every machine; but whoever goes back has given up on that.

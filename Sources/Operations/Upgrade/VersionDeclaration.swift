@@ -6,6 +6,8 @@ import StateStore
 /// A cluster's specs as they were read, in which versions are changed and everything else stays as it was written.
 struct VersionDeclaration {
     let cluster: ResolvedCluster
+    /// The versions of the current generation; `nil` if there is none.
+    let published: ClusterVersions?
     private let specs: [String: StoredObject]
     private let repository: ClusterRepository
     private static let clusterSpec = "spec/cluster.json"
@@ -13,12 +15,15 @@ struct VersionDeclaration {
     var versions: ClusterVersions { ClusterVersions(cluster) }
 
     init(of name: String, in repository: ClusterRepository) async throws {
+        let repository = try await repository.pinned(name)
         _ = try await repository.existing(name)
         let specs = try await repository.authenticSpecs(name)
         // Writing an old copy again would make it pass for a new one.
         let replay = ReplayCheck(UpdateCommands(clusterName: name), specs: specs, in: repository)
         if let failure = try await replay.failure() { throw failure }
         cluster = try await Self.resolved(specs.mapValues(\.bytes), name, in: repository)
+        let current = await CurrentConfiguration(of: name, in: repository)
+        published = current.flatMap { $0.number == nil ? nil : ClusterVersions($0) }
         self.specs = specs
         self.repository = repository
     }

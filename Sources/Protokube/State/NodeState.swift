@@ -77,7 +77,11 @@ extension NodeState: AuthenticationKeys {
         return Authentication(by: try await authenticators(from: key), isRequired: isRequired)
     }
 
-    func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator? {
+    func authenticator(
+        toWrite kind: ProtectedObject,
+        of cluster: String,
+        in _: any StateStore
+    ) async throws -> ObjectAuthenticator? {
         guard kind == .etcdRecord || kind == .addresses, let key = try await readerKey() else { return nil }
         return try await authenticators(from: key).first
     }

@@ -42,7 +42,7 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
         guard let kind = ProtectedObject(at: key),
-            var authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0])
+            var authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0], in: base)
         else { return try await base.write(bytes, to: key, when: condition) }
         authenticator.stamp = witness.nextStamp(for: key)
         let version = try await base.write(authenticator.adding(to: bytes, at: key), to: key, when: condition)
@@ -67,8 +67,12 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
 public protocol AuthenticationKeys: Sendable {
     /// How to check a cluster's object; `nil` if the key is not at hand.
     func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication?
-    /// What to write a cluster's object with; `nil` if there is no key, and an error if it is merely not at hand.
-    func authenticator(toWrite kind: ProtectedObject, of cluster: String) async throws -> ObjectAuthenticator?
+    /// What to write an object to a store with; `nil` if there is no key, and an error if it is merely not at hand.
+    func authenticator(
+        toWrite kind: ProtectedObject,
+        of cluster: String,
+        in store: any StateStore
+    ) async throws -> ObjectAuthenticator?
     /// Learns of a change that was made with these keys, in order to remember it beyond the life of the program.
     func note(_ change: OwnChange) async
 }

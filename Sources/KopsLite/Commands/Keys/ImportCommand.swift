@@ -48,7 +48,7 @@ struct ImportKeypairCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(nil, in: context)
         let cloud = try await repository.cloudName(of: name)
-        let secrets = try await repository.secrets(of: name)
+        let secrets = try await repository.pinned(name).secrets(of: name)
         guard try await !secrets.isForeign() else {
             throw KeyringError.damaged(reason: "the secrets of \(name) are sealed to a different keyring")
         }

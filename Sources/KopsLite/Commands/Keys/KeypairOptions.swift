@@ -29,8 +29,10 @@ struct KeypairOptions: ParsableArguments {
                     "existing keysets: \(KeysetChange.names.joined(separator: ", "))"
             )
         }
-        let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(nil, in: context))
+        let stored = try state.repository(in: context)
+        let name = try nameOption.resolve(nil, in: context)
+        let repository = try await stored.pinned(name)
+        let cluster = try await repository.resolved(name)
         var work = KeysetChange(keyset, of: cluster, in: repository, now: context.world.now)
         work.isForced = force
         work.recoveryFile = recovery

@@ -66,7 +66,7 @@ struct CreateSecretCommand: ContextCommand {
                 remedy: "a secret must have between 1 byte and 1 MiB"
             )
         }
-        let (held, former) = try await FileSecret(secret, of: cluster, in: repository)
+        let (held, former) = try await FileSecret(secret, of: cluster, in: repository.pinned(cluster))
             .write(bytes, for: audience.readers, isForced: force)
         context.console.line((held.isEmpty ? "Created" : "Replaced") + " secret/\(secret)")
         if !former.isEmpty {
@@ -128,7 +128,7 @@ struct DeleteSecretCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let cluster = try nameOption.resolve(nil, in: context)
         _ = try await repository.existing(cluster)
-        let file = FileSecret(secret, of: cluster, in: repository)
+        let file = FileSecret(secret, of: cluster, in: try await repository.pinned(cluster))
         let readers = try await file.existingReaders()
         guard yes else {
             context.console.line("secret/\(secret)\t\(readers.map(\.rawValue).joined(separator: ","))")
