@@ -33,6 +33,21 @@ import Testing
         }
     }
 
+    @Test("one that somebody has put into the store gets no secret")
+    func plantedKeyring() async throws {
+        var bench = try await Bench.withGeneration()
+        bench.keyringDirectory = "/nonexistent"
+        bench.files["secret"] = "text"
+        let before = await bench.store.objects
+        for line in [
+            update, "create secret login -f secret --name \(name)", "create keypair signing --name \(name) --force",
+        ] {
+            let notes = await bench.run(line).notes
+            #expect(notes.contains("keyring.json is not used"), "\(line): \(notes)")
+        }
+        #expect(await bench.store.objects == before)
+    }
+
     @Test("without it, a cluster is deleted only on request")
     func deletionWithoutKeyring() async throws {
         try await Bench.withOwnKeyring { bench in

@@ -38,6 +38,9 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: bench.keyringDirectory ?? "") }
         func current() async throws -> Generation { try await bench.repository.generations(of: name).current() }
         let authorities = try await current().controlPlaneNode()?.certificateAuthorities
+        let refused = await bench.run(update).notes
+        try await bench.succeed(try #require(Remedy.commands(in: refused).first, "\(refused)"))
+        #expect(await !bench.store.keys.contains { $0.hasSuffix("keyring.json") })
         var machine = try await TestMachine(in: bench)
         try await bench.report(.sample("nodes-1", .converged), with: nil)
 
@@ -54,8 +57,6 @@ import Testing
 
         let warnings = await bench.run(update).notes
         #expect(warnings.contains("not verified yet: nodes-1;"), "\(warnings)")
-        try await bench.succeed(Remedy.commands(in: warnings)[0])
-        #expect(await !bench.store.keys.contains { $0.hasSuffix("keyring.json") })
         try await bench.report(.sample("nodes-1", .converged), with: bench.machineKey("nodes-1"))
         try await bench.succeed(update)
         try await machine.follow(bench)

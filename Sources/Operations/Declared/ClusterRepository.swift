@@ -10,7 +10,7 @@ public struct ClusterRepository: Sendable {
     /// Where everything is kept; if a cluster's keyring is at hand, only its authentic objects can be read.
     public var store: any StateStore { authenticated }
 
-    /// Opens the clusters in a store; their keyrings are in the file, else in ``World/keyringDirectory``, else in the store.
+    /// Opens the clusters in a store; their keyrings are in the file, else in the directory; with neither, in the store.
     ///
     /// The ``store`` of another repository keeps its keyrings.
     public init(store: any StateStore, keyringFile: String? = nil, keyringDirectory: String? = nil) {

@@ -4,7 +4,9 @@ import Core
 import Foundation
 package import StateStore
 
-/// Where operators keep a cluster's keyring: in a file, or in the store if an older release has put it there.
+/// Where operators keep a cluster's keyring: in a file, or in the store if they have no files.
+///
+/// With files, a keyring in the store counts only once it has been moved out, since any writer could have put it there.
 package struct KeyringLocation: Sendable {
     /// A file, or a directory with one `<cluster>.keyring.json` per cluster; `nil` for the default.
     let file: String?
@@ -28,13 +30,23 @@ package struct KeyringLocation: Sendable {
 
     /// The keyring; `nil` if the cluster has none yet.
     ///
-    /// - Throws: ``KeyringError/missing(cluster:place:)`` if the cluster has one that is not here.
+    /// - Throws: ``KeyringError/missing(cluster:place:)`` if the cluster has one that is not here;
+    ///   ``CommandFailure`` if the store offers one.
     func load() async throws -> Found? {
         if let found = try await read() { return found }
         if try await isBeforeFirstUpdate(), try await !hasAuthenticatedSpec() { return nil }
         // It may have been created since the first read.
         if let found = try await read() { return found }
+        if file == nil, try await store.read(layout.keyring()) != nil { throw try refusalOfStoredKeyring() }
         throw KeyringError.missing(cluster: layout.clusterName, place: try description)
+    }
+
+    private func refusalOfStoredKeyring() throws -> CommandFailure {
+        CommandFailure(
+            "\(store.url)/\(try layout.keyring()) is not used, since whoever can write to the store could have put it there",
+            remedy: "pass the cluster's keyring with --keyring FILE; only if an older release has kept it in the store,"
+                + " and nobody has moved it yet: kopslite toolbox move-keyring \(layout.clusterName) --yes"
+        )
     }
 
     /// Whether the store has only the cluster's specs, and the records of their files.
@@ -61,7 +73,7 @@ package struct KeyringLocation: Sendable {
     private func read() async throws -> Found? {
         if let found = try path.flatMap(read(at:)) { return found }
         guard file == nil else { return nil }
-        if let found = try await ofMovedStore() { return found }
+        guard own == nil else { return try await ofMovedStore() }
         return try await store.read(layout.keyring()).map { object in
             Found(keyring: try Keyring(decoding: object.bytes, for: layout.clusterName), version: object.version)
         }
@@ -150,7 +162,12 @@ package struct KeyringLocation: Sendable {
         stored.revision = (stored.revision ?? 0) + 1
         let kept = try read(at: path)?.keyring ?? write(new: stored, to: path)
         guard kept.readers == stored.readers, kept.signing == stored.signing else {
-            throw CommandFailure("\(path) holds other keys", remedy: "name a new file with --keyring FILE")
+            throw CommandFailure(
+                "\(path) holds other keys",
+                remedy:
+                    "if those are this cluster's, delete \(store.url)/\(try layout.keyring()), and check who can write"
+                    + " there; otherwise name a new file with --keyring FILE"
+            )
         }
         try await store.remove(layout.keyring(), when: .version(object.version))
         return advice(for: kept, at: path)

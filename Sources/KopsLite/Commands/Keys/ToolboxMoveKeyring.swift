@@ -6,8 +6,10 @@ struct ToolboxMoveKeyring: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "move-keyring",
         abstract: "Move a keyring that an older release has put into the state store to a file on this machine.",
-        discussion:
-            "Other operators then need a copy of that file. Backups and older versions of the store still contain the keyring."
+        discussion: """
+            No other command uses a keyring in the store. Other operators then need a copy of that file. Backups and \
+            older versions of the store still contain the keyring.
+            """
     )
 
     @Argument(help: "The cluster's name.")
