@@ -74,7 +74,10 @@ struct Run: Sendable {
     }
 
     /// The steps that call AWS; none in other clouds.
-    private func awsSteps(_ etcdClusters: [String], _ witness: StoreWitness) -> (volumes: [any Step], machines: [any Step]) {
+    private func awsSteps(
+        _ etcdClusters: [String],
+        _ witness: StoreWitness
+    ) -> (volumes: [any Step], machines: [any Step]) {
         guard let region = boot.awsRegion else { return ([], []) }
         let (client, nodeState) = (AWSClient(ofMachineIn: region), NodeState(node: node))
         let api = LocalAPIServer(nodeState: nodeState, http: http)

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import EtcdManager
 import Foundation
@@ -26,7 +27,36 @@ import Testing
             let bytes = key.hasSuffix("/0") ? try #require(Data(base64Encoded: text)) : Data(text.utf8)
             try await bench.store.write(Array(bytes), to: StoreKey(key), when: .always)
         }
+        let stored = try #require(await bench.store.read(ClusterLayout(clusterName: name).keyring()))
+        let key = try Keyring(decoding: stored.bytes, for: name).key(of: .controlPlane)
+        bench.cloud = try cloud(whoseControlPlaneHas: key)
         return bench
+    }
+
+    private func cloud(whoseControlPlaneHas key: ReaderKey) throws -> TestCloud {
+        let machine = CloudInventory.Machine(
+            name: TestMachine.name,
+            instanceGroup: "control-plane-local-a",
+            role: .controlPlane,
+            zone: "local-a",
+            address: "10.64.0.2",
+            state: "running"
+        )
+        return TestCloud(
+            machines: [machine],
+            outputs: ["\(machine.name) cat \(ReaderKey.path)": try encodeForStore(key)]
+        )
+    }
+
+    @Test func aKeyringThatTheControlPlaneDoesNotKnowStaysUnused() async throws {
+        var bench = try await bench("older-store")
+        bench.cloud = try cloud(whoseControlPlaneHas: ReaderKey(reader: .controlPlane))
+        let before = await bench.store.objects
+        let refused = await bench.run(update)
+        #expect(refused.code == 1 && refused.notes.contains("keyring.json is not used"), "\(refused.text)")
+        #expect(
+            await bench.store.objects == before && !FileManager.default.fileExists(atPath: bench.keyringDirectory ?? "")
+        )
     }
 
     @Test(
@@ -37,14 +67,15 @@ import Testing
         let bench = try await bench(fixture)
         defer { try? FileManager.default.removeItem(atPath: bench.keyringDirectory ?? "") }
         func current() async throws -> Generation { try await bench.repository.generations(of: name).current() }
-        let authorities = try await current().controlPlaneNode()?.certificateAuthorities
-        let refused = await bench.run(update).notes
-        try await bench.succeed(try #require(Remedy.commands(in: refused).first, "\(refused)"))
-        #expect(await !bench.store.keys.contains { $0.hasSuffix("keyring.json") })
-        var machine = try await TestMachine(in: bench)
+        let older = ClusterRepository(store: bench.store)
+        let authorities = try await older.generations(of: name).current().controlPlaneNode()?.certificateAuthorities
+        var before = bench
+        before.keyringDirectory = nil
+        var machine = try await TestMachine(in: before)
         try await bench.report(.sample("nodes-1", .converged), with: nil)
 
         try await bench.obey(update)
+        #expect(await !bench.store.keys.contains { $0.hasSuffix("keyring.json") })
         try await machine.follow(bench)
         let config = try #require(await current().controlPlaneNode())
         #expect(config.certificateAuthorities == authorities && config.hasMachineKeys == nil)

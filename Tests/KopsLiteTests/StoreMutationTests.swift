@@ -306,14 +306,17 @@ import Testing
     }
 
     /// An operator who has only just got the keyring has the control plane's report to compare with.
-    @Test(arguments: [Mutation.delete, .older]) func aNewOperatorSeesWhatTheControlPlaneHasSeen(_ mutation: Mutation) async throws {
+    @Test(arguments: [Mutation.delete, .older]) func aNewOperatorSeesWhatTheControlPlaneHasSeen(
+        _ mutation: Mutation
+    ) async throws {
         try await Bench.withOwnKeyring { bench in
             let older = try await live(&bench, address: "10.64.0.1")
             let (layout, store) = (ClusterLayout(clusterName: name), bench.repository.authenticated)
             let shared = try await store.list(layout.etcd()).filter { ProtectedObject(at: $0) != nil }
             _ = try await store.read(shared)
             var status = AgentStatus.sample(TestMachine.name, .converged, agent: "protokube")
-            status.stamps = try await ClusterState(boot: controlPlane(in: bench).boot, witness: store.witness) { store }.stamps
+            status.stamps = try await ClusterState(boot: controlPlane(in: bench).boot, witness: store.witness) { store }
+                .stamps
             try await bench.report(status)
             let whole = await bench.store.objects
             var count = 0

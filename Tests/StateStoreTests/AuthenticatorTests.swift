@@ -27,7 +27,11 @@ import Testing
         func authentication(toRead kind: ProtectedObject, of cluster: String) -> Authentication? {
             Authentication(by: [authenticator])
         }
-        func authenticator(toWrite kind: ProtectedObject, of cluster: String, in store: any StateStore) -> ObjectAuthenticator? { authenticator }
+        func authenticator(
+            toWrite kind: ProtectedObject,
+            of cluster: String,
+            in store: any StateStore
+        ) -> ObjectAuthenticator? { authenticator }
     }
 
     @Test func stampsRiseWhateverTheWritersClocksSay() async throws {
@@ -49,10 +53,18 @@ import Testing
     func aStampOutOfBoundsIsNone(text: String) async throws {
         let (base, place) = (MemoryStore(), try StoreKey("a/status/nodes-1/nodeup.json"))
         let code = Array(repeating: "A", count: 43).joined() + "="
-        try await base.write(Array(#"{"mac" : "\#(code)","after" : "\#(text)","a" : 1}"#.utf8), to: place, when: .absent)
+        try await base.write(
+            Array(#"{"mac" : "\#(code)","after" : "\#(text)","a" : 1}"#.utf8),
+            to: place,
+            when: .absent
+        )
         struct None: AuthenticationKeys {
             func authentication(toRead kind: ProtectedObject, of cluster: String) -> Authentication? { nil }
-            func authenticator(toWrite kind: ProtectedObject, of cluster: String, in store: any StateStore) -> ObjectAuthenticator? { nil }
+            func authenticator(
+                toWrite kind: ProtectedObject,
+                of cluster: String,
+                in store: any StateStore
+            ) -> ObjectAuthenticator? { nil }
         }
         let object = try await AuthenticatedStore(base, keys: None()).read(place)
         #expect(object?.stamp == 0 && object?.bytes == Array(#"{"a" : 1}"#.utf8))

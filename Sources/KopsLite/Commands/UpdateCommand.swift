@@ -38,7 +38,13 @@ struct UpdateClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let name = try nameOption.resolve(clusterName, in: context)
+        if yes {
+            for line in try await repository.adoptOlderKeyring(of: name, in: context.world) {
+                context.console.note(line)
+            }
+        }
+        let cluster = try await repository.resolved(name)
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.awsTarget = scope.awsTarget

@@ -44,8 +44,10 @@ package struct KeyringLocation: Sendable {
     private func refusalOfStoredKeyring() throws -> CommandFailure {
         CommandFailure(
             "\(store.url)/\(try layout.keyring()) is not used, since whoever can write to the store could have put it there",
-            remedy: "pass the cluster's keyring with --keyring FILE; only if an older release has kept it in the store,"
-                + " and nobody has moved it yet: kopslite toolbox move-keyring \(layout.clusterName) --yes"
+            remedy:
+                "pass the cluster's keyring with --keyring FILE; if an older release has kept it in the store, the next"
+                + " update moves it here once a running control plane confirms it; to move it unconfirmed: kopslite toolbox"
+                + " move-keyring \(layout.clusterName) --yes"
         )
     }
 
@@ -150,8 +152,14 @@ package struct KeyringLocation: Sendable {
         return (former ?? []) + advice(for: try await create(now: now, requiresCodes: true), at: path)
     }
 
-    /// Moves the keyring from the store to a file, and returns what the operator has to know.
-    package func moveOutOfStore() async throws -> [String] {
+    /// Whether the store offers a keyring to an operator who has none, and has not named a file.
+    func isOnlyInStore() async throws -> Bool {
+        guard file == nil, own != nil, try await read() == nil else { return false }
+        return try await store.read(layout.keyring()) != nil
+    }
+
+    /// Moves the keyring from the store to a file unless it is in doubt, and returns what the operator has to know.
+    package func moveOutOfStore(if isGenuine: (Keyring) -> Bool = { _ in true }) async throws -> [String] {
         guard let path, let object = try await store.read(layout.keyring()) else {
             throw CommandFailure(
                 "\(store.url) has no keyring of \(layout.clusterName)",
@@ -159,6 +167,7 @@ package struct KeyringLocation: Sendable {
             )
         }
         var stored = try Keyring(decoding: object.bytes, for: layout.clusterName)
+        guard isGenuine(stored) else { return [] }
         stored.revision = (stored.revision ?? 0) + 1
         let kept = try read(at: path)?.keyring ?? write(new: stored, to: path)
         guard kept.readers == stored.readers, kept.signing == stored.signing else {

@@ -53,7 +53,8 @@ package struct StoreAudit {
         guard let keyring = try await repository.keyringPlace(of: cluster.name).available() else {
             return ([], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"])
         }
-        var warnings = try await weaknesses() + missing() + certificates() + trust(current)
+        var warnings =
+            try await weaknesses() + missing() + certificates() + trust(current)
             + endpoints(observation)
         warnings += try await etcd() + drift(observation)
         warnings += try await AdmissionAudit(store: store, keyring: keyring)
@@ -72,8 +73,13 @@ package struct StoreAudit {
             }
         }
         let named = observation.storeFaults + warnings + damage
-        warnings += try await RollbackAudit(cluster: cluster, repository: repository, observation: observation, current: current.manifest)
-            .findings().filter { key, _ in !named.contains { $0.contains(key.description) } }.values.sorted()
+        warnings += try await RollbackAudit(
+            cluster: cluster,
+            repository: repository,
+            observation: observation,
+            current: current.manifest
+        )
+        .findings().filter { key, _ in !named.contains { $0.contains(key.description) } }.values.sorted()
         return isWhole ? (damage, warnings) : ([], warnings + damage)
     }
 
@@ -160,14 +166,17 @@ package struct StoreAudit {
             let records = try await APIEndpoints(store: store, layout: layout).records()
             // A deleted machine's record is removed before its report.
             let absent = observation.board.reports.filter { report in
-                report.agent == "protokube" && report.phase == .converged && !records.isEmpty && records[report.instance] == nil
+                report.agent == "protokube" && report.phase == .converged && !records.isEmpty
+                    && records[report.instance] == nil
                     && observation.machines.contains { $0.name == report.instance && $0.role == .controlPlane }
             }
-            return absent.map { "\(key) lacks \($0.instance), so it may be an older copy; that machine adds itself again" }
+            return absent.map {
+                "\(key) lacks \($0.instance), so it may be an older copy; that machine adds itself again"
+            }
                 + records.filter { !known.isEmpty && known[$0] != $1.address }.map { machine, record in
-                "\(key) leads to \(record.address), but \(addresses) has another address for \(machine);"
-                    + " delete the wrong one, and run \(update)"
-            }.sorted()
+                    "\(key) leads to \(record.address), but \(addresses) has another address for \(machine);"
+                        + " delete the wrong one, and run \(update)"
+                }.sorted()
         } catch StoreError.corrupt {
             return ["\(key) is damaged; run \(update)"]
         }

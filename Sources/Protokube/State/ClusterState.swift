@@ -12,7 +12,11 @@ struct ClusterState: Sendable {
     let witness: StoreWitness
 
     /// - `open` is called for each use, so a store that cannot be opened now may still work later.
-    init(boot: BootConfig, witness: StoreWitness = StoreWitness(), open: @escaping @Sendable () throws -> any StateStore) {
+    init(
+        boot: BootConfig,
+        witness: StoreWitness = StoreWitness(),
+        open: @escaping @Sendable () throws -> any StateStore
+    ) {
         self.boot = boot
         self.witness = witness
         self.open = open

@@ -7,7 +7,7 @@ struct ToolboxMoveKeyring: ContextCommand {
         commandName: "move-keyring",
         abstract: "Move a keyring that an older release has put into the state store to a file on this machine.",
         discussion: """
-            No other command uses a keyring in the store. Other operators then need a copy of that file. Backups and \
+            update cluster --yes does this if a running control plane confirms the keyring. Other operators then need a copy of that file. Backups and \
             older versions of the store still contain the keyring.
             """
     )
