@@ -24,6 +24,8 @@ public protocol Cloud: Sendable {
     ///
     /// - Returns: The directory of each instance group's image, if this host has it.
     func prepare(_ desired: DesiredCloud) async throws -> [String: String]
+    /// The resources that deleting a cluster would remove; throws if something stands in the way.
+    func inventory(toDelete clusterName: String) async throws -> CloudInventory
     /// Deletes all resources of a cluster; can be repeated safely.
     func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws
 }
@@ -31,6 +33,11 @@ public protocol Cloud: Sendable {
 extension Cloud {
     /// Does nothing, for clouds that have their images at hand.
     public func prepare(_ desired: DesiredCloud) async throws -> [String: String] { [:] }
+
+    /// All existing resources, for clouds in which nobody else can depend on them.
+    public func inventory(toDelete clusterName: String) async throws -> CloudInventory {
+        try await inventory(of: clusterName)
+    }
 
     /// The existing resources of a cluster.
     public func inventory(of clusterName: String) async throws -> CloudInventory {

@@ -34,6 +34,7 @@ struct AWSNetworkTests {
             #expect(await bench.run("update cluster").notes.contains("spec.role cannot be changed from Bastion"))
             try await bench.succeed("set ig bastions spec.role=Bastion")
             try await ownResources(of: bench)
+            try await tenants(of: bench)
             let address = try #require(await bench.left().first { $0.hasPrefix("eipalloc-") })
             try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
             #expect(await bench.run("update cluster --yes").notes.contains("but that is the cluster's own"))
@@ -76,6 +77,22 @@ struct AWSNetworkTests {
             try await bench.succeed("delete cluster --yes")
             #expect(try await bench.left() == [])
         }
+    }
+
+    /// Nothing is deleted while somebody else has an interface in one of the cluster's subnets.
+    private func tenants(of bench: AWSBench) async throws {
+        let subnet = try #require(await bench.client.tagged("demo.example.com", "subnetSet", "DescribeSubnets").first)
+        let parameters: JSONValue = ["SubnetId": .string(subnet["subnetId"]), "Description": "their database"]
+        let made = try await bench.client.call(.ec2, "CreateNetworkInterface", parameters)
+        let id = made["networkInterface", "networkInterfaceId"]
+        _ = bench.wire.takeCalls()
+        for command in ["delete cluster", "delete cluster --yes"] {
+            let refused = await bench.run(command)
+            #expect(refused.notes.contains("in its network: \(id) (their database)"), "\(refused.text)")
+            #expect(refused.notes.matches(of: /eni-/).count == 1, "\(refused.text)")
+        }
+        #expect(bench.wire.takeCalls().filter(AWSWire.isWrite) == [])
+        try await bench.client.call(.ec2, "DeleteNetworkInterface", ["NetworkInterfaceId": .string(id)])
     }
 
     /// A group cannot have what the cluster owns as if it were the operator's.
@@ -163,6 +180,9 @@ struct AWSNetworkTests {
             #expect(try await bench.succeed("update cluster") == Self.unchanged)
             #expect(await bench.run("update cluster --target terraform").notes.contains("managed by the target direct"))
             try await rivals(of: bench, zone: zone)
+            try await tenants(of: bench)
+            // Outside of the cluster's subnets, it is in nobody's way.
+            try await bench.client.call(.ec2, "CreateNetworkInterface", ["SubnetId": .string(subnets[0])])
             try await bench.succeed("delete cluster --yes")
             #expect(try await bench.networks() == before)
         }
@@ -175,6 +195,9 @@ struct AWSNetworkTests {
         for command in ["update cluster --yes", "delete cluster --external --yes"] {
             #expect(await other.run(command).notes.contains("belong to the cluster of that name in s3://state/team"))
         }
+        let empty = AWSBench(endpoint: bench.endpoint, store: .init(url: "s3://state/empty"))
+        let refused = await empty.run("delete cluster --external --region us-east-1 --yes")
+        #expect(refused.notes.contains("belong to the cluster of that name in s3://state/team"), "\(refused.text)")
         let name = "--name rival.example.com"
         try await other.succeed(
             "create cluster \(name) --zones us-east-1a --dns-zone \(zone) --set spec.masterPublicName=api.demo.example.com"
@@ -225,7 +248,7 @@ extension String {
 }
 
 extension AWSBench {
-    private var client: AWSClient {
+    var client: AWSClient {
         AWSClient(region: "us-east-1", context: StoreContext(http: CurlClient(), environment: environment))
     }
 

@@ -8,14 +8,17 @@ import Core
 actor AWSAccount {
     nonisolated let client: AWSClient
     nonisolated let names: AWSNames
+    /// Whether everything is about to be deleted, so that what only an update compares is not worth a call.
+    nonisolated let isForDeletion: Bool
     private var objectNames: [String: (kind: String, name: String)] = [:]
     /// The objects whose deletion AWS has accepted.
     private(set) var deleted: Set<ObjectReference> = []
     /// The objects that the cluster might need, but whose names somebody else's resources have.
     private(set) var taken: [AttributeValue] = []
 
-    init(client: AWSClient, cluster: String) {
+    init(client: AWSClient, cluster: String, isForDeletion: Bool = false) {
         self.client = client
+        self.isForDeletion = isForDeletion
         names = AWSNames(cluster)
     }
 

@@ -37,8 +37,7 @@ package struct AWSCloud: Cloud {
 
     /// Machines go first, since they hold on to most other things.
     package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
-        let found = try await look(at: clusterName)
-        for case let table as RouteTable in found.objects { try table.requireOwnSubnets() }
+        let found = try await deletable(clusterName)
         // Other rules go with their security group.
         let obstacles = found.objects.filter { ($0 as? Ingress)?.admitsGroups != false }
         for isMachines in [true, false] {
@@ -46,6 +45,11 @@ package struct AWSCloud: Cloud {
             let target = try AWSSnapshot.Target(declared: [], found: objects)
             try await run(target, in: found.account, approved: target.changes, progress)
         }
+    }
+
+    /// Throws where `delete` would, before it deletes anything.
+    package func inventory(toDelete clusterName: String) async throws -> CloudInventory {
+        try await deletable(clusterName).inventory
     }
 
     /// The machines, with a single call.
@@ -61,9 +65,18 @@ package struct AWSCloud: Cloud {
     }
 
     /// Throws if what has the cluster's tag is not this cluster.
-    private func look(at cluster: String) async throws -> AWSSnapshot {
-        let found = try await AWSSnapshot(of: AWSAccount(client: client(cluster), cluster: cluster), in: self)
+    private func look(at cluster: String, isForDeletion: Bool = false) async throws -> AWSSnapshot {
+        let account = AWSAccount(client: try await client(cluster), cluster: cluster, isForDeletion: isForDeletion)
+        let found = try await AWSSnapshot(of: account, in: self)
         try found.ownership.check(store: store, target: nil)
+        return found
+    }
+
+    /// Throws if others depend on the cluster's network.
+    private func deletable(_ cluster: String) async throws -> AWSSnapshot {
+        let found = try await look(at: cluster, isForDeletion: true)
+        for case let table as RouteTable in found.objects { try table.requireOwnSubnets() }
+        try await Tenants(among: found.objects, in: found.account).requireNone()
         return found
     }
 

@@ -43,7 +43,7 @@ struct Ownership {
                 code: "aws-other-store",
                 "the resources of \(cluster) belong to the cluster of that name in \(other)",
                 hint:
-                    "use that state store; if you have moved it, set the tag \(Self.storeTag) of \(resource) to \(store)"
+                    "use that state store; if it is moved or lost, set the tag \(Self.storeTag) of \(resource) to \(store)"
             )
         }
         guard let target, owner != target.name else { return }

@@ -93,7 +93,7 @@ struct DeleteClusterCommand: ContextCommand {
     private func preview(_ name: String, _ clouds: [any Cloud], objects: Int, _ context: CommandContext) async throws {
         var rows: [[String]] = []
         for cloud in clouds {
-            let inventory = try await cloud.inventory(of: name)
+            let inventory = try await cloud.inventory(toDelete: name)
             rows += inventory.machines.map { ["machine", $0.name, $0.address] }
             rows += inventory.volumes.map { ["volume", $0, $0] } + inventory.networks.map { ["network", $0, $0] }
         }

@@ -17,8 +17,7 @@ extension World {
             }
             return AWSClient(region: region, context: context)
         }
-        // A region is only given for a cluster whose store is lost.
-        if region == nil { cloud.store = repository.store.url }
+        cloud.store = repository.store.url
         return cloud
     }
 

@@ -49,8 +49,11 @@ struct IAMRole: AWSObject {
             await account.note(taken: reference(name))
             return nil
         }
-        let policy = try await account.client.unlessAbsent {
-            try await $0.call(.iam, "GetRolePolicy", ["RoleName": .string(name), "PolicyName": .string(name)])
+        var policy: AWSAnswer?
+        if !account.isForDeletion {
+            policy = try await account.client.unlessAbsent {
+                try await $0.call(.iam, "GetRolePolicy", ["RoleName": .string(name), "PolicyName": .string(name)])
+            }
         }
         let attached = try await account.client.unlessAbsent {
             try await $0.list("AttachedPolicies", .iam, "ListAttachedRolePolicies", ["RoleName": .string(name)])

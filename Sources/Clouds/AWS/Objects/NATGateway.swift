@@ -17,6 +17,8 @@ struct NATGateway: AWSObject {
     let tags: Tags
     var isDeleting = false
     var id = ""
+    /// The IDs of the network interfaces that it was found with.
+    var interfaces: [String] = []
 
     var attributes: [String: AttributeValue] {
         [
@@ -40,7 +42,8 @@ struct NATGateway: AWSObject {
                     gateway: await account.ownGateway,
                     tags: Tags(found.tags),
                     isDeleting: found["state"] == "deleting",
-                    id: id
+                    id: id,
+                    interfaces: found.list("natGatewayAddressSet").map { $0["networkInterfaceId"] }
                 )
             )
         }
