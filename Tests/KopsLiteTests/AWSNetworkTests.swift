@@ -171,6 +171,8 @@ struct AWSNetworkTests {
                 let refused = await bench.run("update cluster --yes")
                 #expect(refused.notes.contains("spec.\(field): "), "\(refused.text)")
             }
+            try await bench.succeed("replace --force -f a.yaml", input: original)
+            try await namesakes(in: vpc, subnet: subnets[0], of: bench)
             #expect(try await bench.networks() == before)
 
             let wider = own("type: Private, egress: \(nat)}\n  - {name: open, zone: us-east-1b")
@@ -186,6 +188,31 @@ struct AWSNetworkTests {
             try await bench.succeed("delete cluster --yes")
             #expect(try await bench.networks() == before)
         }
+    }
+
+    /// The plan finds what has the name of a resource, but not the cluster's tag.
+    private func namesakes(in vpc: String, subnet: String, of bench: AWSBench) async throws {
+        let (client, name) = (bench.client, JSONValue.string("nodes.demo.example.com"))
+        func expectRefusal(of kind: String) async {
+            let refused = await bench.run("update cluster")
+            #expect(refused.notes.contains("would need \(kind)/nodes.demo.example.com"), "\(refused.text)")
+        }
+        let firewall: JSONValue = ["VpcId": .string(vpc), "GroupName": name, "GroupDescription": "theirs"]
+        let id = try await client.call(.ec2, "CreateSecurityGroup", firewall)["groupId"]
+        await expectRefusal(of: "security-group")
+        try await client.call(.ec2, "DeleteSecurityGroup", ["GroupId": .string(id)])
+
+        let data: JSONValue = ["ImageId": "ami-00000000000000001", "InstanceType": "t3.micro"]
+        try await client.call(.ec2, "CreateLaunchTemplate", ["LaunchTemplateName": name, "LaunchTemplateData": data])
+        await expectRefusal(of: "launch-template")
+        let group: JSONValue = [
+            "AutoScalingGroupName": name, "MinSize": 0, "MaxSize": 0, "VPCZoneIdentifier": .string(subnet),
+            "LaunchTemplate": ["LaunchTemplateName": name],
+        ]
+        try await client.call(.autoscaling, "CreateAutoScalingGroup", group)
+        try await client.call(.ec2, "DeleteLaunchTemplate", ["LaunchTemplateName": name])
+        await expectRefusal(of: "autoscaling-group")
+        try await client.call(.autoscaling, "DeleteAutoScalingGroup", ["AutoScalingGroupName": name])
     }
 
     /// Neither a cluster of the same name in another store, nor one with the same DNS name, gets at the resources.
@@ -275,8 +302,10 @@ extension AWSBench {
         return String(try #require(String(contentsOfFile: file, encoding: .utf8).firstMatch(of: /https:[\w.\/:-]+/)).0)
     }
 
-    fileprivate func createHostedZone(_ name: String) async throws -> String {
-        let fields = "<Name>\(name)</Name><CallerReference>a</CallerReference>"
+    func createHostedZone(_ name: String, privateTo vpc: String? = nil) async throws -> String {
+        let network = vpc.map { "<VPC><VPCRegion>us-east-1</VPCRegion><VPCId>\($0)</VPCId></VPC>" } ?? ""
+        let config = "<HostedZoneConfig><PrivateZone>\(vpc != nil)</PrivateZone></HostedZoneConfig>"
+        let fields = "<Name>\(name)</Name>\(network)<CallerReference>\(vpc ?? "a")</CallerReference>\(config)"
         let xml =
             #"<CreateHostedZoneRequest xmlns="https://route53.amazonaws.com/doc/2013-04-01/">\#(fields)</CreateHostedZoneRequest>"#
         let headers = [
@@ -295,7 +324,7 @@ extension AWSBench {
     }
 
     /// A VPC with an internet gateway, a NAT gateway and two subnets, one of which kops has borrowed before.
-    fileprivate func createNetwork() async throws -> (vpc: String, subnets: [String], nat: String) {
+    func createNetwork() async throws -> (vpc: String, subnets: [String], nat: String) {
         let vpc = try await client.call(.ec2, "CreateVpc", ["CidrBlock": "10.0.0.0/16"])["vpc", "vpcId"]
         let gateway = try await client.call(.ec2, "CreateInternetGateway", [:])["internetGateway", "internetGatewayId"]
         try await client.call(
@@ -317,7 +346,7 @@ extension AWSBench {
     }
 
     /// The IDs and tags of everything in the account's networks.
-    fileprivate func networks() async throws -> [String] {
+    func networks() async throws -> [String] {
         var all = try await left()
         for (set, action, id) in [
             ("vpcSet", "DescribeVpcs", "vpcId"), ("subnetSet", "DescribeSubnets", "subnetId"),

@@ -28,10 +28,12 @@ actor AWSAccount {
         _ set: String,
         _ action: String,
         id: String,
+        filters: [String: [String]] = [:],
         where isThere: @Sendable (AWSAnswer) -> Bool = { _ in true }
     ) async throws -> [(name: String, id: String, found: AWSAnswer)] {
         var all: [(name: String, id: String, found: AWSAnswer)] = []
-        for found in try await client.tagged(names.cluster, set, action).sorted(by: { $0[id] < $1[id] }) {
+        let listed = try await client.tagged(names.cluster, set, action, where: filters)
+        for found in listed.sorted(by: { $0[id] < $1[id] }) {
             guard isThere(found) else { continue }
             var name = found.tags["Name"] ?? found[id]
             if all.contains(where: { $0.name == name }) { name += "\(Self.duplicateMark)\(found[id])" }

@@ -110,4 +110,10 @@ extension AWSClient {
         return try await list("AutoScalingGroups", .autoscaling, "DescribeAutoScalingGroups", ["Filters": [filter]])
             .filter { $0.tags[AWSNames.clusterTag] == cluster }
     }
+
+    /// Those with up to 50 names, whoever owns them.
+    func autoscalingGroups(named names: [String]) async throws -> [AWSAnswer] {
+        let query: JSONValue = ["AutoScalingGroupNames": .array(names.map(JSONValue.string))]
+        return try await list("AutoScalingGroups", .autoscaling, "DescribeAutoScalingGroups", query)
+    }
 }

@@ -12,6 +12,7 @@ package struct AWSCloud: Cloud {
     /// The URL of the state store whose clusters these are; `nil` for any.
     package var store: String?
     let offers = AWSOffers()
+    let freeNames = FreeNames()
     let client: @Sendable (String) async throws -> AWSClient
 
     /// - Parameter client: Returns a client for the region of a cluster, given its name.

@@ -50,6 +50,9 @@ extension AWSSnapshot {
     }
 
     func refuseTakenNames(of resources: [Target.Object]) async throws {
+        let existing = Set(objects.map { $0.reference })
+        let missing = resources.filter { !existing.contains($0.reference) }
+        try await cloud.freeNames.check(missing, in: account)
         let taken = await account.taken
         if let rival = resources.first(where: { taken.contains(.reference($0.reference)) })?.reference {
             throw Failure(
@@ -59,8 +62,7 @@ extension AWSSnapshot {
                 hint: "choose a name that no cluster in any region has, even with dashes for its dots"
             )
         }
-        for case let record as DNSRecord in resources
-        where !objects.contains(where: { $0.reference == record.reference }) {
+        for case let record as DNSRecord in missing {
             guard try await record.namesake(in: account) != nil else { continue }
             let hint = "delete that record, or choose another name"
             throw Surroundings.refusal("dnsZone", "\(record.host) already leads to something else", hint)

@@ -49,8 +49,18 @@ struct AutoscalingGroup: AWSObject {
     }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
+        await read(try await account.client.autoscalingGroups(of: account.names.cluster), in: account)
+    }
+
+    func current(in account: AWSAccount) async throws -> Self? {
+        let listed = try await account.client.autoscalingGroups(named: [name])
+        return await Self.read(listed.filter { $0.tags[AWSNames.clusterTag] == account.names.cluster }, in: account)
+            .first
+    }
+
+    private static func read(_ listed: [AWSAnswer], in account: AWSAccount) async -> [Self] {
         var all: [Self] = []
-        for found in try await account.client.autoscalingGroups(of: account.names.cluster) {
+        for found in listed {
             let policy = found.part("MixedInstancesPolicy")
             let mixed = policy["LaunchTemplate", "LaunchTemplateSpecification", "LaunchTemplateName"]
             all.append(

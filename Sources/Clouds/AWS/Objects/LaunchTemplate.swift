@@ -76,21 +76,30 @@ struct LaunchTemplate: AWSObject {
         .array(disks.sorted { $0.key < $1.key }.map { ["DeviceName": .string($0.key), "Ebs": $0.value.document] })
     }
 
+    static func all(in account: AWSAccount) async throws -> [Self] { try await matching([:], in: account) }
+
+    /// A found one is named by its tag, which somebody may have changed.
+    func current(in account: AWSAccount) async throws -> Self? {
+        let filters: [String: [String]] = id.isEmpty ? ["launch-template-name": [name]] : [:]
+        return try await Self.matching(filters, in: account).first { $0.name == name }
+    }
+
     /// Two calls however many there are, since versions cannot be filtered by tag.
-    static func all(in account: AWSAccount) async throws -> [Self] {
+    private static func matching(_ filters: [String: [String]], in account: AWSAccount) async throws -> [Self] {
         let listed = try await account.tagged(
             kind,
             "launchTemplates",
             "DescribeLaunchTemplates",
-            id: "launchTemplateId"
+            id: "launchTemplateId",
+            filters: filters
         )
         guard !listed.isEmpty else { return [] }
-        let versions = try await account.client.list(
-            "launchTemplateVersionSet",
-            .ec2,
-            "DescribeLaunchTemplateVersions",
-            ["LaunchTemplateVersion": ["$Latest"]]
-        )
+        var query: JSONValue = ["LaunchTemplateVersion": ["$Latest"]]
+        if listed.count == 1 { query["LaunchTemplateId"] = .string(listed[0].id) }
+        let latest = try await account.client.unlessAbsent {
+            try await $0.list("launchTemplateVersionSet", .ec2, "DescribeLaunchTemplateVersions", query)
+        }
+        let versions = latest ?? []
         var all: [Self] = []
         for (name, id, found) in listed {
             let data = (versions.first { $0["launchTemplateId"] == id } ?? found).part("launchTemplateData")
