@@ -14,6 +14,13 @@ extension Cluster {
             SpecProblem(SpecPath("spec", "cloudLabels"), "bare metal has nothing to label", remedy: "use nodeLabels")
         ]
     }
+
+    /// A surge needs a cloud that launches machines.
+    func problems(ofSurge update: RollingUpdateSpec?) -> [SpecProblem] {
+        guard isMetal, let surge = update?.maxSurge, surge.value > 0 else { return [] }
+        let path = SpecPath("spec", "rollingUpdate", "maxSurge")
+        return [SpecProblem(path, "has no effect on bare metal", remedy: "use maxUnavailable")]
+    }
 }
 
 extension ClusterCheck {
@@ -22,6 +29,7 @@ extension ClusterCheck {
         var problems =
             cluster.problems(ofCloudLabels: cluster.spec.cloudLabels) + [apiAddressProblem].compactMap(\.self)
         guard cluster.isMetal else { return problems }
+        problems += cluster.problems(ofSurge: cluster.spec.rollingUpdate)
         if full.networkCIDR == nil {
             let remedy = "name the network that the machines are in, such as 192.168.1.0/24 (--network-cidr)"
             problems.append(SpecProblem(SpecPath("spec", "networkCIDR"), "is missing", remedy: remedy))

@@ -14,7 +14,7 @@ struct GroupCheck {
             group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) },
             FlagRule.problems(of: group.spec.kubelet, in: "kubelet"), topologyProblems(), bastionProblems(),
             KubeletLayers(of: group, in: cluster).problems(ofGroup: true), group.imageKeyProblems,
-            cluster.problems(ofKubelet: group.spec.kubelet),
+            cluster.problems(ofKubelet: group.spec.kubelet), cluster.problems(ofSurge: group.spec.rollingUpdate),
             FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
         ]
         return all.flatMap { $0 }
@@ -104,7 +104,14 @@ struct GroupCheck {
                 )
             )
         }
-        return problems
+        return problems.isEmpty ? overriddenZoneProblems() : problems
+    }
+
+    /// Subnets take precedence, so zones beside them can only repeat where those are.
+    private func overriddenZoneProblems() -> [SpecProblem] {
+        let used = cluster.spec.subnets.filter { group.spec.subnets.contains($0.name) }.map(\.zone)
+        guard !used.isEmpty, !group.spec.zones.isEmpty, Set(used) != Set(group.spec.zones) else { return [] }
+        return [SpecProblem(spec.key("zones"), "are not the zones of spec.subnets", remedy: "remove one of them")]
     }
 
     private func taintProblems() -> [SpecProblem] {
