@@ -81,11 +81,7 @@ struct FieldReferenceTests {
         ofGroup: Bool,
         in cloud: CloudCatalog
     ) throws -> [SpecProblem] {
-        let place: [([String], JSONValue)] = [
-            (["spec", "cloudProvider"], .string(cloud.name)), (["spec", "networkCIDR"], "10.64.0.0/24"),
-            (["spec", "subnets", "[]", "zone"], .string(cloud.zones[0])),
-        ]
-        let base = place.reduce(SurfaceTests.cluster) { SurfaceTests.setting($1.0, to: $1.1, in: $0) }
+        let base = SurfaceTests.base(in: cloud)
         let changed = SurfaceTests.setting(path, to: value, in: ofGroup ? SurfaceTests.groups[1] : base)
         let cluster = try Cluster(document: ofGroup ? base : changed)
         let found =

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 import Core
 import Foundation
+import NodeTesting
 import Testing
 
 @testable import ClusterAPI
-@testable import KopsLite
-@testable import Operations
 
-/// Sets every field of kops' API in a valid cluster: each one either has an effect or is refused by name.
+/// Sets every field of kops' API in a valid cluster of each cloud: each one either has an effect or is refused by name.
 struct SurfaceTests {
     static let cluster = document(
         "Cluster",
@@ -50,73 +48,132 @@ struct SurfaceTests {
         "sysctlParameters": [["vm.max_map_count=262144"]], "taints": [["a=b:NoSchedule"]],
         "upstreamNameservers": [["10.0.0.1"]], "version": ["3.5.9"], "volumeSize": [5], "zones": [["local-a"], ["b"]],
     ]
-    /// Fields that may only be set to their default, and fields that others refer to or are limited by.
-    private static let statements: Set = [
-        "spec.api.dns", "spec.authorization.rbac", "spec.maxSize", "spec.networking.kubenet", "spec.subnets.[].name",
-        "spec.rollingUpdate.drainAndTerminate",
+    /// Values that AWS has to accept, because the refusal of a malformed one says nothing about the field.
+    private static let awsValues: [String: JSONValue] = [
+        "additionalPolicies": ["node": #"[{"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}]"#],
+        "additionalSecurityGroups": ["sg-0123456789abcdef0"], "api.loadBalancer.type": "Internal",
+        "api.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"], "cpuCredits": "unlimited",
+        "etcdClusters.[].etcdMembers.[].kmsKeyId": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "etcdClusters.[].etcdMembers.[].volumeIops": 4000, "etcdClusters.[].etcdMembers.[].volumeThroughput": 200,
+        "etcdClusters.[].etcdMembers.[].volumeType": "gp2",
+        "externalLoadBalancers.[].targetGroupArn": "arn:aws:elasticloadbalancing:us-east-1:123456789012:targetgroup/a",
+        "externalPolicies": ["node": ["arn:aws:iam::123456789012:policy/a"]],
+        "iam.permissionsBoundary": "arn:aws:iam::123456789012:policy/a",
+        "iam.profile": "arn:aws:iam::123456789012:instance-profile/a", "image": "ami-0123456789abcdef0",
+        "instanceMetadata.httpTokens": "optional", "kubernetesApiAccess": ["192.0.2.0/24"],
+        "maxInstanceLifetime": "48h", "maxPrice": "0.1", "minSize": 0, "networkID": "vpc-0123456789abcdef0",
+        "nodePortAccess": ["192.0.2.0/24"], "rootVolumeEncryptionKey": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "rootVolumeIops": 4000, "rootVolumeSize": 50, "rootVolumeThroughput": 200, "rootVolumeType": "gp2",
+        "sshAccess": ["192.0.2.0/24"], "subnets.[].cidr": "10.64.0.128/26", "subnets.[].zone": "us-east-1b",
+        "suspendProcesses": ["AZRebalance"], "tenancy": "dedicated",
     ]
+
+    /// The fields that are accepted although they change no output when set alone.
+    private static func exemptions(in cloud: CloudCatalog) -> Set<String> {
+        // These have no value but `{}`, which chooses the default.
+        let defaults: Set = ["api.dns", "authorization.rbac", "networking.kubenet"]
+        guard cloud != .aws else { return defaults }
+        // Groups refer to a subnet by its name, and on bare metal by a zone that operators name themselves.
+        let names = cloud == .metal ? ["subnets.[].name", "subnets.[].zone"] : ["subnets.[].name"]
+        // Without autoscaling, `maxSize` only limits `minSize` and how many hosts may be enrolled.
+        return defaults.union(names + ["maxSize"])
+    }
 
     struct Field {
         let path: [String]
         let values: [JSONValue]
+
+        var name: String { path.dropFirst().joined(separator: ".") }
     }
 
-    @Test("fields of a cluster") func clusterFields() throws {
-        try check(Self.fields(of: "cluster", below: ["spec"]), in: Self.cluster) { try rendered($0, Self.groups) }
-    }
-
-    @Test("fields of an instance group") func groupFields() throws {
-        try check(Self.fields(of: "instanceGroup", below: ["spec"]), in: Self.groups[1]) {
-            try rendered(Self.cluster, [Self.groups[0], $0])
+    @Test("fields of a cluster", arguments: CloudCatalog.supported.map(\.name))
+    func clusterFields(cloud name: String) throws {
+        let cloud = try #require(CloudCatalog.named(name))
+        try check(Self.fields(of: "cluster", below: ["spec"]), of: Self.base(in: cloud), in: cloud) {
+            try ClusterOutput($0, Self.groups).lines()
         }
     }
 
-    private func check(_ fields: [Field], in document: JSONValue, _ render: (JSONValue) throws -> [String]) throws {
-        let before = try render(document)
+    @Test("fields of an instance group", arguments: CloudCatalog.supported.map(\.name))
+    func groupFields(cloud name: String) throws {
+        let cloud = try #require(CloudCatalog.named(name))
+        try check(Self.fields(of: "instanceGroup", below: ["spec"]), of: Self.groups[1], in: cloud) {
+            try ClusterOutput(Self.base(in: cloud), [Self.groups[0], $0]).lines()
+        }
+    }
+
+    @Test("bare metal refuses a surge") func surgeOnMetal() throws {
+        let (path, metal) = (["spec", "rollingUpdate", "maxSurge"], Self.base(in: .metal))
+        let (cluster, group) = (Self.setting(path, to: 1, in: metal), Self.setting(path, to: 1, in: Self.groups[1]))
+        let expected = "spec.rollingUpdate.maxSurge: has no effect on bare metal"
+        #expect(Self.refusal(cluster, Self.groups[1]).contains(expected))
+        #expect(Self.refusal(metal, group).contains(expected))
+        #expect(Self.refusal(Self.setting(path, to: 0, in: metal), Self.groups[1]).isEmpty)
+    }
+
+    @Test("a group's zones must agree with its subnets") func zonesBesideSubnets() throws {
+        let subnets: JSONValue = [["name": "a", "zone": "local-a"], ["name": "b", "zone": "local-b"]]
+        let cluster = Self.setting(["spec", "subnets"], to: subnets, in: Self.cluster)
+        let group = Self.setting(["spec", "subnets"], to: ["a"], in: Self.groups[1])
+        let (same, other) = (
+            Self.setting(["spec", "zones"], to: ["local-a"], in: group),
+            Self.setting(["spec", "zones"], to: ["local-b"], in: group)
+        )
+        #expect(Self.refusal(cluster, same).isEmpty)
+        #expect(Self.refusal(cluster, other).contains("spec.zones: are not the zones of spec.subnets"))
+    }
+
+    private static func refusal(_ cluster: JSONValue, _ workers: JSONValue) -> String {
+        do { _ = try ClusterOutput(cluster, [groups[0], workers]) } catch { return "\(error)" }
+        return ""
+    }
+
+    static func base(in cloud: CloudCatalog) -> JSONValue {
+        let place: [([String], JSONValue)] = [
+            (["spec", "cloudProvider"], .string(cloud.name)), (["spec", "networkCIDR"], "10.64.0.0/24"),
+            (["spec", "subnets", "[]", "zone"], .string(cloud.zones[0])),
+        ]
+        var document: JSONValue = Self.cluster
+        for (path, value) in place { document = setting(path, to: value, in: document) }
+        return document
+    }
+
+    /// Every twelfth field, or all of them in a thorough run.
+    private static func sample(of fields: [Field]) -> [Field] {
+        let offsets = Set(Seeded.seeds(12, sample: 1).map { Int($0 % 12) })
+        return fields.indices.filter { offsets.contains($0 % 12) }.map { fields[$0] }
+    }
+
+    private func check(
+        _ fields: [Field],
+        of document: JSONValue,
+        in cloud: CloudCatalog,
+        _ render: (JSONValue) throws -> [String]
+    ) throws {
+        let (before, exempt) = (try render(document), Self.exemptions(in: cloud))
+        let accepted: [String: JSONValue] = cloud == .aws ? Self.awsValues : [:]
         #expect(fields.count > 180)
-        for field in fields where !Self.statements.contains(field.path.joined(separator: ".")) {
-            let isFelt = field.values.contains { value in
+        for field in Self.sample(of: fields) where !exempt.contains(field.name) {
+            let valid = accepted[field.name]
+            let values: [JSONValue] = valid.map { [$0] } ?? field.values
+            let isFelt = values.contains { value in
                 do {
                     return try render(Self.setting(field.path, to: value, in: document)) != before
                 } catch {
-                    // A field may also be refused by the name of the object that contains it.
-                    let path = field.path.joined(separator: ".").replacing(".[]", with: "[0]")
-                    let names =
-                        path.indices.filter { ".[".contains(path[$0]) }.map { path[..<$0] }.dropFirst() + [path[...]]
-                    let isNamed = names.contains { "\(error)".contains("\($0): ") || "\(error)".contains("\($0)[0]: ") }
-                    #expect(isNamed, "\(path) = \(value) is refused without its name: \(error)")
+                    let isRight = valid == nil && Self.names(field, "\(error)")
+                    #expect(isRight, "\(field.name) = \(value) is refused wrongly or without its name: \(error)")
                     return true
                 }
             }
-            #expect(isFelt, "\(field.path.joined(separator: ".")) is taken, and changes nothing")
+            #expect(isFelt, "\(field.name) is taken on \(cloud.name), and changes nothing")
         }
     }
 
-    /// Everything that machines, the cloud, downloads and upgrades depend on.
-    private func rendered(_ cluster: JSONValue, _ groups: [JSONValue]) throws -> [String] {
-        let resolved = try ResolvedCluster(
-            Cluster(document: cluster),
-            groups: groups.map { try InstanceGroup(document: $0) },
-            store: "file:///store"
-        )
-        let objects = try GenerationRenderer(
-            cluster: resolved,
-            declared: [:],
-            keys: PublishedKeys(),
-            lock: AssetLock(assets: [])
-        ).objects()
-        var lines = objects.map { "\($0.key) \(String(decoding: $0.value, as: UTF8.self))" }.sorted()
-        for machine in resolved.machines {
-            lines.append("\(machine) \(resolved.cloudLabels(of: machine.group).sorted(by: <))")
-        }
-        lines += resolved.groups.map {
-            UserData.combining("", with: $0.spec.additionalUserData, compressing: $0.spec.compressUserData)
-        }
-        lines += resolved.groups.map { "\($0.spec.rollingUpdate as Any) \(resolved.cluster.spec.rollingUpdate as Any)" }
-        for volume in DesiredVolumes(cluster: resolved).all { lines.append("\(volume.name) \(volume.size)") }
-        lines.append("\(resolved.networkCIDR) \(String(describing: resolved.cluster.spec.assets))")
-        lines.append(resolved.cluster.spec.channel)
-        return lines
+    /// Whether a message names a field, or an object that contains it.
+    private static func names(_ field: Field, _ message: String) -> Bool {
+        let path = field.path.joined(separator: ".").replacing(".[]", with: "[0]")
+        let names = path.indices.filter { ".[".contains(path[$0]) }.map { path[..<$0] }.dropFirst() + [path[...]]
+        return names.contains { message.contains("\($0): ") || message.contains("\($0)[0]: ") }
     }
 
     /// The paths of all fields with a value; `[]` stands for an element of a list.

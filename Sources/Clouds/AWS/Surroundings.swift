@@ -10,6 +10,9 @@ struct Surroundings: Sendable {
     /// The hosted zone for the cluster's names.
     private(set) var zone: (id: String, name: String)?
 
+    /// Those of a cluster that uses nothing of others.
+    init() {}
+
     /// Looks at them, without any call for a cluster that uses none.
     ///
     /// - Throws: `Failure` `aws-unfit` with the path of the field.
