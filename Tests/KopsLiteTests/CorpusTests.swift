@@ -39,14 +39,42 @@ struct CorpusTests {
         }
     }
 
+    private static let table = directory.flatMap {
+        try? String(contentsOfFile: "\($0)/../../reference/kops-surface.tsv", encoding: .utf8)
+    }
+
+    @Test(.enabled(if: table != nil, "there is no table of kops' fields beside KOPS_CORPUS"))
+    func surfaceTestsSetEveryRowOfTheTable() throws {
+        var known: Set<String> = []
+        let types = ["Cluster": "cluster", "InstanceGroup": "instanceGroup", "SSHCredential": "sshCredential"]
+        for (kind, type) in types {
+            for field in SurfaceTests.fields(of: type, below: ["spec"]) { known.insert("\(kind):spec.\(field.name)") }
+        }
+        let rows = try #require(Self.table).split(separator: "\n").dropFirst()
+        #expect(rows.count > 1300)
+        for row in rows {
+            let name = String(row.prefix { $0 != "\t" }).replacing("[]", with: ".[]")
+            // A few lists are set as a whole.
+            let steps = name.split(separator: ".")
+            let isSet = steps.indices.contains { known.contains(steps[...$0].joined(separator: ".")) }
+            #expect(isSet, "\(name) is not in the schema")
+        }
+    }
+
     /// How many of the files for AWS have been accepted so far; raise it with every one more.
     private static let floor = 20
 
     @Test(.enabled(if: directory != nil, "KOPS_CORPUS names no folder"))
-    func filesForAWSAreAcceptedAsPublished() async throws {
-        let texts = try Self.files.map { try String(contentsOfFile: $0, encoding: .utf8) }
+    func acceptedFilesAreGivenBack() async throws {
         var refusals: [Set<String>] = []
-        for text in texts where text.contains(/cloudProvider: "?aws/) { refusals.append(await Self.refusals(of: text)) }
+        for file in Self.files {
+            let text = try String(contentsOfFile: file, encoding: .utf8)
+            var bench = Bench(files: ["kops.yaml": text])
+            if let base = text.firstMatch(of: /configBase: "?(\S+)\//) { bench.store = TestStore(url: String(base.1)) }
+            let result = await bench.run("create -f kops.yaml --state \(bench.store.url)")
+            if text.contains(/cloudProvider: "?aws/) { refusals.append(Self.refusals(in: result)) }
+            if result.code == 0 { try await Self.expectShown(text, of: file, by: bench) }
+        }
         let accepted = refusals.count(where: \.isEmpty)
         let counts = Dictionary(refusals.joined().map { ($0, 1) }, uniquingKeysWith: +)
         let lines = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { "  \($0.value)\t\($0.key)" }
@@ -55,11 +83,18 @@ struct CorpusTests {
         #expect(accepted >= Self.floor)
     }
 
+    /// Expects `get -o yaml` to show each document of a file with the same keys and values.
+    private static func expectShown(_ text: String, of file: String, by bench: Bench) async throws {
+        let written = try YamlDocument.all(in: text, file: file).map { plain($0.value) }
+        let cluster = written.first { $0["kind"]?.string == "Cluster" }
+        let name = try #require(cluster?["metadata"]?["name"]?.string)
+        let output = try await bench.succeed("get all --name \(name) -o yaml --state \(bench.store.url)")
+        let shown = try YamlDocument.all(in: output, file: "output").map { plain($0.value) }
+        for document in written { #expect(shown.contains(document), "\(file)") }
+    }
+
     /// Why `create -f` refuses a file, without what only tells one file or element from another.
-    private static func refusals(of text: String) async -> Set<String> {
-        var bench = Bench(files: ["kops.yaml": text])
-        if let base = text.firstMatch(of: /configBase: "?(\S+)\//) { bench.store = TestStore(url: String(base.1)) }
-        let result = await bench.run("create -f kops.yaml --state \(bench.store.url)")
+    private static func refusals(in result: Bench.Result) -> Set<String> {
         guard result.code != 0 else { return [] }
         let reasons = result.notes.split(separator: "\n").filter { $0.hasPrefix("error: ") }.map { line in
             String(line.prefix { $0 != ";" }).replacing(#/^error: kops\.yaml[:\d]* [^:]+: /#, with: "")
