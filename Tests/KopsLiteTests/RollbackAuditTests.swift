@@ -46,7 +46,7 @@ import Testing
             let key = try layout.instanceGroup("more")
             try await bench.succeed("create ig more --name \(name)")
             let spec = try #require(await bench.store.read(key))
-            try await bench.store.remove(key, when: .always)
+            await bench.store.remove(key, when: .always)
             #expect(await findings(bench).joined().contains("\(key) was there earlier"))
 
             try await bench.store.write(spec.bytes, to: key, when: .always)
