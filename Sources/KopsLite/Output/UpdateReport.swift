@@ -32,6 +32,7 @@ struct UpdateReport {
             return
         }
         guard isConfirmed else {
+            for line in plan.acceptedDigests { console.note("warning: \(line)") }
             console.line(plan.text)
             console.line()
             if try await printCosts(of: plan) { console.line() }

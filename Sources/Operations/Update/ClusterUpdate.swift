@@ -63,9 +63,8 @@ public struct ClusterUpdate: Sendable {
         }
         let versions = try await versionCheck.run()
         let lock = if let past = request.past { past.lock } else { try await assets.lock() }
-        if request.past == nil, !request.acceptsNewDigests {
-            try await DigestCheck(lock: lock, inventory: assets, commands: commands).run(in: repository)
-        }
+        let digests = DigestCheck(lock: lock, inventory: assets, commands: commands)
+        let doubts = request.past == nil ? try await digests.run(in: repository, isAccepted: request.acceptsNewDigests) : []
         let specs = try await validatedSpecs()
         let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]
         let desired = try await desired(declared, lock, keyring)
@@ -94,6 +93,7 @@ public struct ClusterUpdate: Sendable {
         changes += try await addressChanges(of: found?.inventory.machines ?? [])
         return UpdatePlan(
             changes: changes,
+            acceptedDigests: doubts,
             missing: missing,
             lock: lock,
             standing: standing,
@@ -115,6 +115,7 @@ public struct ClusterUpdate: Sendable {
             try await edit.changes.apply(in: plan.view.store)
             try await repository.noteDeletion(ofGroups: edit.deletedGroups.sorted(), of: cluster.name, by: world.author)
         }
+        for line in plan.acceptedDigests { progress("accept: \(line)") }
         for name in plan.missing { progress("create \(name)") }
         if try await provision.keyring()?.isRecovering == true { try await repository.currentKeyring(of: cluster.name) }
         let checked = reading(plan.view)

@@ -13,8 +13,21 @@ struct DigestCheck {
     let inventory: AssetInventory
     let commands: UpdateCommands
 
+    /// Refuses the downloads that are in doubt; or, if the operator accepts them, returns a line for each.
+    func run(in repository: ClusterRepository, isAccepted: Bool) async throws -> [String] {
+        let reasons = try await doubts(in: repository)
+        guard !reasons.isEmpty, !isAccepted else { return reasons }
+        throw CommandFailure(
+            reasons: reasons,
+            details: [
+                "check who can write to the file repository; if you expect this, as after installing another release"
+                    + " or with files that you have built: \(commands.retry) --accept-new-digests"
+            ]
+        )
+    }
+
     /// Compares the downloads with those that were published before, and has the others confirmed.
-    func run(in repository: ClusterRepository) async throws {
+    private func doubts(in repository: ClusterRepository) async throws -> [String] {
         let reader = try await repository.generations(of: commands.clusterName)
         var locks = try await self.locks(reader, limit: 1)
         // A file may come back from an earlier generation, as when a Kubernetes release is chosen again.
@@ -37,15 +50,7 @@ struct DigestCheck {
             }
         }
         reasons += gone.map { "\($0.path) is no longer in the file repository" }
-        reasons += try await MirrorCheck(inventory: inventory).objections(to: new)
-        guard !reasons.isEmpty else { return }
-        throw CommandFailure(
-            reasons: reasons,
-            details: [
-                "check who can write to the file repository; if you expect this, as after installing another release"
-                    + " or with files that you have built: \(commands.retry) --accept-new-digests"
-            ]
-        )
+        return reasons + (try await MirrorCheck(inventory: inventory).objections(to: new))
     }
 
     /// The downloads of the generations in which they can be verified, newest first.

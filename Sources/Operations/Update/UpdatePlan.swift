@@ -9,6 +9,8 @@ import StateStore
 public struct UpdatePlan {
     /// What would be created, modified or deleted.
     public internal(set) var changes: [ResourceChange]
+    /// The downloads that pass only because the request accepts new digests, each with the reason for doubt.
+    public let acceptedDigests: [String]
     /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
     let missing: [String]
     /// Every download.

@@ -2,17 +2,29 @@
 import Core
 import Crypto
 import FoundationEssentials
+import HTTP
 import NodeTesting
-import ObjectStores
 import StateStore
 import SystemPackage
 import Testing
 
 @testable import EtcdManager
+@testable import ObjectStores
 
 @Suite struct LargeBackupTests {
-    /// Sealing makes each chunk larger than the piece of the snapshot in it; `make soak` sends 1 GiB.
     @Test func aSealedBackupComesBackFromS3() async throws {
+        try await MotoServer.run { try await send(through: $0.store()) }
+    }
+
+    @Test func aSealedBackupComesBackFromGCS() async throws {
+        try await TestEnvironment.serve("gcs") { port in
+            let context = StoreContext(http: CurlClient(), environment: ["STORAGE_EMULATOR_HOST": "127.0.0.1:\(port)"])
+            try await send(through: GCSStore(url: "gs://state", context: context))
+        }
+    }
+
+    /// Sealing makes each chunk larger than the piece of the snapshot in it; `make soak` sends 1 GiB.
+    private func send(through store: any StateStore) async throws {
         let path = "/var/tmp/large-backup-\(UInt64.random(in: .min ... .max))"
         defer { for file in [path, path + ".copy"] { try? FileManager.default.removeItem(atPath: file) } }
         let facts = try snapshot(at: FilePath(path), mebibytes: Seeded.isThorough ? 1024 : 17)
@@ -27,19 +39,13 @@ import Testing
             chunks: [],
             encryption: nil
         )
-        try await MotoServer.run { server in
-            let backups = BackupStore(
-                store: try server.store(),
-                layout: ClusterLayout(clusterName: "a.test"),
-                etcdCluster: "main"
-            )
+        let backups = BackupStore(store: store, layout: ClusterLayout(clusterName: "a.test"), etcdCluster: "main")
             let key = ReaderKey(reader: .admin)
             try await backups.upload(FilePath(path), as: record, sealedTo: [key.recipient])
             let stored = try await backups.record(of: record.name)
             #expect(stored.chunks[0].size > SnapshotFile.chunkSize)
             // It compares the digest of the whole snapshot.
             try await backups.fetch(stored, into: FilePath(path + ".copy"), with: key)
-        }
     }
 
     private func snapshot(at path: FilePath, mebibytes: Int) throws -> SnapshotFacts {

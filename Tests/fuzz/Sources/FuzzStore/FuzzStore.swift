@@ -5,7 +5,8 @@ import Dispatch
 import EtcdManager
 import FoundationEssentials
 import PKI
-import StateStore
+
+@testable import StateStore
 
 /// Gives each input to the reader of every document that a machine takes from the store; errors are fine, traps are not.
 @_cdecl("LLVMFuzzerTestOneInput")
@@ -34,6 +35,8 @@ private func decodeSigned(_ bytes: [UInt8]) {
     _ = try? AgentStatus(parsing: bytes)
     _ = try? DriftReport(parsing: bytes)
     _ = ObjectAuthenticator.removingCode(from: bytes)
+    precondition(ObjectAuthenticator.order(of: bytes).stamp < .max / 2, "a stamp could overflow")
+    _ = try? JoinDocument(verifying: bytes, now: .distantPast)
 }
 
 private func read(_ store: UniformStore) async {
@@ -44,6 +47,13 @@ private func read(_ store: UniformStore) async {
     _ = try? await BackupStore(store: store, layout: layout, etcdCluster: "main").find(
         BackupName(taken: Date(timeIntervalSince1970: 0), revision: 1)
     )
+    if let admission = try? Admission(of: "i-0", in: store, layout: layout) {
+        _ = try? await admission.request()
+        _ = try? await admission.reply(to: Admission.Request(recipient: key.recipient, proof: [:]), openedWith: key)
+    }
+    let boot = BootConfig(store: store.url, clusterName: layout.clusterName, instanceGroup: "nodes", instance: "nodes-1", address: "10.0.0.1", trust: [])
+    let document = JoinDocument(boot: boot, role: .node, volumes: [], credentials: nil, expires: .distantFuture)
+    _ = try? await JoinTicket(of: document, in: store).check()
 
     let registers = StoreRegisters(layout: layout, etcdCluster: "main") { store }
     _ = try? await registers.read(.claims)
