@@ -120,11 +120,19 @@ package struct AssetResolver {
         return digest?.isSHA256 == true ? digest : nil
     }
 
+    private static func isPlain(_ path: String) -> Bool {
+        path.split(separator: "/", omittingEmptySubsequences: false).allSatisfy { part in
+            part.contains { $0 != "." }
+                && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-+:@~".contains($0)) }
+        }
+    }
+
     private func lockEntries() async throws -> [LockEntry] {
         struct Lock: Decodable { var assets: [LockEntry] }
         guard let bytes = try await Self.read("\(base)/\(AssetLock.objectName)", http: http) else { return [] }
         do {
-            return try JSONDecoder().decode(Lock.self, from: Data(bytes)).assets
+            // A path becomes part of a URL and of a file name.
+            return try JSONDecoder().decode(Lock.self, from: Data(bytes)).assets.filter { Self.isPlain($0.path) }
         } catch {
             throw Failure(
                 .permanent,

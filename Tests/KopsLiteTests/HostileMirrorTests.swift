@@ -54,6 +54,18 @@ import Testing
         #expect(await bench.store.count == writes)
     }
 
+    @Test("the suggested command accepts the files that were shown, names them, and accepts no others")
+    func changedAgain() async throws {
+        var bench = try await declared()
+        let url = "\(RepositoryHTTP.url)/\(kubelet).sha256"
+        bench.fileRepository.elsewhere[url] = "one".utf8.sha256
+        let accept = try #require(Remedy.commands(in: await bench.run(update).notes).first)
+        bench.fileRepository.elsewhere[url] = "two".utf8.sha256
+        await expectRefusal(accept, naming: ["changed again", "two".utf8.sha256], in: bench)
+        bench.fileRepository.elsewhere[url] = "one".utf8.sha256
+        #expect(try await bench.succeed(accept).contains("accept: \(kubelet) has the SHA-256 \("one".utf8.sha256)"))
+    }
+
     @Test("a faithful mirror needs no option; each witness is asked once, and only about new files")
     func faithful() async throws {
         let bench = try await declared()

@@ -127,14 +127,14 @@ import Testing
         var (bench, machine) = try await Bench.withMachine()
         try await bench.edit("all", "  encryptionConfig: true\n", "")
         try await bench.succeed(update)
-        let authority = try await bench.store.read(layout.keyset("kubernetes-ca"))?.bytes
+        let authority = try await bench.authenticated.read(layout.keyset("kubernetes-ca"))?.bytes
         for (key, object) in await bench.store.objects {
             try await bench.store.write(ObjectAuthenticator.removingCode(from: object.bytes), to: key, when: .always)
         }
         try await replace("true", by: "null", at: layout.keyring(), in: bench)
         #expect(try await bench.succeed(update).contains("create authentication codes"))
         try await machine.follow(bench)
-        #expect(try await bench.store.read(layout.keyset("kubernetes-ca"))?.bytes == authority)
+        #expect(try await bench.authenticated.read(layout.keyset("kubernetes-ca"))?.bytes == authority)
         try await replace("/files", by: "/files/evil", at: layout.cluster(), in: bench)
         await expectRefusal(update, naming: StoredObject.rejection, in: bench)
     }

@@ -124,7 +124,15 @@ import Testing
             #expect(try await bench.succeed("create cluster \(name)").contains("its keyring is now"))
             let moved = MemoryStore(url: "memory://moved")
             for (key, object) in old { try await moved.write(object.bytes, to: key, when: .absent) }
-            let repository = ClusterRepository(store: moved, keyringDirectory: bench.keyringDirectory)
+            let place = ClusterRepository(store: moved, keyringDirectory: bench.keyringDirectory).keyringPlace(of: name)
+            let refusal = await #expect(throws: CommandFailure.self) { try await place.existing() }
+            let former = try #require(place.own?.formerKeyrings.first)
+            #expect(refusal?.details.first?.contains("--keyring \(former)") == true)
+            let repository = ClusterRepository(
+                store: moved,
+                keyringFile: former,
+                keyringDirectory: bench.keyringDirectory
+            )
             let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
             var failure: CommandFailure?
             do { _ = try await ClusterUpdate(request, in: bench).plan() } catch let refusal as CommandFailure {
@@ -132,6 +140,32 @@ import Testing
             }
             #expect(failure?.reasons.first?.contains("no longer has generation 2") == true)
         }
+    }
+
+    @Test("a store that has moved keeps its keyring, whatever it holds later")
+    func movedStore() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let (moved, own) = (MemoryStore(url: "memory://moved"), try await keyring(bench))
+            let objects = await bench.store.objects
+            for (key, object) in objects { try await moved.write(object.bytes, to: key, when: .absent) }
+            let place = ClusterRepository(store: moved, keyringDirectory: bench.keyringDirectory).keyringPlace(of: name)
+            #expect(try await place.existing() == own)
+            await bench.store.restore(objects.filter { $0.key.parts[0] != name })
+            try await bench.succeed("create cluster \(name)")
+            for (key, object) in await bench.store.objects {
+                try await moved.write(object.bytes, to: key, when: .always)
+            }
+            #expect(try await place.existing() == own)
+        }
+    }
+
+    @Test("specs without a code get no new keyring")
+    func plainSpecs() async throws {
+        var bench = try await Bench.withCluster()
+        bench.keyringDirectory = NSTemporaryDirectory() + "keyrings-\(UUID())"
+        let refused = await bench.run(update)
+        #expect(refused.code == 1 && refused.notes.contains("not written with a keyring"), "\(refused.text)")
+        try await bench.succeed("get all --name \(name) -o yaml", "delete cluster \(name) --yes")
     }
 
     @Test(

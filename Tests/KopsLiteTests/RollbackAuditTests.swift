@@ -77,6 +77,46 @@ import Testing
         }
     }
 
+    @Test func aDraftThatWasWithdrawnIsNeitherSignedNorEdited() async throws {
+        try await Bench.withOwnKeyring { bench in
+            try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 7")
+            let draft = await bench.store.objects
+            try await bench.edit("ig nodes", "maxSize: 7", "maxSize: 2")
+            await bench.store.restore(draft)
+            for line in ["update cluster \(name) --yes", "set ig nodes --name \(name) spec.maxSize=8"] {
+                #expect(await bench.run(line).notes.contains("nodes.json is an older copy"), "\(line)")
+            }
+            #expect(try await bench.obey("update cluster \(name) --yes").first?.contains("revert 1") == true)
+        }
+    }
+
+    @Test(arguments: [true, false], ["ig more", "secret login"])
+    func aDeletedDraftIsNamedUnlessAColleagueDeletedIt(isHostile: Bool, object: String) async throws {
+        try await Bench.withOwnKeyring { bench in
+            bench.files["secret"] = "text"
+            let (other, before) = (try colleague(of: bench), await bench.store.objects)
+            try await bench.succeed("create \(object) --name \(name)" + (object == "ig more" ? "" : " -f secret"))
+            if isHostile {
+                await bench.store.restore(before)
+            } else {
+                try await other.succeed("delete \(object) --name \(name) --yes")
+            }
+            try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
+            try await bench.succeed("update cluster \(name) --yes")
+            #expect(await findings(bench).isEmpty != isHostile)
+        }
+    }
+
+    @Test func anOlderHeadIsNotTakenForALostGroup() async throws {
+        try await Bench.withOwnKeyring { bench in
+            try await bench.succeed("create ig more --name \(name)", "update cluster \(name) --yes")
+            let head = try #require(await bench.store.read(layout.head()))
+            try await bench.succeed("delete ig more --name \(name) --yes")
+            try await bench.store.write(head.bytes, to: layout.head(), when: .always)
+            #expect(await bench.run("validate cluster \(name)").text.contains("head of \(name) may be an older copy"))
+        }
+    }
+
     @Test func aWorkerIsNoWitness() async throws {
         try await Bench.withOwnKeyring { bench in
             var status = AgentStatus.sample("nodes-1", .converged, agent: "protokube")

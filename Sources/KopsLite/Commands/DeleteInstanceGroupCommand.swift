@@ -39,7 +39,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
             request.leavesMachines = scope.leavesMachines
             request.acceptsRollback = rollback.acceptRollback
             request.allowsDowngrade = rollback.allowDowngrade
-            request.acceptsNewDigests = digests.acceptNewDigests
+            digests.apply(to: &request)
             try await context.update(request, isConfirmed: yes)
         }
     }

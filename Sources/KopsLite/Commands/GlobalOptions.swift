@@ -100,6 +100,17 @@ struct TargetOption: ParsableArguments {
 struct DigestOption: ParsableArguments {
     @Flag(help: "Publish files even if their digests have changed in the file repository, or are not confirmed.")
     var acceptNewDigests = false
+    @Option(
+        help: ArgumentHelp(
+            "Accept only the files that a refusal has shown, which prints this value.",
+            valueName: "digest"
+        )
+    )
+    var expectDigests: String?
+
+    func apply(to request: inout UpdateRequest) {
+        (request.acceptsNewDigests, request.expectedDigests) = (acceptNewDigests, expectDigests)
+    }
 }
 
 struct RollbackOption: ParsableArguments {

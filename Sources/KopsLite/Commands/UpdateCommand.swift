@@ -49,7 +49,7 @@ struct UpdateClusterCommand: ContextCommand {
         request.leavesMachines = scope.leavesMachines
         request.awsTarget = scope.awsTarget
         rollback.apply(to: &request)
-        request.acceptsNewDigests = digests.acceptNewDigests
+        digests.apply(to: &request)
         let export = try kubeconfig.export(in: context)
         try await context.update(request, isConfirmed: yes)
         if yes { try await export?.runWhenPossible(for: cluster, in: repository, context) }

@@ -25,6 +25,7 @@ struct UpdateReport {
             console.note("warning: \(line)")
         }
         guard !plan.isEmpty else {
+            if isConfirmed { try await update.confirmStore() }
             console.line(plan.text)
             // Even without changes, machines may need an operator to apply the last ones.
             guard let progress = try await FollowProgress(of: update.cluster, in: update.repository) else { return }

@@ -35,7 +35,7 @@ struct ReconcileClusterCommand: ContextCommand {
         let name = try nameOption.resolve(clusterName, in: context)
         var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
         rollback.apply(to: &request)
-        request.acceptsNewDigests = digests.acceptNewDigests
+        digests.apply(to: &request)
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let console = context.console
         console.line(reconciliation.changes.text)

@@ -70,7 +70,9 @@ extension AssetLock {
         let inventory = AssetInventory(cluster: cluster, world: world)
         let lock = try await inventory.lock()
         let commands = UpdateCommands(clusterName: cluster.name, leavesMachines: true)
-        try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(in: repository)
+        _ = try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(
+            for: UpdateRequest(repository: repository, cluster: cluster)
+        )
         return lock
     }
 

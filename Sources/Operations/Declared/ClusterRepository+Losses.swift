@@ -71,8 +71,22 @@ extension ClusterRepository {
         )
     }
 
+    /// The highest generation that this operator has seen, machines report or the store has, if it is beyond a number.
+    private func generation(newerThan number: Int, of name: String) async throws -> Int? {
+        let stored = try await store.list(ClusterLayout(clusterName: name).generations())
+            .filter { $0.parts.last == "manifest.json" }.compactMap { Int($0.parts[2]) }
+        let seen = try await [memory(of: name).newest?.generation ?? 0, StatusBoard.read(of: name, in: store).followed]
+        return (stored + seen).filter { $0 > number }.max()
+    }
+
     /// Going back needs the generation's copy of the specs; without it, `revert` and `update` would refer to each other.
     func bringingBack(_ number: Int, of name: String) async -> String {
+        if let newer = try? await generation(newerThan: number, of: name) {
+            return
+                "the head of \(name) may be an older copy, since there are signs of generation \(newer): check who can write to the"
+                + " store, and restore \(store.url)/\(name)/head from a backup; only if generation \(number) is the state that you want:"
+                + " kopslite revert \(number) --name \(name) --yes --accept-rollback"
+        }
         guard (try? await PastGeneration(generations(of: name).current())) != nil else {
             return "generation \(number) is damaged too, so restore \(store.url)/\(name)/spec from a backup of the"
                 + " store; or review what an older generation has in generations/N/objects/spec, and write it with"

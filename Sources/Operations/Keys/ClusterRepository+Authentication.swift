@@ -87,14 +87,14 @@ extension ClusterRepository {
         await authenticated.keys.forget(cluster)
     }
 
-    /// Writes a spec again with the date that it had, since nobody may have checked that it is not an old copy.
+    /// Writes a spec again with the generation that it named, since nobody may have checked that it is not an old copy.
     func putBack(_ spec: StoredObject, at key: StoreKey, when condition: WriteCondition) async throws {
-        var bytes = spec.bytes
         if ProtectedObject(at: key) == .spec, let keyring = try await authenticated.keys.required(for: key.parts[0]) {
             let writer = ObjectAuthenticator(try keyring.key(of: .admin), after: spec.writtenAfter)
-            bytes = writer.adding(to: bytes, at: key)
+            try await authenticated.write(spec.bytes, to: key, when: condition, by: writer)
+        } else {
+            try await authenticated.base.write(spec.bytes, to: key, when: condition)
         }
-        try await authenticated.base.write(bytes, to: key, when: condition)
     }
 
     private func addCodes(to keys: [StoreKey]) async throws {

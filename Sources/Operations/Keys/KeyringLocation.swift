@@ -34,21 +34,17 @@ package struct KeyringLocation: Sendable {
     ///   ``CommandFailure`` if the store offers one.
     func load() async throws -> Found? {
         if let found = try await read() { return found }
-        if try await isBeforeFirstUpdate(), try await !hasAuthenticatedSpec() { return nil }
+        if try await isBeforeFirstUpdate(), try await !hasAuthenticatedSpec() {
+            if path != nil, try await store.read(layout.cluster()) != nil { throw refusalOfPlainSpecs }
+            return nil
+        }
         // It may have been created since the first read.
         if let found = try await read() { return found }
         if file == nil, try await store.read(layout.keyring()) != nil { throw try refusalOfStoredKeyring() }
+        if file == nil, let former = try await fitting(among: own?.formerKeyrings ?? [])?.path {
+            throw refusal(ofFormer: former)
+        }
         throw KeyringError.missing(cluster: layout.clusterName, place: try description)
-    }
-
-    private func refusalOfStoredKeyring() throws -> CommandFailure {
-        CommandFailure(
-            "\(store.url)/\(try layout.keyring()) is not used, since whoever can write to the store could have put it there",
-            remedy:
-                "pass the cluster's keyring with --keyring FILE; if an older release has kept it in the store, the next"
-                + " update moves it here once a running control plane confirms it; to move it unconfirmed: kopslite toolbox"
-                + " move-keyring \(layout.clusterName) --yes"
-        )
     }
 
     /// Whether the store has only the cluster's specs, and the records of their files.
@@ -88,8 +84,16 @@ package struct KeyringLocation: Sendable {
     }
 
     /// The keyring that has written the cluster's specs while the store had another URL.
+    ///
+    /// It stays this URL's keyring, so that the store cannot choose another one later.
     private func ofMovedStore() async throws -> Found? {
-        guard let paths = own?.allKeyrings, !paths.isEmpty else { return nil }
+        guard let found = try await fitting(among: own?.otherKeyrings ?? []) else { return nil }
+        if let path = found.path { own?.link(to: path) }
+        return found
+    }
+
+    private func fitting(among paths: [String]) async throws -> Found? {
+        guard !paths.isEmpty else { return nil }
         let objects = try await store.read([layout.cluster(), layout.keyset(KeysetName.kubernetes)])
         return paths.compactMap { try? read(at: $0) }.first { found in
             objects.contains { found.keyring.authentication(by: .admin).accepts($1.bytes, at: $0) }

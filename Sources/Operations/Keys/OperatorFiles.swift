@@ -18,8 +18,20 @@ struct OperatorFiles: Sendable {
 
     var keyring: String { "\(directory)/\(store).keyring.json" }
 
-    /// The keyrings of all clusters with this name, one of which fits if the store has moved.
-    var allKeyrings: [String] {
+    /// The keyrings of existing clusters with this name, one of which fits if the store has moved.
+    var otherKeyrings: [String] { allKeyrings.filter { !formerKeyrings.contains($0) } }
+    /// The keyrings of earlier clusters with this name.
+    var formerKeyrings: [String] { allKeyrings.filter { $0.hasPrefix("\(directory)/former-") } }
+
+    /// Makes another store's keyring this one's too; a link, since a copy would miss changes of keys.
+    func link(to path: String) { Self.link(keyring, to: path) }
+
+    private static func link(_ path: String, to target: String) {
+        let name = URL(fileURLWithPath: target).lastPathComponent
+        try? FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: name)
+    }
+
+    private var allKeyrings: [String] {
         ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
             .filter { $0.hasSuffix(".keyring.json") }.map { "\(directory)/\($0)" }
     }
@@ -88,6 +100,12 @@ struct OperatorFiles: Sendable {
         guard let bytes = try PrivateFile(keyring).read() else { return nil }
         let former = "\(directory)/former-\(bytes.sha256.prefix(8)).keyring.json"
         try PrivateFile(former).write(bytes, isNew: false)
+        // The cluster may live on in the store that it was moved to.
+        for other in otherKeyrings
+        where (try? FileManager.default.destinationOfSymbolicLink(atPath: other)) == "\(store).keyring.json" {
+            try FileManager.default.removeItem(atPath: other)
+            Self.link(other, to: former)
+        }
         try FileManager.default.removeItem(atPath: keyring)
         return former
     }

@@ -13,6 +13,8 @@ struct Sightings: Codable, Equatable {
         var generation: Int?
         /// Whether this machine has removed it, at the time of the stamp.
         var isRemoved: Bool?
+        /// Whether it is the record of a backup that was not scheduled, which is kept for longer.
+        var isWanted: Bool?
         /// When the store was first found without this version.
         var missed: Date?
     }

@@ -39,6 +39,15 @@ public struct ClusterUpdate: Sendable {
         try await preferring(plan.launched).carryOut(plan, progress: progress)
     }
 
+    /// Probes the store if it has no marker, and accepts it as it is if the request says so; part of ``apply(_:progress:)``.
+    package func confirmStore() async throws {
+        let marker = try await StoreMarker.ensure(in: store, now: now)
+        try await repository.changeSightings(of: cluster.name) {
+            if request.acceptsRollback { $0 = Sightings() }
+            $0.markers[store.url] = marker.sha256
+        }
+    }
+
     private func preferring(_ launched: [CloudInventory.Machine]) -> ClusterUpdate {
         var update = self
         update.request.cluster = cluster.preferring(launched.map(\.name))
@@ -63,8 +72,7 @@ public struct ClusterUpdate: Sendable {
         }
         let versions = try await versionCheck.run()
         let lock = if let past = request.past { past.lock } else { try await assets.lock() }
-        let digests = DigestCheck(lock: lock, inventory: assets, commands: commands)
-        let doubts = request.past == nil ? try await digests.run(in: repository, isAccepted: request.acceptsNewDigests) : []
+        let doubts = try await DigestCheck(lock: lock, inventory: assets, commands: commands).run(for: request)
         let specs = try await validatedSpecs()
         let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]
         let desired = try await desired(declared, lock, keyring)
@@ -106,11 +114,7 @@ public struct ClusterUpdate: Sendable {
 
     private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws {
         try await drainDeparting(plan.removal, progress: progress)
-        let marker = try await StoreMarker.ensure(in: store, now: now)
-        try await repository.changeSightings(of: cluster.name) {
-            if request.acceptsRollback { $0 = Sightings() }
-            $0.markers[store.url] = marker.sha256
-        }
+        try await confirmStore()
         if let edit = request.edit {
             try await edit.changes.apply(in: plan.view.store)
             try await repository.noteDeletion(ofGroups: edit.deletedGroups.sorted(), of: cluster.name, by: world.author)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Assets
 import ClusterAPI
+import Core
 import Foundation
 import StateStore
 
@@ -14,14 +15,20 @@ struct DigestCheck {
     let commands: UpdateCommands
 
     /// Refuses the downloads that are in doubt; or, if the operator accepts them, returns a line for each.
-    func run(in repository: ClusterRepository, isAccepted: Bool) async throws -> [String] {
-        let reasons = try await doubts(in: repository)
-        guard !reasons.isEmpty, !isAccepted else { return reasons }
+    func run(for request: UpdateRequest) async throws -> [String] {
+        guard request.past == nil else { return [] }
+        let reasons = try await doubts(in: request.repository)
+        // The mirror may answer the command that accepts these files with others.
+        let digest = String(try encodeForStore(lock).sha256.prefix(32))
+        let isAsShown = request.expectedDigests ?? digest == digest
+        guard !reasons.isEmpty, !(request.acceptsNewDigests && isAsShown) else { return reasons }
+        var again = commands
+        again.overrides.removeAll { $0.contains("-digests") }
         throw CommandFailure(
-            reasons: reasons,
+            reasons: (isAsShown ? [] : ["the files have changed again since they were shown"]) + reasons,
             details: [
                 "check who can write to the file repository; if you expect this, as after installing another release"
-                    + " or with files that you have built: \(commands.retry) --accept-new-digests"
+                    + " or with files that you have built: \(again.retry) --accept-new-digests --expect-digests \(digest)"
             ]
         )
     }
@@ -76,7 +83,11 @@ struct DigestCheck {
         guard let old else {
             return isOptional ? "\(new.path) is new in the file repository: its SHA-256 is \(new.sha256)" : nil
         }
-        guard old.sha256 != new.sha256 || old.image != new.image else { return nil }
+        guard old.sha256 != new.sha256 || old.image != new.image else {
+            // Machines would refuse the genuine file, from any source.
+            guard let size = new.size, size != old.size ?? size else { return nil }
+            return "\(new.path) has the same SHA-256 as before in the file repository, but another size"
+        }
         return "\(new.path) has changed in the file repository: its SHA-256 was \(old.sha256), and is \(new.sha256)"
     }
 }

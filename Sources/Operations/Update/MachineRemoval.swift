@@ -101,7 +101,7 @@ extension ClusterUpdate {
             overrides: [
                 "--accept-new-digests": request.acceptsNewDigests,
                 "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
-            ].filter(\.value).keys.sorted()
+            ].filter(\.value).keys.sorted() + (request.expectedDigests.map { ["--expect-digests \($0)"] } ?? [])
         )
     }
 

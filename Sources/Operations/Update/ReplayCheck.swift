@@ -54,6 +54,7 @@ struct ReplayCheck {
         if let failure = try await superseded() { return failure }
         var current: Generation?
         do { current = try await repository.generations(of: name).current() } catch is GenerationError {}
+        if let failure = try await withdrawnDrafts(beside: current) { return failure }
         // Older releases did not note when an object was written.
         guard let current, current.manifest.expires != nil else { return nil }
         let replayed = try await replayed(since: current)
@@ -74,6 +75,23 @@ struct ReplayCheck {
         let keys = try await repository.superseded(in: name).keys.sorted().map(\.description)
         return keys.isEmpty
             ? nil : refusal("somebody has put back what you replaced or deleted: \(keys.joined(separator: ", "))")
+    }
+
+    /// Names the unpublished specs of which this operator has seen a later version; `nil` if there are none.
+    private func withdrawnDrafts(beside current: Generation?) async throws -> CommandFailure? {
+        let known = try await repository.sightings(of: name).objects
+        guard commands.past == nil, !known.isEmpty else { return nil }
+        let specs = if let specs { specs } else { try await repository.declared(name) }
+        let paths = specs.filter { path, object in
+            !object.isRejected && object.stamp < known["\(name)/\(path)"]?.stamp ?? 0
+                && object.bytes.sha256 != current?.manifest.objects[path]
+                && object.writtenAfter ?? 0 >= current?.number ?? 0
+        }.keys.sorted()
+        guard !paths.isEmpty else { return nil }
+        return CommandFailure(
+            reasons: paths.map { "\(repository.store.url)/\(name)/\($0) is an older copy of what was there earlier" },
+            details: ["check who can write to the store, and \(commands.undo(current: current?.number))", acceptance]
+        )
     }
 
     /// Says that the head is missing or older than one that this operator has seen; `nil` if it is neither.

@@ -23,6 +23,8 @@ public struct UpdateRequest: Sendable {
     public var defersWorkers = false
     /// Whether to publish files whose digests have changed in the file repository, or that nobody else confirms.
     public var acceptsNewDigests = false
+    /// Limits that to the files that a refusal has shown, by the digest that it gave for all of them.
+    public var expectedDigests: String?
     /// Whether to publish specs, secrets and keys that come from an older copy of the store.
     public var acceptsRollback = false
     /// Whether to publish an older minor release of Kubernetes than the control plane has run.

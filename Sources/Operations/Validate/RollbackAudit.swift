@@ -16,7 +16,8 @@ struct RollbackAudit {
     let cluster: ResolvedCluster
     let repository: ClusterRepository
     let observation: ClusterObservation
-    let current: GenerationManifest
+    /// The last few generations, newest first; at least one.
+    let history: [GenerationManifest]
     private var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
 
     /// What is wrong with each such object; what is seen now is remembered for the next time.
@@ -30,10 +31,10 @@ struct RollbackAudit {
         let found = try await repository.store.read(doubtful.map(\.0))
         var findings: [StoreKey: String] = [:]
         var next = Sightings()
-        for (key, stamp) in read where isWorthKeeping(key) { next.note(seen(stamp), at: key) }
+        for (key, stamp) in read where isWorthKeeping(key) { next.note(seen(stamp, at: key), at: key) }
         for (key, var sighting) in doubtful {
             if let object = found[key], !object.isRejected, object.stamp >= sighting.stamp {
-                next.note(seen(object.stamp), at: key)
+                next.note(seen(object.stamp, at: key), at: key)
             } else if found[key]?.isRejected == true || found[key] == nil && sighting.isRemoved == true {
                 next.note(sighting, at: key)
             } else if try found[key] != nil || isLost(key, sighting, beside: read) {
@@ -60,7 +61,11 @@ struct RollbackAudit {
         return "\(key) \(fault); check who can write to the store"
     }
 
-    private func seen(_ stamp: Int) -> Sightings.Sighting { .init(stamp: stamp, generation: current.generation) }
+    private func seen(_ stamp: Int, at key: StoreKey) -> Sightings.Sighting {
+        var sighting = Sightings.Sighting(stamp: stamp, generation: history[0].generation)
+        if listedBackup(at: key)?.record?.reason ?? .scheduled != .scheduled { sighting.isWanted = true }
+        return sighting
+    }
 
     /// What control planes have seen of the objects that they write; a worker could claim anything.
     private var reportedStamps: [(StoreKey, Int)] {
@@ -81,8 +86,10 @@ struct RollbackAudit {
     /// Whether the absence of an object is a loss, as opposed to something that others remove in their work.
     private func isLost(_ key: StoreKey, _ sighting: Sightings.Sighting, beside read: [StoreKey: Int]) throws -> Bool {
         if let (backups, name) = backup(at: key) {
-            let isListed = backups.all.contains { $0.name == name }
-            return key.parts.last == "meta.json" ? !isListed && !isExpired(name, among: backups) : isListed
+            guard key.parts.last == "meta.json" else { return listedBackup(at: key) != nil }
+            let isWanted =
+                sighting.isWanted == true && observation.taken.timeIntervalSince(name.taken) < Retention.wantedAge
+            return listedBackup(at: key) == nil && (isWanted || !isExpired(name, among: backups))
         }
         switch ProtectedObject(at: key) {
         case .report(let machine):
@@ -92,12 +99,31 @@ struct RollbackAudit {
         case .spec where key.parts[1] == "applied" && !key.parts.contains("sshcredentials"): return true
         case .secret where key.parts[2] == SecretReader.admin.rawValue: return true
         case .spec, .secret:
-            // Another operator may have deleted it, which the next generation confirms.
-            return sighting.generation == current.generation
-                || current.objects[key.parts.dropFirst().joined(separator: "/")] != nil
+            let note = try deletionNote(of: key).flatMap { read[$0] }
+            return note ?? 0 <= sighting.stamp && !wasWithdrawn(key, since: sighting.generation ?? 0)
         case .certificates, .addresses, .rollout: return true
         case nil: return false
         }
+    }
+
+    /// The object in which an operator who deletes a secret or an instance group says so.
+    private func deletionNote(of key: StoreKey) throws -> StoreKey? {
+        guard key.parts[1] == "private" else { return try layout.applied(to: key) }
+        let secret = key.parts[key.parts.count - 1].dropLast(".json".count).trimmingPrefix(SecretStore.fileName(""))
+        return try? DeletedSecret(String(secret), of: cluster.name, in: repository.store).key
+    }
+
+    /// Whether a spec may have been published since a generation, and then left out by an operator's revert.
+    private func wasWithdrawn(_ key: StoreKey, since generation: Int) -> Bool {
+        let path = (["spec"] + key.parts.dropFirst(2)).joined(separator: "/")
+        let later = history.filter { $0.generation >= generation }
+        guard key.parts[1] != "private", history[0].objects[path] == nil else { return false }
+        return later.contains { $0.objects[path] != nil }
+            || later.last.map { $0.generation > max(generation, 1) } == true
+    }
+
+    private func listedBackup(at key: StoreKey) -> StoredBackup? {
+        backup(at: key).flatMap { backups, name in backups.all.first { $0.name == name } }
     }
 
     private func backup(at key: StoreKey) -> (ClusterObservation.Backups, BackupName)? {
@@ -113,8 +139,5 @@ struct RollbackAudit {
     }
 
     /// A backup that has failed its trial may be removed at any time.
-    private func isWorthKeeping(_ key: StoreKey) -> Bool {
-        guard let (backups, name) = backup(at: key) else { return true }
-        return backups.all.first { $0.name == name }?.standing != .failed
-    }
+    private func isWorthKeeping(_ key: StoreKey) -> Bool { listedBackup(at: key)?.standing != .failed }
 }

@@ -78,9 +78,10 @@ package struct StoreAudit {
             cluster: cluster,
             repository: repository,
             observation: observation,
-            current: current.manifest
+            history: history.map(\.manifest)
         )
-        .findings().filter { key, _ in !named.contains { $0.contains(key.description) } }.values.sorted()
+        .findings().filter { key, _ in !named.contains { $0.trimmingPrefix("\(store.url)/").hasPrefix("\(key) ") } }
+        .values.sorted()
         return isWhole ? (damage, warnings) : ([], warnings + damage)
     }
 
