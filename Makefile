@@ -9,8 +9,10 @@ DEBUG_INFO ?= -gnone
 STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
 RELEASE := -c release --static-swift-stdlib -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
+SWIFT_TEST := swift test --skip-build --experimental-maximum-parallelization-width 4
+COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
-.PHONY: build release deb apt-repo test test-packages test-build test-servers unit e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
+.PHONY: build release deb apt-repo test test-packages test-build test-servers unit component swift-tests e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
 	swift build $(STRICT)
@@ -35,7 +37,7 @@ assets: prerequisites
 # Downloads and long stretches of the builds use one core at most, so they run side by side. The tests then have the machine.
 test: prerequisites
 	@$(MAKE) --no-print-directory --jobs 2 check test-build test-servers assets
-	@$(MAKE) --no-print-directory unit rules test-packages e2e
+	@$(MAKE) --no-print-directory swift-tests rules test-packages e2e
 
 test-build: prerequisites
 	swift build --build-tests $(STRICT)
@@ -44,7 +46,14 @@ test-servers: prerequisites
 	@packaging/test-servers > /dev/null
 
 unit: test-servers test-build
-	swift test --skip-build --experimental-maximum-parallelization-width 4
+	$(SWIFT_TEST) --skip '$(COMPONENT)'
+
+component: test-servers test-build
+	$(SWIFT_TEST) --filter '$(COMPONENT)'
+
+# Both in one run, in which some compute while others wait for their servers.
+swift-tests: test-servers test-build
+	$(SWIFT_TEST)
 
 test-packages: release
 	@Tests/packaging/run
@@ -59,7 +68,7 @@ rules: release
 
 # Every test in full, and a cluster's two years in an hour, with somebody writing all the while.
 soak: release assets
-	TEST_THOROUGH=1 $(MAKE) unit test-packages
+	TEST_THOROUGH=1 $(MAKE) swift-tests test-packages
 	@Tests/packaging/reproducible
 	@TEST_THOROUGH=1 Tests/e2e/run
 	@Tests/e2e/run --soak

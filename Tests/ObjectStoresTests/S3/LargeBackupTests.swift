@@ -40,12 +40,12 @@ import Testing
             encryption: nil
         )
         let backups = BackupStore(store: store, layout: ClusterLayout(clusterName: "a.test"), etcdCluster: "main")
-            let key = ReaderKey(reader: .admin)
-            try await backups.upload(FilePath(path), as: record, sealedTo: [key.recipient])
-            let stored = try await backups.record(of: record.name)
-            #expect(stored.chunks[0].size > SnapshotFile.chunkSize)
-            // It compares the digest of the whole snapshot.
-            try await backups.fetch(stored, into: FilePath(path + ".copy"), with: key)
+        let key = ReaderKey(reader: .admin)
+        try await backups.upload(FilePath(path), as: record, sealedTo: [key.recipient])
+        let stored = try await backups.record(of: record.name)
+        #expect(stored.chunks[0].size > SnapshotFile.chunkSize)
+        // It compares the digest of the whole snapshot.
+        try await backups.fetch(stored, into: FilePath(path + ".copy"), with: key)
     }
 
     private func snapshot(at path: FilePath, mebibytes: Int) throws -> SnapshotFacts {

@@ -51,7 +51,14 @@ private func read(_ store: UniformStore) async {
         _ = try? await admission.request()
         _ = try? await admission.reply(to: Admission.Request(recipient: key.recipient, proof: [:]), openedWith: key)
     }
-    let boot = BootConfig(store: store.url, clusterName: layout.clusterName, instanceGroup: "nodes", instance: "nodes-1", address: "10.0.0.1", trust: [])
+    let boot = BootConfig(
+        store: store.url,
+        clusterName: layout.clusterName,
+        instanceGroup: "nodes",
+        instance: "nodes-1",
+        address: "10.0.0.1",
+        trust: []
+    )
     let document = JoinDocument(boot: boot, role: .node, volumes: [], credentials: nil, expires: .distantFuture)
     _ = try? await JoinTicket(of: document, in: store).check()
 
