@@ -88,7 +88,9 @@ import Testing
             let backup = await bench.store.objects
             try await bench.succeed("delete cluster \(name) --yes")
             await bench.store.restore(backup)
-            #expect(try await bench.succeed(update).contains("No changes"))
+            let former = try #require(bench.repository.keyringPlace(of: name).own?.formerKeyrings.first)
+            #expect(await bench.run(update).notes.contains("pass --keyring \(former)"))
+            #expect(try await bench.succeed("\(update) --keyring \(former)").contains("No changes"))
         }
     }
 
@@ -127,7 +129,7 @@ import Testing
             let place = ClusterRepository(store: moved, keyringDirectory: bench.keyringDirectory).keyringPlace(of: name)
             let refusal = await #expect(throws: CommandFailure.self) { try await place.existing() }
             let former = try #require(place.own?.formerKeyrings.first)
-            #expect(refusal?.details.first?.contains("--keyring \(former)") == true)
+            #expect(refusal?.reasons.first?.contains("--keyring \(former)") == true)
             let repository = ClusterRepository(
                 store: moved,
                 keyringFile: former,
