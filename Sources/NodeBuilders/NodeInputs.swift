@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
+public import FoundationEssentials
 public import PKI
 public import StateStore
 public import SystemPackage
@@ -29,6 +30,8 @@ public struct NodeInputs: Codable, Sendable, Equatable {
     public var secrets: [String: [UInt8]]
     /// The addresses of the API server for the hosts file, which workers read from the store.
     public var apiAddresses: [String]
+    /// When the newest of those was published; `nil` if they are not from the store.
+    public var apiAddressesDate: Date?
     /// Facts about the machine that influence its tasks.
     public var facts: NodeFacts
 

@@ -74,9 +74,10 @@ struct FollowRun: Sendable {
             if isFollowed, let expiry = inputs.followed.expiry(of: layout.clusterName, at: now()) { throw expiry }
             // An autoscaling group gives a new control plane a new address.
             if isFollowed, inputs.boot.awsRegion != nil, inputs.config.role == .node {
-                let found = try await APIEndpoints(store: store, layout: layout).records().values.map(\.address)
-                    .sorted()
-                if !found.isEmpty, found != inputs.apiAddresses {
+                let endpoints = try APIEndpoints(store: store, layout: layout)
+                if let found = try await endpoints.addresses(for: inputs.config, after: inputs, now: now())?.all,
+                    found != inputs.apiAddresses
+                {
                     return Lookup(
                         found: "\(found)",
                         text: "the API server has moved to \(found.joined(separator: ", "))"

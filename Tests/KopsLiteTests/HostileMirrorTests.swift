@@ -121,7 +121,11 @@ import Testing
         bench.fileRepository.elsewhere["\(official)/\(kubelet).sha256"] = nil
         let genuine = try digest(of: kubelet)
         await expectRefusal(update, naming: [genuine, "nothing at \(official)/\(kubelet).sha256"], in: bench)
-        #expect(try await bench.obey(update).map { $0.hasPrefix("\(update) --accept-new-digests --expect-digests ") } == [true])
+        #expect(
+            try await bench.obey(update).map { $0.hasPrefix("\(update) --accept-new-digests --expect-digests ") } == [
+                true
+            ]
+        )
     }
 
     @Test("an image that the mirror adds has no witness, even under the path of an official file")

@@ -101,7 +101,11 @@ import Testing
         await expectRefusal(update, naming: "amd64/kubelet has changed in the file repository", in: bench)
         await bench.store.remove(try layout.object("nodes/nodes.json", in: 1), when: .always)
         for line in [update, "get assets \(name)"] { await expectRefusal(line, naming: "has changed", in: bench) }
-        #expect(try await bench.obey(update).map { $0.hasPrefix("\(update) --accept-new-digests --expect-digests ") } == [true])
+        #expect(
+            try await bench.obey(update).map { $0.hasPrefix("\(update) --accept-new-digests --expect-digests ") } == [
+                true
+            ]
+        )
     }
 
     @Test("a file that has changed since an earlier generation used it is refused too")

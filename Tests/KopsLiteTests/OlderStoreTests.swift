@@ -74,7 +74,8 @@ import Testing
         var machine = try await TestMachine(in: before)
         try await bench.report(.sample("nodes-1", .converged), with: nil)
 
-        try await bench.obey(update)
+        // The fixtures' agents are not those of this release.
+        #expect(try await bench.obey(update).allSatisfy { $0.hasPrefix("\(update) --accept-new-digests") })
         #expect(await !bench.store.keys.contains { $0.hasSuffix("keyring.json") })
         try await machine.follow(bench)
         let config = try #require(await current().controlPlaneNode())

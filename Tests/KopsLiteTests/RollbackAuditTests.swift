@@ -117,6 +117,55 @@ import Testing
         }
     }
 
+    @Test(arguments: ["revert 1", "delete ig more"])
+    func aDraftThatIsBackIsRemovedByItsRemedy(remedy: String) async throws {
+        try await Bench.withOwnKeyring { bench in
+            try await bench.succeed("create ig more --name \(name)")
+            let draft = await bench.store.objects
+            try await bench.edit("ig more", "role: Node", "role: Node\n  taints: [\"a=b:NoSchedule\"]")
+            let key = try layout.instanceGroup("more")
+            var objects = await bench.store.objects
+            objects[key] = nil
+            await bench.store.restore(objects)
+            #expect(await findings(bench).joined().contains("\(key) was there earlier"))
+            objects[key] = draft[key]
+            await bench.store.restore(objects)
+            #expect(await bench.run("update cluster \(name) --yes").code == 1)
+            try await bench.succeed("\(remedy) --name \(name) --yes")
+            #expect(await bench.store.read(key) == nil)
+        }
+    }
+
+    @Test func aChangeThatIsTakenBackLeavesAnOlderCopyOlder() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let key = try layout.instanceGroup("nodes")
+            try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 7")
+            let draft = try #require(await bench.authenticated.read(key))
+            for isReplaced in [false, true] {
+                if isReplaced { try await bench.edit("ig nodes", "maxSize: 7", "maxSize: 2") }
+                let repository = bench.repository
+                try await repository.store.write(draft.bytes, to: key, when: .always)
+                try await repository.putBack(draft, at: key, when: .always)
+                #expect(await bench.run("update cluster \(name)").code == (isReplaced ? 1 : 0))
+            }
+        }
+    }
+
+    @Test func deletingACopyOfTheStoreLeavesWhatIsKnownOfTheCluster() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let copy = MemoryStore(url: "memory://copy")
+            for (key, object) in await bench.store.objects {
+                try await copy.write(object.bytes, to: key, when: .absent)
+            }
+            let before = try await (bench.repository.memory(of: name), bench.repository.sightings(of: name))
+            let repository = ClusterRepository(store: copy, keyringDirectory: bench.keyringDirectory)
+            _ = try await repository.resolved(name)
+            try await repository.forget(name)
+            let after = try await (bench.repository.memory(of: name), bench.repository.sightings(of: name))
+            #expect(before.0.newest != nil && after == before)
+        }
+    }
+
     @Test func aWorkerIsNoWitness() async throws {
         try await Bench.withOwnKeyring { bench in
             var status = AgentStatus.sample("nodes-1", .converged, agent: "protokube")

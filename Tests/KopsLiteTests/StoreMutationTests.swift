@@ -41,17 +41,22 @@ import Testing
     private func live(_ bench: inout Bench, address: String) async throws -> Objects {
         var older: Objects = [:]
         bench.cloud = TestCloud(isReal: true)
+        let record = try await backUp(Array(address.utf8), in: bench)
         // Two stores that were probed at the same second could not be told apart.
         try await bench.store.remove(StoreKey(StoreMarker.name), when: .always)
         bench.now += Double(address.utf8.reduce(0) { $0 + Int($1) })
-        let record = try await backUp(Array(address.utf8), in: bench)
         for size in 1...2 {
             older = await bench.store.objects
             bench.now += 3 * 3600
             try await prove(record, in: bench)
             bench.files["secret"] = "\(size)"
             try await bench.edit("ig nodes", "maxSize: \(size)", "maxSize: \(size + 1)")
-            for line in ["create secret login -f secret", "create keypair kubernetes-ca"] {
+            try await bench.succeed("set cluster \(name) spec.kubelet.maxPods=\(size)0")
+            try await bench.succeed(
+                "create secret gone -f secret --name \(name)",
+                "delete secret gone --name \(name) --yes"
+            )
+            for line in ["create secret login -f secret", "create keypair kubernetes-ca", "create keypair signing"] {
                 try await bench.succeed("\(line) --name \(name) --force")
             }
             try await bench.succeed("update cluster \(name) --yes")
@@ -107,13 +112,19 @@ import Testing
     /// Writes what the machines would.
     private func report(generation: Int, address: String, in bench: Bench) async throws {
         let (store, layout, machine) = (bench.authenticated, ClusterLayout(clusterName: name), TestMachine.name)
-        for var status in [AgentStatus.sample("nodes-1", .converged), .sample(machine, .converged)] {
+        for var status in [
+            AgentStatus.sample("nodes-1", .converged), .sample(machine, .converged),
+            .sample(machine, .converged, agent: "protokube"),
+        ] {
             status.generation = generation
             try await bench.report(status)
         }
         try await MachineAddresses(store: store, layout: layout).change { $0[machine] = address }
         try await APIEndpoints(store: store, layout: layout).publish(
-            .init(address: address, port: 443, updated: bench.now),
+            bench.repository.currentKeyring(of: name).key(of: .controlPlane).signing(
+                .init(address: address, port: 443, updated: bench.now),
+                of: machine
+            ),
             of: machine
         )
         var record = ClusterRecord(clusterName: name, etcdCluster: "main", id: "0123", founder: "a")
@@ -220,8 +231,10 @@ import Testing
             let older = try await live(&bench, address: "10.64.0.1")
             let whole = await bench.store.objects
             let before = await lines(of: bench)
-            let machine = try await controlPlane(in: bench)
-            let sealed = try await machine.run(sealed: nil, clock: SimulatedClock()).inputs
+            var machines: [(nodeup: Acquisition, sealed: NodeInputs)] = []
+            for nodeup in try await [controlPlane(in: bench), worker(in: bench)] {
+                machines.append((nodeup, try await nodeup.run(sealed: nil, clock: SimulatedClock()).inputs))
+            }
             let published = try #require(await signable(by: bench))
             var kinds: Set<String> = []
             for (key, object) in whole.sorted(by: { $0.key < $1.key }) {
@@ -236,14 +249,24 @@ import Testing
                     #expect(found?.isRejected == true, "\(key)")
                 }
                 #expect(words(for: key).contains { news.contains($0) }, "\(key): \(news)")
-                let isUnmoved = try await machine.run(sealed: sealed, clock: SimulatedClock()).inputs == sealed
-                #expect(isUnmoved, "a machine follows \(key)")
-                let fresh = try? await machine.run(sealed: nil, clock: SimulatedClock()).inputs
-                #expect(fresh == nil || fresh == sealed, "a new machine follows \(key)")
+                for (nodeup, sealed) in machines {
+                    let isUnmoved = try await nodeup.run(sealed: sealed, clock: SimulatedClock()).inputs == sealed
+                    #expect(isUnmoved, "\(nodeup.boot.instance) follows \(key)")
+                    let fresh = try? await nodeup.run(sealed: nil, clock: SimulatedClock()).inputs
+                    // A new worker cannot know that the control plane has moved; it verifies the server that it finds there.
+                    let isMisled =
+                        mutation == .older && key.parts[1] == "discovery" && fresh?.apiAddresses == ["10.64.0.11"]
+                    #expect(fresh == nil || fresh == sealed || isMisled, "a new \(nodeup.boot.instance) follows \(key)")
+                }
                 let isSame = await signable(by: bench) ?? published == published
                 #expect(isSame, "an update signs \(key)")
             }
-            #expect(kinds.count > 10)
+            // Only what is never written again has no older version, and only the marker is the same in every cluster.
+            let skipped = Set(whole.keys.map(kind)).subtracting(kinds).filter { kind in
+                mutation != .older
+                    || !["generations/", "backups/"].contains { kind.contains($0) && !kind.hasSuffix("proof.json") }
+            }
+            #expect(skipped.sorted() == [], "not mutated")
         }
     }
 
@@ -390,6 +413,22 @@ import Testing
         )
     }
 
+    private func worker(in bench: Bench) async throws -> Acquisition {
+        let (controlPlane, key) = try await (
+            controlPlane(in: bench), bench.repository.currentKeyring(of: name).key(of: .node)
+        )
+        var boot = controlPlane.boot
+        (boot.instanceGroup, boot.instance) = ("nodes", "nodes-1")
+        return Acquisition(
+            boot: boot,
+            store: bench.store,
+            facts: controlPlane.facts,
+            readerKey: { key },
+            now: controlPlane.now,
+            patience: .zero
+        )
+    }
+
     /// The objects that an update would publish; `nil` if it refuses.
     private func signable(by bench: Bench) async -> [String: [UInt8]]? {
         guard let cluster = try? await bench.repository.resolved(name) else { return nil }
@@ -405,7 +444,7 @@ import Testing
     /// Objects that differ only in the name of a keyset or of a generation's file; `make soak` takes all of them.
     private func kind(of key: StoreKey) -> String {
         let isKeyset = KeysetName.controlPlane.contains { key.parts.last == "\($0).json" }
-        return (isKeyset ? key.parts.dropLast() : key.parts.prefix(key.parts.contains("generations") ? 4 : .max))
+        return (isKeyset ? key.parts.dropLast() : key.parts.prefix(key.parts.contains("generations") ? 5 : .max))
             .joined(
                 separator: "/"
             )
@@ -421,8 +460,9 @@ import Testing
         case "head": ["the head of", "no published generation", "older than generation 3"]
         case "generations" where file == "manifest": ["the manifest"]
         case "generations": ["\(parts[3...].joined(separator: "/")) of generation \(parts[1])"]
-        case "status" where file != "drift": [parts[1]]
-        default: [key.description, "private keys of \(file)", "instance group \(file)", "spec of \(name)"]
+        case "spec": [key.description, file == "cluster" ? "spec of \(name)" : "instance group \(file)"]
+        case "status" where file == "nodeup": [key.description, "machine \"\(parts[1])\" has not reported"]
+        default: [key.description, "private keys of \(file)"]
         }
     }
 }

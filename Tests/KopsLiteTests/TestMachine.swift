@@ -46,7 +46,10 @@ struct TestMachine {
         status.keysetRevisions = try await keysets(bench).compactMapValues(\.revision)
         try await bench.report(status)
         try await APIEndpoints(store: bench.store, layout: Self.layout).publish(
-            EndpointRecord(address: "10.64.0.2", port: 443, updated: Date(timeIntervalSince1970: 1_700_000_000)),
+            key.signing(
+                EndpointRecord(address: "10.64.0.2", port: 443, updated: Date(timeIntervalSince1970: 1_700_000_000)),
+                of: Self.name
+            ),
             of: Self.name
         )
     }

@@ -66,6 +66,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var hasMachineKeys: Bool?
     /// The IDs of the control plane's trusted reader keys, of which the first one writes; `nil` until they are rotated.
     public var readerKeys: [String]?
+    /// The public keys of which one must have signed an API server's address; `nil` on control planes and from older releases.
+    public var endpointKeys: [Data]?
     /// The fingerprints of the keys of which one must have signed a new machine's image; `nil` allows any image.
     public var imageKeys: [String]?
     /// The configuration of the control plane; `nil` on workers.

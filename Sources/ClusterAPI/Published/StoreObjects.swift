@@ -10,6 +10,8 @@ public struct EndpointRecord: Codable, Sendable, Equatable {
     public var port: Int
     /// When the machine last published it.
     public var updated: Date
+    /// By one of the generation's ``NodeConfig/endpointKeys``; `nil` from older releases.
+    public var signature: Data?
 
     /// Creates a record from its parts.
     public init(address: String, port: Int, updated: Date) {
@@ -24,6 +26,7 @@ public struct EndpointRecord: Codable, Sendable, Equatable {
         address = try values.decode(String.self, forKey: .address)
         port = Int(try values.decode(UInt16.self, forKey: .port))
         updated = try values.decode(Date.self, forKey: .updated)
+        signature = try values.decodeIfPresent(Data.self, forKey: .signature)
         guard IPv4Address(address) != nil else {
             throw DecodingError.dataCorruptedError(
                 forKey: .address,

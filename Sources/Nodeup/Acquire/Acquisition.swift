@@ -89,7 +89,7 @@ struct Acquisition {
     private func fresh(sealed: NodeInputs?, clock: some Clock<Duration>) async throws -> NodeInputs {
         let (generation, config) = try await boot.configuration(in: store, after: followed(sealed), now: now())
         let secrets = MachineSecrets(store: store, layout: layout, config: config, key: try await readerKey())
-        return NodeInputs(
+        var inputs = NodeInputs(
             boot: boot,
             followed: generation.followed,
             config: config,
@@ -99,9 +99,15 @@ struct Acquisition {
             encryptionKey: secrets.encryptionKey,
             laterEncryptionKeys: secrets.laterEncryptionKeys,
             secrets: try await secrets.files(config.secrets),
-            apiAddresses: try await apiAddresses(for: config, sealed: sealed, clock: clock),
+            apiAddresses: [],
             facts: facts
         )
+        (inputs.apiAddresses, inputs.apiAddressesDate) = try await apiAddresses(
+            for: config,
+            sealed: sealed,
+            clock: clock
+        )
+        return inputs
     }
 
     /// The addresses at which this machine reaches the API server.
@@ -112,17 +118,18 @@ struct Acquisition {
         for config: NodeConfig,
         sealed: NodeInputs?,
         clock: some Clock<Duration>
-    ) async throws -> [String] {
-        if let address = config.network.apiAddress { return [address] }
-        if config.role == .controlPlane { return [boot.address] }
+    ) async throws -> ([String], Date?) {
+        if let address = config.network.apiAddress { return ([address], nil) }
+        if config.role == .controlPlane { return ([boot.address], nil) }
         let endpoints = try APIEndpoints(store: store, layout: layout)
         let deadline = clock.now.advanced(by: patience)
         // Each check is a request to an object store, and a control plane takes about a minute to start.
         var pause = Duration.milliseconds(250)
         while true {
-            let addresses = try await endpoints.records().values.map(\.address).sorted()
-            if !addresses.isEmpty { return addresses }
-            if let sealed, !sealed.apiAddresses.isEmpty { return sealed.apiAddresses }
+            if let found = try await endpoints.addresses(for: config, after: sealed, now: now()) {
+                return (found.all, found.date)
+            }
+            if let sealed, !sealed.apiAddresses.isEmpty { return (sealed.apiAddresses, sealed.apiAddressesDate) }
             guard clock.now < deadline else {
                 throw Failure(
                     .waiting,

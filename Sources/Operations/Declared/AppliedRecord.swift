@@ -44,6 +44,9 @@ struct AppliedRecord {
     /// Whether anybody has applied or deleted the object.
     var hasFiles: Bool { !files.isEmpty }
 
+    /// The stamp of the record if its last entry is a deletion.
+    var deletionStamp: Int? { files.first?.document == Self.deletion ? stored?.stamp : nil }
+
     func isDeleted(by author: String) -> Bool { files.contains { $0.author == author && $0.document == Self.deletion } }
 
     /// What the author last applied, or else what anybody did.

@@ -104,14 +104,14 @@ public struct ClusterRepository: Sendable {
     package func forget(_ name: String) async throws {
         let layout = ClusterLayout(clusterName: name)
         let last = try [layout.keyring(), layout.cluster()]
-        try await remember(of: name) { $0 = .init() }
+        // What this machine has seen stays as it is, since the store may be a copy of one that is still in use.
+        let store = authenticated.base
         // Without a head, running machines find nothing to follow instead of an incomplete generation.
         let first = try layout.head()
         try await store.remove(first, when: .always)
         for key in try await store.list(layout.root()).filter({ !last.contains($0) }) + last {
             try await store.remove(key, when: .always)
         }
-        try await changeSightings(of: name) { $0 = Sightings() }
         try keyringPlace(of: name).own?.retire()
     }
 

@@ -61,6 +61,7 @@ package struct ObjectDifference {
     private static func topic(of names: [String]) -> String {
         let keys = [
             "certificateAuthorities", "signingPairs", "trustedPairs", "keysetRevisions", "kubeletSigner", "readerKeys",
+            "endpointKeys",
         ]
         if names.first == "assets" { return "assets" }
         return names.contains { keys.contains($0) || $0.hasPrefix("secret") || $0 == "backupRecipients" }

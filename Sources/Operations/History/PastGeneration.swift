@@ -85,6 +85,7 @@ struct PastGeneration: Sendable {
         since history: [Generation]
     ) async throws {
         var together = declared
+        let known = try await repository.sightings(of: cluster)
         let today = try await repository.declared(cluster).sorted { $0.key < $1.key }
         for (name, object) in today where !object.isRejected && declared[name] ?? object.bytes != object.bytes {
             guard let published = try? await history.first?.object(named: name) else { continue }
@@ -96,7 +97,9 @@ struct PastGeneration: Sendable {
                 continue
             }
             together[name] = object.bytes
-            if !object.isRejected, (try? await Self.resolved(together, cluster, store: repository.store.url)) != nil {
+            if !object.isRejected, !known.hasNewer(than: object, at: "\(cluster)/\(name)"),
+                (try? await Self.resolved(together, cluster, store: repository.store.url)) != nil
+            {
                 if object.writtenAfter == history.first?.number { drafts[name] = object.version }
                 continue
             }
@@ -114,7 +117,7 @@ struct PastGeneration: Sendable {
 
     /// The deletions that no other revert can undo.
     var losses: [ResourceChange] {
-        let reason = "was never published, and is not valid together with generation \(number)"
+        let reason = "was never published, and is an older copy or not valid together with generation \(number)"
         return unpublished.map { ResourceChange(.delete, $0, details: [reason]) }
     }
 

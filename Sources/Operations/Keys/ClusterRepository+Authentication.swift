@@ -49,6 +49,11 @@ extension ClusterRepository {
     package func beginKeyring(of cluster: String, now: Date) async throws -> [String] {
         let advice = try await keyringPlace(of: cluster).begin(now: now)
         await authenticated.keys.forget(cluster)
+        // A keyring that was named with --keyring may have served an earlier cluster.
+        if !advice.isEmpty {
+            try await remember(of: cluster) { $0 = .init() }
+            try await changeSightings(of: cluster) { $0 = Sightings() }
+        }
         return advice
     }
 
@@ -87,14 +92,15 @@ extension ClusterRepository {
         await authenticated.keys.forget(cluster)
     }
 
-    /// Writes a spec again with the generation that it named, since nobody may have checked that it is not an old copy.
+    /// Writes a spec again with the date that it had, since nobody may have checked that it is not an old copy.
     func putBack(_ spec: StoredObject, at key: StoreKey, when condition: WriteCondition) async throws {
+        var bytes = spec.bytes
         if ProtectedObject(at: key) == .spec, let keyring = try await authenticated.keys.required(for: key.parts[0]) {
-            let writer = ObjectAuthenticator(try keyring.key(of: .admin), after: spec.writtenAfter)
-            try await authenticated.write(spec.bytes, to: key, when: condition, by: writer)
-        } else {
-            try await authenticated.base.write(spec.bytes, to: key, when: condition)
+            let writer = ObjectAuthenticator(try keyring.key(of: .admin), after: spec.writtenAfter, stamp: spec.stamp)
+            bytes = writer.adding(to: bytes, at: key)
         }
+        try await authenticated.base.write(bytes, to: key, when: condition)
+        await authenticated.keys.forgetChange(at: key)
     }
 
     private func addCodes(to keys: [StoreKey]) async throws {

@@ -27,6 +27,8 @@ struct PublishedKeys: Sendable, Equatable {
     var hasMachineKeys: Bool?
     /// As in `NodeConfig`.
     var readerKeys: [String]?
+    /// As in `NodeConfig`.
+    var endpointKeys: [Data]?
 }
 
 /// A cluster's keysets and secrets, opened with its keyring.
@@ -179,6 +181,7 @@ package struct ClusterSecrets {
             if name == KeysetName.kubernetes { keys.kubeletSigner = keyset.primaryPair?.certificate }
         }
         let trusted = keyring.keys(of: .controlPlane)
+        keys.endpointKeys = try trusted.map { try $0.endpointKey }
         keys.backupRecipients = try ([keyring.key(of: .admin)] + trusted).map {
             BackupRecipient(reader: $0.reader.rawValue, publicKey: $0.publicKey)
         }

@@ -13,6 +13,8 @@ actor OperatorKeys: AuthenticationKeys {
     private var fitting: Set<String> = []
     /// Whether the current generation says that machines have their own keys, by cluster.
     private var publishesMachineKeys: [String: Bool] = [:]
+    /// What was known of each object before this program last changed it.
+    private var replaced: [StoreKey: Sightings.Sighting] = [:]
 
     init(store: any StateStore, keyringFile: String?, directory: String?) {
         self.directory = directory
@@ -71,7 +73,16 @@ actor OperatorKeys: AuthenticationKeys {
         // Machines come and go by the thousand, and their reports say by themselves whether they are stale.
         let isForgotten = change.isRemoval && change.key.parts[1] == "status"
         try? location(of: cluster).own?.changeSightings(for: keyring) {
+            replaced[change.key] = $0.objects[change.key.description]
             $0.objects[change.key.description] = isForgotten ? nil : sighting
+        }
+    }
+
+    /// Remembers what was known before the last change of an object, which has been taken back.
+    func forgetChange(at key: StoreKey) {
+        guard let keyring = known[key.parts[0]] else { return }
+        try? location(of: keyring.cluster).own?.changeSightings(for: keyring) {
+            $0.objects[key.description] = replaced[key]
         }
     }
 

@@ -23,6 +23,11 @@ struct Sightings: Codable, Equatable {
     var objects: [String: Sighting] = [:]
     /// The digest of the `StoreMarker`, which has no code, by the URL of its store.
     var markers: [String: String] = [:]
+    /// When an operator last accepted the store as it was, as a stamp; what control planes saw before does not count.
+    var accepted: Int?
+
+    /// Whether a later version of an object, or its removal, is known.
+    func hasNewer(than object: StoredObject, at key: String) -> Bool { object.stamp < objects[key]?.stamp ?? 0 }
 
     /// Notes a version, unless a newer one is known.
     mutating func note(_ sighting: Sighting, at key: StoreKey) {

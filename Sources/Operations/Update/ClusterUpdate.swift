@@ -43,7 +43,7 @@ public struct ClusterUpdate: Sendable {
     package func confirmStore() async throws {
         let marker = try await StoreMarker.ensure(in: store, now: now)
         try await repository.changeSightings(of: cluster.name) {
-            if request.acceptsRollback { $0 = Sightings() }
+            if request.acceptsRollback { $0 = Sightings(accepted: Int(now.timeIntervalSince1970 * 1000)) }
             $0.markers[store.url] = marker.sha256
         }
     }

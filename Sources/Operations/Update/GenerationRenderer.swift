@@ -64,6 +64,8 @@ struct GenerationRenderer {
             config.keysetRevisions = keys.keysetRevisions
             config.readerKeys = keys.readerKeys
             config.controlPlane = try controlPlane(config)
+        } else {
+            config.endpointKeys = keys.endpointKeys
         }
         return config
     }

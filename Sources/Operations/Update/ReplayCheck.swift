@@ -79,11 +79,12 @@ struct ReplayCheck {
 
     /// Names the unpublished specs of which this operator has seen a later version; `nil` if there are none.
     private func withdrawnDrafts(beside current: Generation?) async throws -> CommandFailure? {
-        let known = try await repository.sightings(of: name).objects
-        guard commands.past == nil, !known.isEmpty else { return nil }
+        let known = try await repository.sightings(of: name)
+        guard commands.past == nil, !known.objects.isEmpty else { return nil }
         let specs = if let specs { specs } else { try await repository.declared(name) }
+        let deleted = commands.deletedGroups.map { "spec/instancegroups/\($0).json" }
         let paths = specs.filter { path, object in
-            !object.isRejected && object.stamp < known["\(name)/\(path)"]?.stamp ?? 0
+            !object.isRejected && known.hasNewer(than: object, at: "\(name)/\(path)") && !deleted.contains(path)
                 && object.bytes.sha256 != current?.manifest.objects[path]
                 && object.writtenAfter ?? 0 >= current?.number ?? 0
         }.keys.sorted()

@@ -24,7 +24,9 @@ struct RollbackAudit {
     func findings() async throws -> [StoreKey: String] {
         let before = try await repository.sightings(of: cluster.name)
         var known = before
-        for (key, stamp) in reportedStamps { known.note(.init(stamp: stamp), at: key) }
+        for (key, stamp) in reportedStamps where stamp > before.accepted ?? -1 {
+            known.note(.init(stamp: stamp), at: key)
+        }
         let read = repository.authenticated.witness.stamps.filter { $0.key.parts[0] == cluster.name }
         let doubtful = try known.objects.map { (try StoreKey($0), $1) }.filter { read[$0] ?? -1 < $1.stamp }
         // Read again, since they may have changed during this check, or not have been part of it.
@@ -37,7 +39,12 @@ struct RollbackAudit {
                 next.note(seen(object.stamp, at: key), at: key)
             } else if found[key]?.isRejected == true || found[key] == nil && sighting.isRemoved == true {
                 next.note(sighting, at: key)
-            } else if try found[key] != nil || isLost(key, sighting, beside: read) {
+            } else if found[key] == nil, try await !isLost(key, sighting, beside: read) {
+                // Somebody has deleted it, so this version must not come back.
+                if ["spec", "private"].contains(key.parts[1]) {
+                    next.note(.init(stamp: sighting.stamp + 1, isRemoved: true), at: key)
+                }
+            } else {
                 let missed = sighting.missed ?? observation.taken
                 sighting.missed = missed
                 next.note(sighting, at: key)
@@ -84,7 +91,11 @@ struct RollbackAudit {
     }
 
     /// Whether the absence of an object is a loss, as opposed to something that others remove in their work.
-    private func isLost(_ key: StoreKey, _ sighting: Sightings.Sighting, beside read: [StoreKey: Int]) throws -> Bool {
+    private func isLost(
+        _ key: StoreKey,
+        _ sighting: Sightings.Sighting,
+        beside read: [StoreKey: Int]
+    ) async throws -> Bool {
         if let (backups, name) = backup(at: key) {
             guard key.parts.last == "meta.json" else { return listedBackup(at: key) != nil }
             let isWanted =
@@ -99,18 +110,22 @@ struct RollbackAudit {
         case .spec where key.parts[1] == "applied" && !key.parts.contains("sshcredentials"): return true
         case .secret where key.parts[2] == SecretReader.admin.rawValue: return true
         case .spec, .secret:
-            let note = try deletionNote(of: key).flatMap { read[$0] }
+            let note = try await deletionStamp(of: key)
             return note ?? 0 <= sighting.stamp && !wasWithdrawn(key, since: sighting.generation ?? 0)
         case .certificates, .addresses, .rollout: return true
         case nil: return false
         }
     }
 
-    /// The object in which an operator who deletes a secret or an instance group says so.
-    private func deletionNote(of key: StoreKey) throws -> StoreKey? {
-        guard key.parts[1] == "private" else { return try layout.applied(to: key) }
+    /// When an operator has noted that a secret or an instance group is deleted.
+    private func deletionStamp(of key: StoreKey) async throws -> Int? {
+        guard key.parts[1] == "private" else {
+            return try await AppliedRecord(of: key, in: repository.store).deletionStamp
+        }
         let secret = key.parts[key.parts.count - 1].dropLast(".json".count).trimmingPrefix(SecretStore.fileName(""))
-        return try? DeletedSecret(String(secret), of: cluster.name, in: repository.store).key
+        return try await repository.store.read(
+            DeletedSecret(String(secret), of: cluster.name, in: repository.store).key
+        )?.stamp
     }
 
     /// Whether a spec may have been published since a generation, and then left out by an operator's revert.

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 package import ClusterAPI
 import Core
 import EtcdManager
@@ -56,7 +55,7 @@ package struct StoreAudit {
         }
         var warnings =
             try await weaknesses() + missing() + certificates() + trust(current)
-            + endpoints(observation)
+            + EndpointAudit(cluster: cluster.name, repository: repository).findings(beside: observation)
         warnings += try await etcd() + drift(observation)
         warnings += try await AdmissionAudit(store: store, keyring: keyring)
             .findings(beside: observation, isWhole: isWhole)
@@ -158,30 +157,6 @@ package struct StoreAudit {
             return []
         }
         return ["\(try layout.trust()) does not list the keys of generation \(current.number); run \(update)"]
-    }
-
-    /// Workers verify the API server, so a forged address can only cut them off.
-    private func endpoints(_ observation: ClusterObservation) async throws -> [String] {
-        let known = try await MachineAddresses(store: store, layout: layout).all()
-        let (key, addresses) = try (layout.endpoints(), layout.addresses())
-        do {
-            let records = try await APIEndpoints(store: store, layout: layout).records()
-            // A deleted machine's record is removed before its report.
-            let absent = observation.board.reports.filter { report in
-                report.agent == "protokube" && report.phase == .converged && !records.isEmpty
-                    && records[report.instance] == nil
-                    && observation.machines.contains { $0.name == report.instance && $0.role == .controlPlane }
-            }
-            return absent.map {
-                "\(key) lacks \($0.instance), so it may be an older copy; that machine adds itself again"
-            }
-                + records.filter { !known.isEmpty && known[$0] != $1.address }.map { machine, record in
-                    "\(key) leads to \(record.address), but \(addresses) has another address for \(machine);"
-                        + " delete the wrong one, and run \(update)"
-                }.sorted()
-        } catch StoreError.corrupt {
-            return ["\(key) is damaged; run \(update)"]
-        }
     }
 
     private func damage(in history: [Generation]) async throws -> [String] {

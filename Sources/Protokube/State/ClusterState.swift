@@ -70,13 +70,17 @@ struct ClusterState: Sendable {
         }
     }
 
-    /// Publishes this machine's API server, unless the store already has its address.
-    func write(_ endpoint: EndpointRecord) async throws {
+    /// Publishes this machine's API server, unless the store already has its address with that key's signature.
+    func write(_ endpoint: EndpointRecord, signedWith key: ReaderKey?) async throws {
         try await reaching { store in
             let endpoints = try APIEndpoints(store: store, layout: layout)
-            let found = try await endpoints.records()[boot.instance]
-            guard found?.address != endpoint.address || found?.port != endpoint.port else { return }
-            try await endpoints.publish(endpoint, of: boot.instance)
+            if let found = try await endpoints.records()[boot.instance], found.address == endpoint.address,
+                found.port == endpoint.port,
+                found.isSigned(for: boot.instance, by: try key.map { [try $0.endpointKey] })
+            {
+                return
+            }
+            try await endpoints.publish(key?.signing(endpoint, of: boot.instance) ?? endpoint, of: boot.instance)
         }
     }
 

@@ -3,6 +3,7 @@ import ClusterAPI
 import FoundationEssentials
 import NodeBuilders
 import NodeOS
+import StateStore
 
 /// Publishes the address of this machine's API server in the state store, where workers wait for it.
 ///
@@ -22,7 +23,8 @@ struct DiscoveryStep: Step {
     func converge(_ observer: any StepObserver) async throws {
         let inputs = try await nodeState.inputs()
         try await clusterState.write(
-            EndpointRecord(address: inputs.boot.address, port: inputs.config.network.apiPort, updated: now())
+            EndpointRecord(address: inputs.boot.address, port: inputs.config.network.apiPort, updated: now()),
+            signedWith: nodeState.readerKey()?.keys(named: inputs.config.readerKeys).first
         )
     }
 }

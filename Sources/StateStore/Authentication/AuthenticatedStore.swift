@@ -42,20 +42,8 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
         guard let kind = ProtectedObject(at: key),
-            let authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0], in: base)
+            var authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0], in: base)
         else { return try await base.write(bytes, to: key, when: condition) }
-        return try await write(bytes, to: key, when: condition, by: authenticator)
-    }
-
-    /// Writes an object with a given key and generation.
-    @discardableResult
-    package func write(
-        _ bytes: [UInt8],
-        to key: StoreKey,
-        when condition: WriteCondition,
-        by writer: ObjectAuthenticator
-    ) async throws -> ObjectVersion {
-        var authenticator = writer
         authenticator.stamp = witness.nextStamp(for: key)
         let version = try await base.write(authenticator.adding(to: bytes, at: key), to: key, when: condition)
         witness.note(authenticator.stamp, at: key)

@@ -20,9 +20,9 @@ public struct ObjectAuthenticator: Sendable {
     private static let codeLength = 44
 
     /// Derives its key from a reader's; the generation lets readers tell a new object from an old copy.
-    public init(_ reader: ReaderKey, after generation: Int? = nil) {
+    public init(_ reader: ReaderKey, after generation: Int? = nil, stamp: Int = 0) {
         secret = reader.derivedKey(for: "object authentication")
-        self.generation = generation
+        (self.generation, self.stamp) = (generation, stamp)
     }
 
     /// Uses a machine's key.

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import StateStore
+
+/// The part of a ``StoreAudit`` for the addresses at which workers reach the API servers.
+struct EndpointAudit {
+    let cluster: String
+    let repository: ClusterRepository
+
+    /// One line for each record that is forged, outdated or missing.
+    func findings(beside observation: ClusterObservation) async throws -> [String] {
+        let layout = ClusterLayout(clusterName: cluster)
+        let (key, update) = (try layout.endpoints(), "kopslite update cluster \(cluster) --yes")
+        let records: [String: EndpointRecord]
+        do { records = try await APIEndpoints(store: repository.store, layout: layout).records() } catch StoreError
+            .corrupt
+        {
+            return ["\(key) is damaged; run \(update)"]
+        }
+        let known = try await MachineAddresses(store: repository.store, layout: layout).all()
+        let keys = await CurrentConfiguration(of: cluster, in: repository)?.nodes.values.compactMap(\.endpointKeys)
+            .first
+        let faults: [String] = try records.compactMap { machine, record in
+            if !record.isSigned(for: machine, by: keys) {
+                return
+                    "\(key) has an address for \(machine) without a valid signature, which workers ignore; a control plane"
+                    + " publishes its own again, and otherwise check who can write to the store"
+            }
+            guard !known.isEmpty, known[machine] != record.address else { return nil }
+            return
+                "\(key) leads to \(record.address), but \(try layout.addresses()) has another address for \(machine);"
+                + " delete the wrong one, and run \(update)"
+        }
+        let absent = observation.board.reports.filter { report in
+            report.agent == "protokube" && report.phase == .converged && records[report.instance] == nil
+                && observation.machines.contains { $0.name == report.instance && $0.role == .controlPlane }
+        }
+        return faults.sorted()
+            + absent.map { "\(key) lacks \($0.instance), so it may be an older copy; that machine adds itself again" }
+    }
+}
