@@ -5,12 +5,17 @@ import Testing
 @testable import EtcdManager
 
 @Suite struct RegisterBoundsTests {
+    private let registers: StoreRegisters
+
+    init() {
+        let store = MemoryStore()
+        registers = StoreRegisters(layout: ClusterLayout(clusterName: "a.test"), etcdCluster: "main") { store }
+    }
+
     @Test("a lease whose token would overflow is damaged, and is replaced", arguments: [Int.max, .min, .max - 1])
     func overflowingLease(token: Int) async throws {
-        let store = MemoryStore()
-        let registers = StoreRegisters(layout: ClusterLayout(clusterName: "a.test"), etcdCluster: "main") { store }
         try await registers.write(LeaderLease(holder: "x", token: token, renewals: 0), to: .lease, replacing: nil)
-        await #expect(throws: RegisterError.self) { try await registers.read(.lease) }
+        try await expectDamage(.lease, at: "etcd/main/lease.json")
         var leadership = Leadership(holder: "a")
         leadership.fence = 3
         for time in [Duration.zero, LeaderLease.length] { try await leadership.pursue(registers) { time } }
@@ -18,7 +23,6 @@ import Testing
     }
 
     @Test func anAddressWithASecondLineIsDamage() async throws {
-        let registers = try await AgentScene(data: nil, cluster: nil, process: .stopped).registers
         let report = MemberReport(
             machine: "m",
             address: "10.0.0.1 a\n10.0.0.2",
@@ -26,6 +30,12 @@ import Testing
             data: .good
         )
         try await registers.write(report, to: .report(of: "a"), replacing: nil)
-        await #expect(throws: RegisterError.self) { try await registers.read(.report(of: "a")) }
+        try await expectDamage(.report(of: "a"), at: "etcd/main/reports/a.json")
+    }
+
+    private func expectDamage<Value>(_ slot: Slot<Value>, at path: String) async throws {
+        let held = try await registers.readReplaceable(slot)
+        let version = try #require(held.version)
+        await #expect(throws: RegisterError.damaged(path: path, version: version)) { try await registers.read(slot) }
     }
 }
