@@ -32,6 +32,9 @@ struct SimulatedBackups: BackupVault {
         try await caller.take("test \(backup)", fates: Fate.travelling, lost: Self.lost) {
             [machine = caller.machine] world in
             guard world.machines[machine].reachesStore else { throw Self.lost }
+            guard world.backups.contains(where: { $0.name == backup }) else {
+                throw Failure(.permanent, code: "backup-not-found", "there is no backup \(backup)")
+            }
             guard world.isRotten(backup) else { return nil }
             return Failure(.permanent, code: "backup-differs", "\(backup) cannot be restored")
         }

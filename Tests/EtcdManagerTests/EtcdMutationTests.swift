@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import NodeTesting
 import Testing
 
@@ -36,6 +37,25 @@ import Testing
         await expectNoLoss(in: world, "the backups are altered") {
             for index in $0.backups.indices { $0.backups[index].isRotten = true }
         }
+    }
+
+    @Test(arguments: [1, 3], [false, true])
+    func aRestoreFromAnAlteredOrDeletedBackupIsRefused(members: Int, isDeleted: Bool) async throws {
+        var world = try await restoredCluster(of: members).0
+        // Names are counted, so a second backup keeps that of the first from being used again.
+        world.backUp(0)
+        let earlier = try #require(world.record)
+        var command = OperatorCommand(id: "3", restore: world.backups[0].name)
+        (command.number, command.epoch) = (3, earlier.epoch)
+        if isDeleted { world.backups.removeFirst() } else { world.backups[0].isRotten = true }
+        world.commands.insert(command.id)
+        world.put(command, at: Slot.command.path)
+        let limit = world.turn + 10_000
+        await schedule.run(&world) { world in world.turn == limit || world.record?.lastCommand == "3" }
+        let record = try #require(world.record)
+        #expect(record.refusal?.reason.code == (isDeleted ? "backup-not-found" : "backup-differs"))
+        world = await expectNoLoss(in: world, "the restore is refused") { _ in }
+        #expect(world.record?.epoch == earlier.epoch && world.record?.operation == nil)
     }
 
     @Test(arguments: [1, 3], [false, true])
