@@ -37,6 +37,17 @@ import Testing
         #expect(try await !bench.succeed("get all \(name) -o yaml").contains("evil"))
     }
 
+    @Test func aWorkersKeyOpensNoSecretOfTheControlPlane() async throws {
+        let bench = try await Bench.withGeneration()
+        let key = try await bench.repository.currentKeyring(of: name).key(of: .node)
+        let secrets = SecretStore(store: bench.store, layout: layout)
+        let names = try await secrets.names(for: .controlPlane)
+        #expect(names.contains("kubernetes-ca"))
+        for secret in names {
+            await #expect(throws: KeyringError.self) { try await secrets.read(secret, of: .controlPlane, with: key) }
+        }
+    }
+
     @Test("an added object is not published, even if it is a copy of an authentic one")
     func addedObjects() async throws {
         let bench = try await Bench.withGeneration()
