@@ -261,12 +261,14 @@ import Testing
                 let isSame = await signable(by: bench) ?? published == published
                 #expect(isSame, "an update signs \(key)")
             }
-            // Only what is never written again has no older version, and only the marker is the same in every cluster.
-            let skipped = Set(whole.keys.map(kind)).subtracting(kinds).filter { kind in
-                mutation != .older
-                    || !["generations/", "backups/"].contains { kind.contains($0) && !kind.hasSuffix("proof.json") }
-            }
-            #expect(skipped.sorted() == [], "not mutated")
+            let skipped = Set(whole.keys.map(kind)).subtracting(kinds).filter { !$0.contains("/generations/") }
+            let writtenOnce = ["0", "meta.json", "control-plane-local-a.json", StoreMarker.name]
+            #expect(
+                skipped.map { $0.split(separator: "/").last.map(String.init) ?? "" }.sorted()
+                    == (mutation == .older ? writtenOnce.sorted() : [])
+            )
+            // A generation's files are skipped where both clusters have the same bytes.
+            #expect(mutation != .swap || Set(others.keys) == Set(whole.keys))
         }
     }
 
@@ -461,7 +463,6 @@ import Testing
         case "generations" where file == "manifest": ["the manifest"]
         case "generations": ["\(parts[3...].joined(separator: "/")) of generation \(parts[1])"]
         case "spec": [key.description, file == "cluster" ? "spec of \(name)" : "instance group \(file)"]
-        case "status" where file == "nodeup": [key.description, "machine \"\(parts[1])\" has not reported"]
         default: [key.description, "private keys of \(file)"]
         }
     }

@@ -104,8 +104,13 @@ struct RollbackAudit {
         }
         switch ProtectedObject(at: key) {
         case .report(let machine):
-            // A machine's reports are removed together, and the next machine of that name starts with nodeup's.
-            return try read[layout.status(of: "nodeup", on: machine)] ?? .max <= sighting.stamp
+            // Reports are removed with their machine; the next one of that name reports long before it checks for drift.
+            let written = Date(timeIntervalSince1970: Double(sighting.stamp) / 1000)
+            guard observation.machines.contains(where: { $0.name == machine }),
+                !observation.hasStarted(machine, since: written)
+            else { return false }
+            return try key != layout.drift(on: machine)
+                || read[layout.status(of: "nodeup", on: machine)] ?? 0 <= sighting.stamp
         case .etcdRecord: return !key.parts.contains("reports") && !key.parts.contains("backups")
         case .spec where key.parts[1] == "applied" && !key.parts.contains("sshcredentials"): return true
         case .secret where key.parts[2] == SecretReader.admin.rawValue: return true
