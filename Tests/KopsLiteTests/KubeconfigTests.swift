@@ -118,8 +118,16 @@ struct KubeconfigTests {
         let access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
         let early = await #expect(throws: Failure.self) { try await access.credentials(lifetime: .seconds(3600)) }
         #expect(early?.code == "no-api-endpoint")
-        try await APIEndpoints(store: bench.store, layout: ClusterLayout(clusterName: cluster.name))
-            .publish(EndpointRecord(address: "10.64.0.10", port: 443, updated: now), of: "control-plane-local-a-1")
+        let endpoints = try APIEndpoints(store: bench.store, layout: ClusterLayout(clusterName: cluster.name))
+        let (key, machine) = (
+            try await repository.currentKeyring(of: cluster.name).key(of: .controlPlane), "control-plane-local-a-1"
+        )
+        try await endpoints.publish(
+            key.signing(EndpointRecord(address: "10.64.0.10", port: 443, updated: now), of: machine),
+            of: machine
+        )
+        try await endpoints.publish(EndpointRecord(address: "6.6.6.6", port: 1234, updated: now), of: "../forged")
+        #expect(await bench.run("validate cluster \(cluster.name)").text.contains("without a valid signature"))
         let credentials = try await access.credentials(lifetime: .seconds(3600))
         #expect(credentials.server == "https://10.64.0.\(count == 1 ? 10 : 254):443")
         #expect(credentials.serverName == "api.internal.demo.example.com")

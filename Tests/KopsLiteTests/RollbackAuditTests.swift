@@ -162,7 +162,28 @@ import Testing
             _ = try await repository.resolved(name)
             try await repository.forget(name)
             let after = try await (bench.repository.memory(of: name), bench.repository.sightings(of: name))
-            #expect(before.0.newest != nil && after == before)
+            #expect(before.0.newest != nil && after.0 == before.0 && after.1.objects == before.1.objects)
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func onlyADeletionMakesANamedKeyringForget(isDeleted: Bool) async throws {
+        try await Bench.withOwnKeyring { bench in
+            let file = try #require(bench.repository.keyringPlace(of: name).own?.keyring)
+            try FileManager.default.copyItem(atPath: file, toPath: file + ".named")
+            bench.environment["KOPSLITE_KEYRING"] = file + ".named"
+            if isDeleted {
+                try await bench.succeed("delete cluster \(name) --yes")
+            } else {
+                await bench.store.restore([:])
+            }
+            try await bench.succeed("create cluster \(name)")
+            let repository = ClusterRepository(
+                store: bench.store,
+                keyringFile: file + ".named",
+                keyringDirectory: bench.keyringDirectory
+            )
+            #expect(try await (repository.memory(of: name).newest == nil) == isDeleted)
         }
     }
 

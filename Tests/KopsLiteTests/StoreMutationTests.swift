@@ -387,7 +387,7 @@ import Testing
         let key = try ClusterLayout(clusterName: name).secret("deleted-login", for: .admin)
         let older = await bench.store.objects[key]
         try await bench.succeed("delete secret login --name \(name) --yes")
-        #expect(await !lines(of: bench).contains { $0.contains("\(key)") })
+        #expect(await !lines(of: bench).contains { $0.contains("login.json") })
         var objects = await bench.store.objects
         objects[key] = mutation == .older ? older : nil
         await bench.store.restore(objects)

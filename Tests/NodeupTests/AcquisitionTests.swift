@@ -317,4 +317,23 @@ import Testing
         let without = try await Scene(isSealed: true)
         #expect(await code { try await without.acquire() } == "generation-object-unlisted")
     }
+
+    @Test func aWorkerTakesOnlySignedAddressesAndNoneBack() async throws {
+        let scene = try await Scene()
+        let (key, endpoints) = (
+            try scene.keyring.key(of: .controlPlane), try APIEndpoints(store: scene.store, layout: scene.layout)
+        )
+        var known = scene.fixture.inputs
+        known.config.endpointKeys = [try key.endpointKey]
+        func follow(adding number: Int, age: Double) async throws -> [String]? {
+            let record = EndpointRecord(address: "10.0.1.\(number)", port: 443, updated: Self.now - age)
+            try await endpoints.publish(key.signing(record, of: "cp-\(number)"), of: "cp-\(number)")
+            let found = try await endpoints.addresses(for: known.config, after: known, now: Self.now)
+            (known.apiAddresses, known.apiAddressesDate) = (found?.all ?? [], found?.date)
+            return found?.all
+        }
+        #expect(try await follow(adding: 1, age: 0) == ["10.0.1.1"], "the scene's own record has no signature")
+        #expect(try await follow(adding: 2, age: 3600) == ["10.0.1.1"], "an old record is put back")
+        #expect(try await follow(adding: 3, age: 5) == ["10.0.1.1", "10.0.1.3"], "another one was slower")
+    }
 }

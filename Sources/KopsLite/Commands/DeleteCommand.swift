@@ -72,7 +72,7 @@ struct DeleteClusterCommand: ContextCommand {
         if let region, let spec, !spec.subnets.contains(where: { $0.zone.hasPrefix(region) }) {
             throw CommandFailure(
                 "the cluster \(name) in this state store is not in \(region)",
-                remedy: "to delete another cluster of that name, pass an empty store with --state"
+                remedy: "to delete another cluster of that name, pass its own store with --state"
             )
         }
         // Whatever has its name on AWS then belongs to a cluster in another store.

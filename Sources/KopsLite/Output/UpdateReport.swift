@@ -24,6 +24,9 @@ struct UpdateReport {
         for line in try await StoreAudit(of: update.cluster, in: update.repository).weaknesses() {
             console.note("warning: \(line)")
         }
+        if isConfirmed, update.request.acceptsRollback {
+            console.note("The store is accepted as it is: validate no longer warns of what it has lost until now.")
+        }
         guard !plan.isEmpty else {
             if isConfirmed { try await update.confirmStore() }
             console.line(plan.text)

@@ -7,18 +7,23 @@ import StateStore
 extension APIEndpoints {
     /// The addresses that control planes have signed, sorted, and when the last one was; `nil` if there is none to follow.
     ///
-    /// Records from before those that a machine knows may take addresses away, as when a control plane is deleted, but
-    /// bring none back.
+    /// No address is taken back from a record that is much older than the newest that the machine knows; control planes that
+    /// start together publish theirs in any order.
     func addresses(
         for config: NodeConfig,
         after known: NodeInputs?,
         now: Date
     ) async throws -> (all: [String], date: Date)? {
-        let signed = try await records().filter { $1.isSigned(for: $0, by: config.endpointKeys) }.values
-        guard let date = signed.map(\.updated).max() else { return nil }
-        let all = signed.map(\.address).sorted()
         // A control plane whose clock was far ahead must not keep its successors out.
-        guard let known, let newest = known.apiAddressesDate, date < newest, newest <= now else { return (all, date) }
-        return all.allSatisfy(known.apiAddresses.contains) ? (all, newest) : nil
+        let newest = known?.apiAddressesDate.flatMap { $0 <= now ? $0 : nil } ?? .distantPast
+        var (all, date) = ([String](), newest)
+        for (machine, record) in try await records() where record.isSigned(for: machine, by: config.endpointKeys) {
+            guard record.updated > newest - 300 || known?.apiAddresses.contains(record.address) == true else {
+                continue
+            }
+            all.append(record.address)
+            date = max(date, record.updated)
+        }
+        return all.isEmpty ? nil : (all.sorted(), date)
     }
 }

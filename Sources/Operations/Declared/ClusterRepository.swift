@@ -112,6 +112,7 @@ public struct ClusterRepository: Sendable {
         for key in try await store.list(layout.root()).filter({ !last.contains($0) }) + last {
             try await store.remove(key, when: .always)
         }
+        try await changeSightings(of: name) { $0.deletedFrom = store.url }
         try keyringPlace(of: name).own?.retire()
     }
 

@@ -49,8 +49,8 @@ extension ClusterRepository {
     package func beginKeyring(of cluster: String, now: Date) async throws -> [String] {
         let advice = try await keyringPlace(of: cluster).begin(now: now)
         await authenticated.keys.forget(cluster)
-        // A keyring that was named with --keyring may have served an earlier cluster.
-        if !advice.isEmpty {
+        // A keyring that was named with --keyring may have served an earlier cluster; an empty store alone does not show that.
+        if !advice.isEmpty, try await sightings(of: cluster).deletedFrom == store.url {
             try await remember(of: cluster) { $0 = .init() }
             try await changeSightings(of: cluster) { $0 = Sightings() }
         }

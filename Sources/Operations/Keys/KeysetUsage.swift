@@ -78,9 +78,10 @@ struct KeysetUsage {
     private func reports() async throws -> [AgentStatus] {
         var machines: [String] = []
         do {
-            machines = try await APIEndpoints(store: store, layout: layout).records().keys.sorted()
+            machines = try await ClusterRepository(store: store).authenticEndpoints(of: layout.clusterName).keys
+                .sorted()
         } catch StoreError.corrupt {}
-        return try await store.read(machines.map { try layout.status(of: "nodeup", on: $0) }).values
+        return try await store.read(machines.compactMap { try? layout.status(of: "nodeup", on: $0) }).values
             .compactMap { try? AgentStatus(parsing: $0.bytes) }
     }
 

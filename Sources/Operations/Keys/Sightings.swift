@@ -25,6 +25,8 @@ struct Sightings: Codable, Equatable {
     var markers: [String: String] = [:]
     /// When an operator last accepted the store as it was, as a stamp; what control planes saw before does not count.
     var accepted: Int?
+    /// The URL of the store from which this machine has deleted the cluster.
+    var deletedFrom: String?
 
     /// Whether a later version of an object, or its removal, is known.
     func hasNewer(than object: StoredObject, at key: String) -> Bool { object.stamp < objects[key]?.stamp ?? 0 }

@@ -19,13 +19,12 @@ struct EndpointAudit {
             return ["\(key) is damaged; run \(update)"]
         }
         let known = try await MachineAddresses(store: repository.store, layout: layout).all()
-        let keys = await CurrentConfiguration(of: cluster, in: repository)?.nodes.values.compactMap(\.endpointKeys)
-            .first
+        let keys = await repository.endpointKeys(of: cluster)
         let faults: [String] = try records.compactMap { machine, record in
             if !record.isSigned(for: machine, by: keys) {
                 return
-                    "\(key) has an address for \(machine) without a valid signature, which workers ignore; a control plane"
-                    + " publishes its own again, and otherwise check who can write to the store"
+                    "\(key) has an address for \(machine) without a valid signature, which is ignored; if that lasts,"
+                    + " check who can write to the store, delete the object, and run \(update)"
             }
             guard !known.isEmpty, known[machine] != record.address else { return nil }
             return
