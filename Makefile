@@ -9,7 +9,6 @@ DEBUG_INFO ?= -gnone
 STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
 RELEASE := -c release --static-swift-stdlib -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
-SWIFT_TEST := swift test --skip-build --experimental-maximum-parallelization-width 4
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
 .PHONY: build release deb apt-repo test test-packages test-build test-servers unit component swift-tests e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
@@ -46,14 +45,14 @@ test-servers: prerequisites
 	@packaging/test-servers > /dev/null
 
 unit: test-servers test-build
-	$(SWIFT_TEST) --skip '$(COMPONENT)'
+	Tests/swift-test --skip '$(COMPONENT)'
 
 component: test-servers test-build
-	$(SWIFT_TEST) --filter '$(COMPONENT)'
+	Tests/swift-test --filter '$(COMPONENT)'
 
 # Both in one run, in which some compute while others wait for their servers.
 swift-tests: test-servers test-build
-	$(SWIFT_TEST)
+	Tests/swift-test
 
 test-packages: release
 	@Tests/packaging/run
