@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import NodeOS
 import SystemPackage
 import Testing
 
@@ -102,7 +103,7 @@ struct LocalFirewallTests {
             let text = [listing(names, quote: quote), foreign, listing(other, quote: quote)].joined(separator: "\n")
             let found = LocalFirewall.deletions(of: names.tag, in: text, table: "nat")
             #expect(
-                found.map(\.arguments)
+                found.map { [$0.program] + $0.arguments }
                     == LocalFirewall.rules(names, subnet).map {
                         ["iptables", "-w", "-t", "nat", "-D", $0.chain] + $0.specification
                     }

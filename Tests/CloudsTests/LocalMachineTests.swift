@@ -3,6 +3,7 @@ import CloudObjects
 import ClusterAPI
 import Core
 import FoundationEssentials
+import NodeOS
 import SystemPackage
 import Testing
 
@@ -169,7 +170,7 @@ private struct Bench: Sendable {
     static func make() async throws -> Bench? {
         let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
         let repository = FilePath(cache).appending("assets")
-        var missing = ["systemd-nspawn", "ip", "losetup", "iptables"].filter { !LocalCommand.isInstalled($0) }
+        var missing = ["systemd-nspawn", "ip", "losetup", "iptables"].filter { !Command.isInstalled($0) }
         if !LocalFiles.exists(repository.pushing("rootfs/bookworm.tar")) {
             missing.append("\(repository)/rootfs/bookworm.tar")
         }
@@ -302,12 +303,12 @@ private struct Bench: Sendable {
     /// Everything on the host with the cluster's names or paths; other clusters may change in the meantime.
     func traces() async throws -> [String] {
         let names = try LocalNames(clusterName: clusterName)
-        var lines = try await LocalCommand("losetup", "-a").run()
-        lines += try await LocalCommand("ip", "-o", "link").run() + LocalCommand("iptables-save").run()
+        var lines = try await Command.onHost("losetup", "-a").run()
+        lines += try await Command.onHost("ip", "-o", "link").run() + Command.onHost("iptables-save").run()
         lines += LocalFiles.text("/proc/self/mounts") ?? ""
-        lines += try await LocalCommand("find", "/sys/fs/cgroup", "-maxdepth", "3", "-name", "*kopslite*").run()
-        lines += try await LocalCommand("find", "/run/systemd").run()
-        lines += try await LocalCommand("ps", "-ww", "-e", "-o", "args").run()
+        lines += try await Command.onHost("find", "/sys/fs/cgroup", "-maxdepth", "3", "-name", "*kopslite*").run()
+        lines += try await Command.onHost("find", "/run/systemd").run()
+        lines += try await Command.onHost("ps", "-ww", "-e", "-o", "args").run()
         return lines.split(separator: "\n").map(String.init).filter {
             $0.contains(names.id) || $0.contains(directory.string + "/") || $0.contains(id + ".img")
         }

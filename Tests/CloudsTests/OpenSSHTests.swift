@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import NodeOS
 import Testing
 
 @testable import Clouds
@@ -9,7 +10,7 @@ import Testing
     func quoting() async throws {
         let words = ["a b", "it's", "'\u{301}; echo no", "$(id)", "`id`", "\"", "\\", "two\nlines", "*", ""]
         let line = try #require(OpenSSH(configuration: nil).commandLine(words, at: SSHLogin(address: "10.0.0.7")).last)
-        let printed = try await LocalCommand("sh", "-c", "printf '%s|' \(line)").run()
+        let printed = try await Command.onHost("sh", "-c", "printf '%s|' \(line)").run()
         #expect(printed.hasSuffix("|sh|" + words.joined(separator: "|") + "|"))
     }
 

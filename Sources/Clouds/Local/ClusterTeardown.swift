@@ -43,9 +43,9 @@ struct ClusterTeardown: Sendable {
             progress(ResourceChange(.delete, "network", host.names.clusterName))
         }
         for interface in LocalFiles.list("/sys/class/net") where interface.hasPrefix("vb-\(host.names.id)-") {
-            _ = try await LocalCommand("ip", "link", "delete", interface).execute()
+            _ = try await Command.onHost("ip", "link", "delete", interface).result()
         }
-        if host.reader.hasBridge { try await LocalCommand("ip", "link", "delete", host.names.bridge).run() }
+        if host.reader.hasBridge { try await Command.onHost("ip", "link", "delete", host.names.bridge).run() }
         let run: FilePath = "/run/systemd/nspawn/propagate"
         for name in LocalFiles.list(run) where name.hasPrefix(host.names.id + "-") {
             LocalFiles.removeDirectory(run.appending(name))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeOS
 import Synchronization
 import SystemPackage
 
@@ -28,7 +29,7 @@ struct LocalBase: Sendable {
             let unfinished = FilePath(directory.string + ".partial")
             try await LocalRootFileSystem.remove(unfinished)
             try LocalFiles.makeDirectory(unfinished)
-            try await LocalCommand(
+            try await Command.onHost(
                 "tar",
                 "--extract",
                 "--file",
@@ -62,9 +63,10 @@ struct LocalBase: Sendable {
 
     private func digest() async throws -> String {
         // Device, inode and time of the last change.
-        let version = try await LocalCommand("stat", "--dereference", "--format=%d %i %.9Z", "--", source.string).run()
+        let version = try await Command.onHost("stat", "--dereference", "--format=%d %i %.9Z", "--", source.string)
+            .run()
         if let known = Self.digests.withLock({ $0[version] }) { return known }
-        let digest = String(try await LocalCommand("sha256sum", "--", source.string).run().prefix(64))
+        let digest = String(try await Command.onHost("sha256sum", "--", source.string).run().prefix(64))
         Self.digests.withLock { $0[version] = digest }
         return digest
     }

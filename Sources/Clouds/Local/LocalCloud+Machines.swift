@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeOS
 import SystemPackage
 
 extension LocalCloud: MachineControl {
@@ -60,14 +61,15 @@ extension LocalCloud: MachineControl {
                 hint: "start it first"
             )
         }
-        var command = LocalCommand(
-            ["nsenter", "--target", String(leader), "--all", "--wd=/proc/\(leader)/root", "--"] + arguments
-        )
-        command.environment = [
-            "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "USER": "root",
-            "LC_ALL": "C.UTF-8", "container": "systemd-nspawn",
+        try Command.require("nsenter")
+        // Nothing of the host's environment may reach the machine.
+        let environment = [
+            "env", "--ignore-environment", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            "HOME=/root", "USER=root", "LC_ALL=C.UTF-8", "container=systemd-nspawn",
         ]
-        return try await command.execute()
+        let nsenter = ["nsenter", "--target", String(leader), "--all", "--wd=/proc/\(leader)/root", "--"]
+        let result = try await Command.onHost(environment + nsenter + arguments).result()
+        return Execution(status: Int(result.code), standardOutput: result.output, standardError: result.errors)
     }
 
     /// The console log of a machine since its creation; empty before the first start.

@@ -2,6 +2,7 @@
 public import CloudObjects
 import ClusterAPI
 import Core
+import NodeOS
 public import SystemPackage
 
 /// A cloud on this host: machines are systemd-nspawn containers, and volumes are loop devices.
@@ -108,7 +109,7 @@ public struct LocalCloud: Cloud {
     }
 
     private func requireTools() throws {
-        for tool in tools { try LocalCommand.require(tool) }
+        for tool in tools { try Command.require(tool) }
     }
 
     /// Deletes the cluster's machines, volumes and network, including all data.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeOS
 
 /// The packet filter rules of a cluster, which allow and masquerade outgoing traffic.
 ///
@@ -15,9 +16,9 @@ enum LocalFirewall: Sendable, Equatable {
     ///
     /// - Throws: ``Failure`` `tool-missing`.
     static func ofHost() throws -> LocalFirewall {
-        if LocalCommand.isInstalled("iptables") { return .iptables }
-        if LocalCommand.isInstalled("nft") { return .nft }
-        try LocalCommand.require("iptables")
+        if Command.isInstalled("iptables") { return .iptables }
+        if Command.isInstalled("nft") { return .nft }
+        try Command.require("iptables")
         return .iptables
     }
 
@@ -27,10 +28,10 @@ enum LocalFirewall: Sendable, Equatable {
         var specification: [String]
 
         /// Adds the rule; in `filter` at the beginning, before any rule that drops packets.
-        var addition: LocalCommand {
-            LocalCommand(["iptables", "-w", "-t", table, table == "filter" ? "-I" : "-A", chain] + specification)
+        var addition: Command {
+            Command.onHost(["iptables", "-w", "-t", table, table == "filter" ? "-I" : "-A", chain] + specification)
         }
-        var check: LocalCommand { LocalCommand(["iptables", "-w", "-t", table, "-C", chain] + specification) }
+        var check: Command { Command.onHost(["iptables", "-w", "-t", table, "-C", chain] + specification) }
     }
 
     static func rules(_ names: LocalNames, _ subnet: IPv4CIDR) -> [Rule] {
@@ -56,23 +57,23 @@ enum LocalFirewall: Sendable, Equatable {
     func isComplete(_ names: LocalNames, _ subnet: IPv4CIDR) async throws -> Bool {
         switch self {
         case .iptables:
-            for rule in Self.rules(names, subnet) where try await rule.check.execute().status != 0 { return false }
+            for rule in Self.rules(names, subnet) where try await rule.check.result().code != 0 { return false }
             return true
         case .nft:
-            return try await LocalCommand("nft", "list", "table", "ip", Self.nftTable(names)).execute().status == 0
+            return try await Command.onHost("nft", "list", "table", "ip", Self.nftTable(names)).result().code == 0
         }
     }
 
     func complete(_ names: LocalNames, _ subnet: IPv4CIDR) async throws {
         switch self {
         case .iptables:
-            for rule in Self.rules(names, subnet) where try await rule.check.execute().status != 0 {
+            for rule in Self.rules(names, subnet) where try await rule.check.result().code != 0 {
                 try await rule.addition.run()
             }
         case .nft:
             let chain = "add chain ip \(Self.nftTable(names)) out { type nat hook postrouting priority 100 ; }"
             let rule = "ip saddr \(subnet) oifname != \"\(names.bridge)\" masquerade comment \"\(names.tag)\""
-            try await LocalCommand(
+            try await Command.onHost(
                 "nft",
                 "add table ip \(Self.nftTable(names)) ; \(chain) ; add rule ip \(Self.nftTable(names)) out \(rule)"
             ).run()
@@ -87,7 +88,7 @@ enum LocalFirewall: Sendable, Equatable {
         case .iptables:
             var found = false
             for table in ["nat", "filter"] {
-                let listing = try await LocalCommand("iptables", "-w", "-t", table, "-S").run()
+                let listing = try await Command.onHost("iptables", "-w", "-t", table, "-S").run()
                 for deletion in Self.deletions(of: names.tag, in: listing, table: table) {
                     try await deletion.run()
                     found = true
@@ -96,20 +97,20 @@ enum LocalFirewall: Sendable, Equatable {
             return found
         case .nft:
             let table = ["table", "ip", Self.nftTable(names)]
-            guard try await LocalCommand(["nft", "list"] + table).execute().status == 0 else { return false }
-            try await LocalCommand(["nft", "delete"] + table).run()
+            guard try await Command.onHost(["nft", "list"] + table).result().code == 0 else { return false }
+            try await Command.onHost(["nft", "delete"] + table).run()
             return true
         }
     }
 
     /// The commands that delete the rules with a tag, given the output of `iptables -S`.
-    static func deletions(of tag: String, in listing: String, table: String) -> [LocalCommand] {
+    static func deletions(of tag: String, in listing: String, table: String) -> [Command] {
         listing.split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ").map { $0.filter { $0 != "\"" } }
             guard words.first == "-A", let place = words.firstIndex(of: "--comment"),
                 words.dropFirst(place + 1).first == tag
             else { return nil }
-            return LocalCommand(["iptables", "-w", "-t", table, "-D"] + words.dropFirst())
+            return Command.onHost(["iptables", "-w", "-t", table, "-D"] + words.dropFirst())
         }
     }
 }

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Glibc
+import NodeOS
 import SystemPackage
 
 /// Write access to a cluster on this host; every operation can be repeated after a crash.
@@ -133,7 +134,7 @@ struct LocalHost: Sendable {
 
     private func launch(_ container: LocalContainer, group: String) async throws {
         let name = container.record.name
-        try LocalCommand.require("systemd-nspawn")
+        try Command.require("systemd-nspawn")
         let program: FilePermissions = [.ownerReadWriteExecute, .groupReadExecute, .otherReadExecute]
         try LocalFiles.write(Array(LocalScripts.run.utf8), to: layout.launcher(name), mode: program)
         // In a session of its own, so that the machine outlives this process and its terminal.
@@ -147,7 +148,7 @@ struct LocalHost: Sendable {
         arguments += [layout.launcher(name).string, layout.machine(name).string]
         arguments += groups.directories(of: group).map(\.string) + ["--"] + container.arguments
         try LocalFiles.remove(layout.ended(name))
-        try await LocalCommand(arguments).run()
+        try await Command.onHost(arguments).run()
         _ = try await wait(.seconds(60)) { groups.leader(of: group) != nil || LocalFiles.exists(layout.ended(name)) }
         guard groups.leader(of: group) != nil else {
             let lines = (LocalFiles.text(layout.console(name)) ?? "").split(separator: "\n").suffix(3)
@@ -202,7 +203,7 @@ struct LocalHost: Sendable {
         let container = names.container(address)
         // The kernel deletes it with the machine's network namespace, shortly after the last process ended.
         if LocalFiles.exists(LocalHostReader.interface("vb-" + container)) {
-            _ = try await LocalCommand("ip", "link", "delete", "vb-" + container).execute()
+            _ = try await Command.onHost("ip", "link", "delete", "vb-" + container).result()
         }
         try removeSupervisorFiles(container: container, root: layout.rootFileSystem(record.name))
     }

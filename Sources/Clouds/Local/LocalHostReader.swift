@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import FoundationEssentials
 import Glibc
+import NodeOS
 import SystemPackage
 
 /// Read-only access to a cluster, through this host's files and kernel.
@@ -146,7 +147,7 @@ struct LocalHostReader: Sendable {
     }
 
     private static func interfaces() async throws -> [Interface] {
-        try parse(try await LocalCommand("ip", "-json", "-4", "address", "show").run())
+        try parse(try await Command.onHost("ip", "-json", "-4", "address", "show").run())
     }
 
     /// Parses the JSON output of ip(8).

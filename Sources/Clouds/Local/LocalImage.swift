@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeOS
 import SystemPackage
 
 /// A base for machines whose file repository has none, made from Debian's mirror by `packaging/machine-image`.
@@ -20,7 +21,7 @@ struct LocalImage: Sendable {
 
     /// Makes the directory, unless another process has done so meanwhile.
     func make(waiting host: LocalHost) async throws {
-        try LocalCommand.require("debootstrap", "unshare")
+        try Command.require("debootstrap", "unshare")
         guard LocalFiles.exists(Self.keyring) else {
             throw Failure(
                 .permanent,
@@ -44,7 +45,7 @@ struct LocalImage: Sendable {
         for (name, bytes) in Self.recipe { try LocalFiles.write(bytes, to: work.appending(name)) }
         let (script, root) = (work.appending("machine-image"), work.appending("root"))
         do {
-            try await LocalCommand("unshare", "--mount", "bash", script.string, suite, root.string, work.string).run()
+            try await Command.onHost("unshare", "--mount", "bash", script.string, suite, root.string, work.string).run()
         } catch let failure as Failure {
             throw Failure(
                 .transient,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeOS
 import SystemPackage
 
 /// A loop device in use (loop(4)).
@@ -18,7 +19,7 @@ struct LoopDevice: Sendable, Equatable {
     /// All loop devices in use on the host, which include those of its machines.
     static func all() async throws -> [LoopDevice] {
         let columns = "NAME,BACK-INO,BACK-MAJ:MIN,BACK-FILE"
-        let text = try await LocalCommand("losetup", "--list", "--json", "--output", columns).run()
+        let text = try await Command.onHost("losetup", "--list", "--json", "--output", columns).run()
         return try parse(text)
     }
 
@@ -43,7 +44,7 @@ struct LoopDevice: Sendable, Equatable {
             return try await all().first { $0.shows(file) }
         }
         if let device = try await present() { return device }
-        try await LocalCommand("losetup", "--find", image.string).run()
+        try await Command.onHost("losetup", "--find", image.string).run()
         guard let device = try await present() else {
             throw Failure(.transient, code: "volume-not-attached", "no loop device shows \(image) after attaching it")
         }
@@ -57,19 +58,19 @@ struct LoopDevice: Sendable, Equatable {
     func makeNode(in root: FilePath) async throws {
         let node = root.pushing(FilePath(path).removingRoot())
         guard let number, !LocalFiles.exists(node) else { return }
-        try await LocalCommand("mknod", "--mode=660", node.string, "b", "7", String(number)).run()
+        try await Command.onHost("mknod", "--mode=660", node.string, "b", "7", String(number)).run()
     }
 
     /// Updates the size of all devices with this backing file.
     static func resize(_ image: FilePath) async throws {
         guard let file = LocalFiles.identity(of: image) else { return }
         for device in try await all() where device.shows(file) {
-            try await LocalCommand("losetup", "--set-capacity", device.path).run()
+            try await Command.onHost("losetup", "--set-capacity", device.path).run()
         }
     }
 
     /// Detaches the backing file; if it is still in use, the kernel does so after the last user.
-    func detach() async throws { try await LocalCommand("losetup", "--detach", path).run() }
+    func detach() async throws { try await Command.onHost("losetup", "--detach", path).run() }
 
     // Before util-linux 2.33, numbers in the JSON are strings, and device numbers are padded on both sides.
     private static func plain(_ value: JSONValue?) -> String {

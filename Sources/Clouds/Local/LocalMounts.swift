@@ -13,8 +13,8 @@ enum LocalMounts {
         for mount in try await host.mounts().reversed() where mount.path.starts(with: directory) {
             let path = mount.path.string
             // If a process still uses the mount, it keeps its view, but the path is free.
-            if try await LocalCommand("umount", path).execute().status != 0 {
-                try await LocalCommand("umount", "--lazy", path).run()
+            if try await Command.onHost("umount", path).result().code != 0 {
+                try await Command.onHost("umount", "--lazy", path).run()
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import Core
+import NodeOS
 
 /// The machines' bridge, the host's address on it, and masquerading.
 struct LocalNetwork: CloudObject {
@@ -74,11 +75,11 @@ struct LocalNetwork: CloudObject {
         }
         if changed.contains("bridge") {
             let mac = names.bridgeHardwareAddress
-            try await LocalCommand("ip", "link", "add", "name", names.bridge, "address", mac, "type", "bridge").run()
+            try await Command.onHost("ip", "link", "add", "name", names.bridge, "address", mac, "type", "bridge").run()
         }
         if changed.contains("address") {
-            try await LocalCommand("ip", "address", "replace", address, "dev", names.bridge).run()
-            try await LocalCommand("ip", "link", "set", names.bridge, "up").run()
+            try await Command.onHost("ip", "address", "replace", address, "dev", names.bridge).run()
+            try await Command.onHost("ip", "link", "set", names.bridge, "up").run()
         }
         // Both settings are kept when the cluster is deleted, since something else may rely on them by then.
         if changed.contains("net.ipv4.ip_forward") { try LocalFiles.overwrite(LocalHostReader.forwarding, "1") }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeOS
 import Platform
 import SystemPackage
 
@@ -27,7 +28,7 @@ struct LocalRootFileSystem: Sendable {
         for part in Self.onDisk {
             let baked = FilePath(record.base).pushing("var/lib").appending(part)
             guard LocalFiles.isDirectory(baked) else { continue }
-            try await LocalCommand("cp", "--archive", "--reflink=auto", "--", baked.string, way.string).run()
+            try await Command.onHost("cp", "--archive", "--reflink=auto", "--", baked.string, way.string).run()
         }
         try write(below: way.appending("upper"))
         try LocalFiles.rename(way, to: path)
@@ -50,20 +51,20 @@ struct LocalRootFileSystem: Sendable {
                 "workdir=" + escaped(files.appending("work").string),
             ]
             let options = directories.joined(separator: ",")
-            try await LocalCommand("mount", "-t", "overlay", "-o", options, "kopslite", root.string).run()
+            try await Command.onHost("mount", "-t", "overlay", "-o", options, "kopslite", root.string).run()
         }
         for part in onDisk {
             let place = root.pushing("var/lib").appending(part)
             try LocalFiles.makeDirectory(place)
             guard try await !LocalMounts.isMounted(place) else { continue }
-            try await LocalCommand("mount", "--bind", files.appending(part).string, place.string).run()
+            try await Command.onHost("mount", "--bind", files.appending(part).string, place.string).run()
         }
     }
 
     /// Removes a directory with its contents, but without crossing into other file systems.
     static func remove(_ path: FilePath) async throws {
         guard LocalFiles.exists(path) else { return }
-        try await LocalCommand("rm", "--recursive", "--force", "--one-file-system", "--", path.string).run()
+        try await Command.onHost("rm", "--recursive", "--force", "--one-file-system", "--", path.string).run()
     }
 
     /// A path for the overlay's mount options, where commas and colons are separators.

@@ -13,6 +13,10 @@ public struct Command: Sendable, Equatable, CustomStringConvertible {
     public var timeout: Duration
     /// The maximum size of standard output in bytes; a command that writes more fails.
     public var outputLimit: Int
+    /// How many bytes from the end of standard error are kept.
+    package var errorLimit = 8192
+    /// Whether it stays in this process's group, so that Ctrl-C reaches it; a timeout then ends only the program itself.
+    package var isInForeground = false
 
     /// Creates a command; the defaults allow two minutes and 1 MiB of output.
     public init(
@@ -42,7 +46,7 @@ public struct CommandResult: Sendable, Equatable {
     public var code: Int32
     /// Standard output.
     public var output: [UInt8]
-    /// The end of standard error, at most 8 KiB.
+    /// The end of standard error, by default at most 8 KiB.
     public var errors: [UInt8]
 
     /// Creates a result.

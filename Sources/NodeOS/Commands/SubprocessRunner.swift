@@ -6,8 +6,8 @@ import SystemPackage
 /// Runs commands on this machine.
 ///
 /// They inherit the environment, with `LC_ALL=C` so that messages can be parsed, `DEBIAN_FRONTEND=noninteractive` and
-/// the administrator's PATH. Each command leads a session of its own, so that a timeout also ends the processes it
-/// started.
+/// the administrator's PATH. Unless it is in the foreground, a command leads a session of its own, so that a timeout
+/// also ends the processes it started.
 public struct SubprocessRunner: CommandRunner {
     private let clock: any Clock<Duration>
 
@@ -43,8 +43,10 @@ public struct SubprocessRunner: CommandRunner {
 
     private static func execute(_ command: Command) async throws -> CommandResult {
         var options = PlatformOptions()
-        options.createSession = true
-        options.teardownSequence = [.gracefulShutDown(toProcessGroup: true, allowedDurationToNextStep: .seconds(5))]
+        if !command.isInForeground {
+            options.createSession = true
+            options.teardownSequence = [.gracefulShutDown(toProcessGroup: true, allowedDurationToNextStep: .seconds(5))]
+        }
         var environment: [Environment.Key: String?] = [
             "LC_ALL": "C", "DEBIAN_FRONTEND": "noninteractive", "PATH": path,
             // Only this process may notify systemd for its service (sd_notify(3)).
@@ -63,7 +65,7 @@ public struct SubprocessRunner: CommandRunner {
                 output: .sequence,
                 error: .sequence
             ) { execution in
-                async let errors = tail(of: execution.standardError, limit: 8192)
+                async let errors = tail(of: execution.standardError, limit: command.errorLimit)
                 let output = try await head(of: execution.standardOutput, limit: command.outputLimit, command)
                 return (output, try await errors)
             }
