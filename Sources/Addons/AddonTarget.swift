@@ -3,7 +3,7 @@ public import Core
 
 /// The part of an API server that add-ons need.
 ///
-/// ``KubeTarget`` is the real implementation.
+/// `KubeClient` is the real implementation.
 public protocol AddonTarget: Sendable {
     /// Creates or changes an object by server-side apply, and takes over fields that others have set.
     ///

@@ -45,7 +45,7 @@ actor LocalAPIServer: ControlPlaneAPI {
     }
 
     func apply(_ object: JSONValue) async throws -> Bool {
-        try await KubeTarget(try await client()).apply(object)
+        try await client().apply(object)
     }
 
     func servers() async throws -> Int {

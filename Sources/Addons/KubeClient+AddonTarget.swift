@@ -3,20 +3,11 @@ public import Core
 import HTTP
 public import KubeAPI
 
-/// An API server that add-ons are applied to.
-public struct KubeTarget: AddonTarget {
-    /// The field manager that owns the applied fields.
-    public static let fieldManager = "kopslite"
-
-    private let client: KubeClient
-
-    /// Makes a target from a client.
-    public init(_ client: KubeClient) { self.client = client }
-
-    /// Creates or changes an object by server-side apply.
+extension KubeClient: AddonTarget {
+    /// Creates or changes an object by server-side apply, as the field manager `kopslite`.
     public func apply(_ object: JSONValue) async throws -> Bool {
         do {
-            return try await client.apply(object, fieldManager: Self.fieldManager) != .unchanged
+            return try await apply(object, fieldManager: "kopslite") != .unchanged
         } catch {
             throw AddonError(error)
         }
