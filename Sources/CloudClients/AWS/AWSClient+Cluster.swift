@@ -23,11 +23,8 @@ extension AWSClient {
         _ action: String,
         where filters: [String: [String]] = [:]
     ) async throws -> [AWSAnswer] {
-        let all = filters.merging(["tag:\(AWSNames.clusterTag)": [cluster]]) { $1 }.sorted { $0.key < $1.key }
-        let encoded = all.map { name, values -> JSONValue in
-            ["Name": .string(name), "Value": .array(values.map(JSONValue.string))]
-        }
-        return try await list(set, .ec2, action, ["Filter": .array(encoded)])
+        let all = filters.merging(["tag:\(AWSNames.clusterTag)": [cluster]]) { $1 }
+        return try await list(set, .ec2, action, .ec2Filters(all))
     }
 
     /// The machines of a cluster's instance groups that are not being terminated, sorted by ID.

@@ -20,7 +20,7 @@ actor AWSOffers {
         for group in cluster.groups + cluster.bastions {
             guard let name = group.spec.image, images[name] == nil else { continue }
             let parts = name.split(separator: "/", maxSplits: 1).map(String.init)
-            var query = Self.filters([
+            var query = JSONValue.ec2Filters([
                 parts.count == 2 ? "name" : "image-id": parts.suffix(1), "architecture": ["x86_64"],
             ])
             if parts.count == 2 { query["Owner"] = [.string(parts[0])] }
@@ -39,14 +39,14 @@ actor AWSOffers {
         let (groups, spec) = (cluster.groups + cluster.bastions, cluster.cluster.spec)
         let names = Set(groups.flatMap(Self.types).map(\.name)).sorted()
         let zones = Set(groups.flatMap { spec.zones(of: $0) }).sorted()
-        var inZone = Self.filters(["location": zones, "instance-type": names])
+        var inZone = JSONValue.ec2Filters(["location": zones, "instance-type": names])
         inZone["LocationType"] = "availability-zone"
         let offered = try await client.list("instanceTypeOfferingSet", .ec2, "DescribeInstanceTypeOfferings", inZone)
         let types = try await client.list(
             "instanceTypeSet",
             .ec2,
             "DescribeInstanceTypes",
-            Self.filters(["instance-type": names])
+            JSONValue.ec2Filters(["instance-type": names])
         )
         for group in groups {
             for (field, name) in Self.types(of: group) {
@@ -83,10 +83,6 @@ actor AWSOffers {
         {
             throw refusal(group, "cpuCredits", "\(name) has no CPU credits")
         }
-    }
-
-    private static func filters(_ filters: [String: [String]]) -> JSONValue {
-        ["Filter": .array(filters.map { ["Name": .string($0), "Value": .array($1.map(JSONValue.string))] })]
     }
 
     private static func refusal(_ group: InstanceGroup, _ field: String, _ reason: String) -> Failure {

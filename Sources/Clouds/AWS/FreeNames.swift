@@ -31,7 +31,7 @@ actor FreeNames {
     }
 
     private static func templates(_ names: [String], in account: AWSAccount) async throws -> [String] {
-        let query: JSONValue = ["Filter": [filter("launch-template-name", names)]]
+        let query = JSONValue.ec2Filters(["launch-template-name": names])
         let found = try await account.client.list("launchTemplates", .ec2, "DescribeLaunchTemplates", query)
         return found.filter { !account.names.owns($0.tags) }.map { $0["launchTemplateName"] }
     }
@@ -39,7 +39,7 @@ actor FreeNames {
     /// Their names only have to be unique in a VPC, so only one of somebody else is looked at.
     private static func firewalls(_ groups: [SecurityGroup], in account: AWSAccount) async throws -> [String] {
         guard let first = groups.first, case .shared(let vpc) = first.vpc else { return [] }
-        let query: JSONValue = ["Filter": [filter("vpc-id", [vpc]), filter("group-name", groups.map(\.name))]]
+        let query = JSONValue.ec2Filters(["vpc-id": [vpc], "group-name": groups.map(\.name)])
         let found = try await account.client.list("securityGroupInfo", .ec2, "DescribeSecurityGroups", query)
         return found.filter { !account.names.owns($0.tags) }.map { $0["groupName"] }
     }
@@ -47,9 +47,5 @@ actor FreeNames {
     private static func batches(_ objects: [AWSSnapshot.Target.Object]) -> [[String]] {
         let names = objects.map { $0.name }
         return stride(from: 0, to: names.count, by: batch).map { Array(names[$0...].prefix(batch)) }
-    }
-
-    private static func filter(_ name: String, _ values: [String]) -> JSONValue {
-        ["Name": .string(name), "Value": .array(values.map(JSONValue.string))]
     }
 }

@@ -23,7 +23,7 @@ struct Surroundings: Sendable {
         }
         guard let id = spec.networkID else { return }
         func list(_ set: String, _ action: String, by filter: String = "vpc-id") async throws -> [AWSAnswer] {
-            try await client.list(set, .ec2, action, ["Filter": [["Name": .string(filter), "Value": [.string(id)]]]])
+            try await client.list(set, .ec2, action, .ec2Filters([filter: [id]]))
         }
         try Self.check(await list("vpcSet", "DescribeVpcs").first, is: id, of: cluster, in: client.region)
         try Self.check(await list("subnetSet", "DescribeSubnets"), in: id, of: cluster)

@@ -19,7 +19,7 @@ struct Tenants {
         let networks = objects.compactMap { ($0 as? VPC)?.id }
         let places = networks.isEmpty ? objects.compactMap { ($0 as? Subnet)?.id } : networks
         guard !places.isEmpty else { return }
-        let query = Self.filter(networks.isEmpty ? "subnet-id" : "vpc-id", places)
+        let query = JSONValue.ec2Filters([(networks.isEmpty ? "subnet-id" : "vpc-id"): places])
         let all = try await account.client.list("networkInterfaceSet", .ec2, "DescribeNetworkInterfaces", query)
         // After the interfaces, so that a machine that has just been launched is known.
         let machines = try await Self.machines(in: account)
@@ -49,7 +49,7 @@ struct Tenants {
 
     /// Including bastions, and the machines that an earlier attempt has terminated.
     private static func machines(in account: AWSAccount) async throws -> Set<String> {
-        let query = filter("tag:\(AWSNames.clusterTag)", [account.names.cluster])
+        let query = JSONValue.ec2Filters(["tag:\(AWSNames.clusterTag)": [account.names.cluster]])
         let reservations = try await account.client.list("reservationSet", .ec2, "DescribeInstances", query)
         let instances = reservations.flatMap { $0.list("instancesSet") }
         return Set(instances.filter { account.names.owns($0.tags) }.map { $0["instanceId"] })
@@ -58,9 +58,5 @@ struct Tenants {
     private static func name(of interface: AWSAnswer) -> String {
         let user = [interface["attachment", "instanceId"], interface["description"]].first { !$0.isEmpty }
         return "\(interface["networkInterfaceId"]) (\(user ?? "no description"))"
-    }
-
-    private static func filter(_ name: String, _ values: [String]) -> JSONValue {
-        ["Filter": [["Name": .string(name), "Value": .array(values.map(JSONValue.string))]]]
     }
 }

@@ -53,11 +53,7 @@ public struct GCSStore: StateStore {
         repeat {
             let page = try await page(start, token)
             for item in page.items ?? [] {
-                let parts = item.name.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-                guard parts.starts(with: location.prefix), parts.count > location.prefix.count,
-                    let key = try? StoreKey(parts: Array(parts.dropFirst(location.prefix.count)))
-                else { continue }
-                keys.append(key)
+                if let key = StoreKey(objectName: item.name, below: location.prefix) { keys.append(key) }
             }
             token = page.nextPageToken
         } while token != nil

@@ -51,12 +51,7 @@ public struct S3Store: StateStore {
                 guard let name = PercentEncoding.decode(name.replacing("+", with: " ")) else {
                     throw StoreError.corrupt(key: start, reason: "the server returned an invalid name")
                 }
-                let parts = name.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-                // Ignore names that are not valid keys, since they belong to someone else.
-                guard parts.starts(with: location.prefix), parts.count > location.prefix.count,
-                    let key = try? StoreKey(parts: Array(parts.dropFirst(location.prefix.count)))
-                else { continue }
-                keys.append(key)
+                if let key = StoreKey(objectName: name, below: location.prefix) { keys.append(key) }
             }
             token = page.next
         } while token != nil
