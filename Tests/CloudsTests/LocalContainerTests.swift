@@ -102,8 +102,9 @@ struct LocalFirewallTests {
         for quote in ["", "\""] {
             let text = [listing(names, quote: quote), foreign, listing(other, quote: quote)].joined(separator: "\n")
             let found = LocalFirewall.deletions(of: names.tag, in: text, table: "nat")
+            let words: [[String]] = found.map { [$0.program] + $0.arguments }
             #expect(
-                found.map { [$0.program] + $0.arguments }
+                words
                     == LocalFirewall.rules(names, subnet).map {
                         ["iptables", "-w", "-t", "nat", "-D", $0.chain] + $0.specification
                     }
