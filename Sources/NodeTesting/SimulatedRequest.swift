@@ -37,7 +37,7 @@ enum SimulatedRequest: Sendable {
     /// Applies the request to the store's objects.
     func apply(
         to objects: inout [StoreKey: [UInt8]],
-        _ negligence: SimulatedStore.Negligence
+        _ defect: SimulatedStore.Defect
     ) throws -> Answer {
         switch self {
         case .read(let key):
@@ -48,11 +48,11 @@ enum SimulatedRequest: Sendable {
             }
             return .keys(below.sorted())
         case .write(let bytes, let key, let condition):
-            try Self.check(condition, key, objects[key], negligence)
+            try Self.check(condition, key, objects[key], defect)
             objects[key] = bytes
             return .version(.digest(of: bytes))
         case .remove(let key, let condition):
-            if objects[key] != nil { try Self.check(condition, key, objects[key], negligence) }
+            if objects[key] != nil { try Self.check(condition, key, objects[key], defect) }
             objects[key] = nil
             return .done
         }
@@ -62,14 +62,14 @@ enum SimulatedRequest: Sendable {
         _ condition: WriteCondition,
         _ key: StoreKey,
         _ found: [UInt8]?,
-        _ negligence: SimulatedStore.Negligence
+        _ defect: SimulatedStore.Defect
     ) throws {
         let version = found.map { ObjectVersion.digest(of: $0) }
         let holds =
             switch condition {
             case .always: true
-            case .absent: found == nil || negligence == .ignoresAbsent
-            case .version(let expected): expected == version || negligence == .ignoresVersions
+            case .absent: found == nil || defect == .ignoresAbsent
+            case .version(let expected): expected == version || defect == .ignoresVersions
             }
         guard !holds else { return }
         let expected: String = if case .version(let version) = condition { version.text } else { "nothing" }

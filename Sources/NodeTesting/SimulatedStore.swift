@@ -13,7 +13,7 @@ public final class SimulatedStore: Sendable {
     public struct Died: Error {}
 
     /// A guarantee that the store breaks, to verify that tests notice.
-    public enum Negligence: Sendable, Equatable {
+    public enum Defect: Sendable, Equatable {
         case none
         case ignoresAbsent
         case ignoresVersions
@@ -47,14 +47,14 @@ public final class SimulatedStore: Sendable {
     }
 
     private let state = Mutex(State())
-    private let negligence: Negligence
+    private let defect: Defect
     /// The percentage of requests with a fault.
     private let faults: Int
 
     /// Creates an empty store.
-    public init(faults: Int = 15, negligence: Negligence = .none) {
+    public init(faults: Int = 15, defect: Defect = .none) {
         self.faults = faults
-        self.negligence = negligence
+        self.defect = defect
     }
 
     /// The events so far, one line per turn.
@@ -150,7 +150,7 @@ public final class SimulatedStore: Sendable {
             return state.withLock { state in
                 state.trace.append("again: \(request.text)")
                 let before = state.objects
-                _ = try? request.apply(to: &state.objects, negligence)
+                _ = try? request.apply(to: &state.objects, defect)
                 return request.key.flatMap { before[$0] != state.objects[$0] ? $0 : nil }
             }
         case .client(let client, let waiting, let fate):
@@ -161,7 +161,7 @@ public final class SimulatedStore: Sendable {
                 if fate == .repeatedLater, waiting.request.key != nil {
                     state.repeats.append(waiting.request)
                 }
-                return Self.outcome(waiting.request, fate, &state.objects, negligence)
+                return Self.outcome(waiting.request, fate, &state.objects, defect)
             }
             waiting.continuation.resume(with: result)
             return changed
@@ -172,13 +172,13 @@ public final class SimulatedStore: Sendable {
         _ request: SimulatedRequest,
         _ fate: Fate,
         _ objects: inout [StoreKey: [UInt8]],
-        _ negligence: Negligence
+        _ defect: Defect
     ) -> (Result<SimulatedRequest.Answer, any Error>, StoreKey?) {
         let lost = StoreError.unavailable(url: "simulated://", reason: "no answer came")
         if fate == .refused { return (.failure(lost), nil) }
         if fate == .diedBefore { return (.failure(Died()), nil) }
         let before = request.key.flatMap { objects[$0] }
-        let result = Result { try request.apply(to: &objects, negligence) }
+        let result = Result { try request.apply(to: &objects, defect) }
         let changed = request.key.flatMap { objects[$0] != before ? $0 : nil }
         switch fate {
         case .answerLost: return (.failure(lost), changed)

@@ -32,7 +32,7 @@ struct NodeRun {
         let node = LiveNode()
         let boot = try await boot(on: node)
         let sealed = try await SealedInputs(node: node).read()
-        let outcome = try await acquisition(boot, try openStore(boot.store), node).run(
+        let outcome = try await inputLoader(boot, try openStore(boot.store), node).run(
             sealed: sealed,
             clock: ContinuousClock()
         )
@@ -77,11 +77,11 @@ struct NodeRun {
         await reporter.recall()
         await reporter.enter(.acquiring, "reading \(boot.store)")
         let seal = SealedInputs(node: node)
-        let acquisition = try await acquisition(boot, store, node)
+        let inputLoader = try await inputLoader(boot, store, node)
         let sealed = try await seal.read()
-        var outcome = try await acquisition.run(sealed: sealed, clock: ContinuousClock())
-        try acquisition.checkMachineKey()
-        if let sealed, sealed.boot == boot, acquisition.standing != .new {
+        var outcome = try await inputLoader.run(sealed: sealed, clock: ContinuousClock())
+        try inputLoader.checkMachineKey()
+        if let sealed, sealed.boot == boot, inputLoader.stage != .new {
             // A disruptive change only gets this far if the node has been drained or has just booted.
             let isUrged = isAttended || DisruptiveChange(from: sealed.config, to: outcome.inputs.config) != nil
             let wait = try await canary(sealed, node).admit(
@@ -115,8 +115,8 @@ struct NodeRun {
         } else {
             let kubelet = TaskID("service:\(KubeletHealth.unit)")
             let restart = report.tasks.contains { $0.id == kubelet && $0.changed } ? began : nil
-            let warning = try await checkKubelet(outcome.inputs, acquisition.standing, restart: restart, node)
-            try await Standing.noteConverged(on: node)
+            let warning = try await checkKubelet(outcome.inputs, inputLoader.stage, restart: restart, node)
+            try await NodeStage.noteConverged(on: node)
             await reporter.end(
                 .converged,
                 report.changedCount == 0 ? "nothing to do" : "done",
@@ -129,13 +129,13 @@ struct NodeRun {
     /// Waits for a kubelet that is new or has new settings, and returns a warning if other machines cannot be told.
     private func checkKubelet(
         _ inputs: NodeInputs,
-        _ standing: Standing,
+        _ stage: NodeStage,
         restart: Date?,
         _ node: LiveNode
     ) async throws -> Failure? {
         let canary = canary(inputs, node)
         let isOnTrial = try await canary.isOnTrial()
-        guard isOnTrial || standing == .new else { return nil }
+        guard isOnTrial || stage == .new else { return nil }
         try await KubeletHealth(node: node, http: CurlClient(), clock: ContinuousClock()).wait(on: inputs.boot)
         guard isOnTrial else { return nil }
         if let restart { try await canary.awaitReady(since: restart, clock: ContinuousClock()) }
@@ -155,16 +155,16 @@ struct NodeRun {
         )
     }
 
-    private func acquisition(_ boot: BootConfig, _ store: any StateStore, _ node: LiveNode) async throws -> Acquisition
+    private func inputLoader(_ boot: BootConfig, _ store: any StateStore, _ node: LiveNode) async throws -> InputLoader
     {
-        Acquisition(
+        InputLoader(
             boot: boot,
             store: store,
             facts: try await NodeFactsProbe.observe(node),
             readerKey: { try await MachineSecrets.key(on: node) },
             now: { Date() },
             machineKey: try await MachineKeyFile(on: node).read(),
-            standing: try await Standing(on: node),
+            stage: try await NodeStage(on: node),
             isAttended: isAttended
         )
     }

@@ -16,8 +16,8 @@ struct ReportedRun: Sendable {
     /// Where the machine keeps its own copy of the report.
     var journal = StatusPublisher.journal
     var devices: any DeviceEvents = KernelDeviceEvents(directory: AnnouncementFile.path.removingLastComponent())
-    var doorbell = WakeSignal()
-    let sideline = BackgroundQueue()
+    var wakeSignal = WakeSignal()
+    let backgroundQueue = BackgroundQueue()
 
     /// Runs until the surrounding task is cancelled or, with `once`, until everything has converged or something has
     /// failed.
@@ -35,14 +35,14 @@ struct ReportedRun: Sendable {
             now: { Date() },
             publish: { publisher.publish($0) }
         )
-        async let _ = sideline.run()
+        async let _ = backgroundQueue.run()
         let events = deviceEvents()
-        async let _ = doorbell.ring(at: events)
+        async let _ = wakeSignal.ring(at: events)
         let pipeline = Pipeline(
             steps: try await steps(reporter),
             clock: clock,
             report: reporter,
-            doorbell: doorbell,
+            wakeSignal: wakeSignal,
             watchdog: notifier.watchdogInterval
         )
         return try await withThrowingTaskGroup(of: Void.self) { group in

@@ -58,7 +58,7 @@ struct Run: Sendable {
             guard let blueprint else { return [inputs] }
             await reporter.includes(etcdClusters: blueprint.etcdClusters)
             let recess = AddressSuspension()
-            let places = etcdPlaces(clusterState, blueprint.etcdClusters, reported.sideline, recess)
+            let places = etcdPlaces(clusterState, blueprint.etcdClusters, reported.backgroundQueue, recess)
             let etcd = places.map { etcdSteps($0, store, reporter) }
             let keeper = SharedValue<AddressKeeper>()
             let address = blueprint.apiAddress == nil ? [] : [addressStep(found, keeper, recess, places)]
@@ -206,7 +206,7 @@ struct Run: Sendable {
     func etcdPlaces(
         _ clusterState: ClusterState,
         _ names: [String],
-        _ sideline: BackgroundQueue,
+        _ backgroundQueue: BackgroundQueue,
         _ recess: AddressSuspension
     ) -> [EtcdPlace] {
         let programs = EtcdVersionCache(runner: runner)
@@ -222,7 +222,7 @@ struct Run: Sendable {
                 probe: probe,
                 http: http,
                 now: now,
-                sideline: sideline,
+                backgroundQueue: backgroundQueue,
                 programs: programs,
                 declared: declared,
                 recess: recess
@@ -234,7 +234,7 @@ struct Run: Sendable {
         EtcdSteps(
             place,
             log: "journalctl -u etcd-\(place.etcdCluster)",
-            sideline: place.sideline,
+            backgroundQueue: place.backgroundQueue,
             generation: MemberGeneration(
                 applied: { [node] in await StaticPods(node: node, now: { Date() }).appliedGeneration() },
                 runs: { await reporter.runs(generation: $0, etcdCluster: place.etcdCluster) }

@@ -9,9 +9,9 @@ import Testing
 @Suite struct PendingBackupTests {
     private let lane = Lane()
 
-    private func code(_ errand: PendingBackup, _ step: String, failing: (any Error)? = nil) async -> String? {
+    private func code(_ pendingBackup: PendingBackup, _ step: String, failing: (any Error)? = nil) async -> String? {
         do {
-            try await errand.take(before: step, step) { if let failing { throw failing } }
+            try await pendingBackup.take(before: step, step) { if let failing { throw failing } }
             return nil
         } catch {
             return (error as? Failure)?.code ?? "\(error)"
@@ -20,25 +20,25 @@ import Testing
 
     @Test func aStepComesAgainUntilItsBackupIsThere() async {
         let clock = SimulatedTime()
-        let errand = PendingBackup(now: { clock.now }, aside: { [lane] in lane.add($0) })
-        for _ in 0..<3 { #expect(await code(errand, "remove c") == "etcd-backup-under-way") }
+        let pendingBackup = PendingBackup(now: { clock.now }, inBackground: { [lane] in lane.add($0) })
+        for _ in 0..<3 { #expect(await code(pendingBackup, "remove c") == "etcd-backup-under-way") }
         #expect(lane.count == 1, "one is enough")
         await lane.run()
-        #expect(await code(errand, "remove c") == nil)
-        #expect(await code(errand, "remove b") == "etcd-backup-under-way", "each step needs its own backup")
+        #expect(await code(pendingBackup, "remove c") == nil)
+        #expect(await code(pendingBackup, "remove b") == "etcd-backup-under-way", "each step needs its own backup")
         clock.now = PendingBackup.fresh
-        #expect(await code(errand, "remove c") == "etcd-backup-under-way", "the last one is too old")
+        #expect(await code(pendingBackup, "remove c") == "etcd-backup-under-way", "the last one is too old")
     }
 
     @Test func whatMadeItFailIsToldOnceAndItIsTriedAgain() async {
-        let errand = PendingBackup(now: { .zero }, aside: { [lane] in lane.add($0) })
+        let pendingBackup = PendingBackup(now: { .zero }, inBackground: { [lane] in lane.add($0) })
         let full = Failure(.transient, code: "backup-disk-full", "the disk is full")
-        _ = await code(errand, "restore b", failing: full)
+        _ = await code(pendingBackup, "restore b", failing: full)
         await lane.run()
-        #expect(await code(errand, "restore b") == "backup-disk-full")
-        #expect(await code(errand, "restore b") == "etcd-backup-under-way")
+        #expect(await code(pendingBackup, "restore b") == "backup-disk-full")
+        #expect(await code(pendingBackup, "restore b") == "etcd-backup-under-way")
         await lane.run()
-        #expect(await code(errand, "restore b") == nil)
+        #expect(await code(pendingBackup, "restore b") == nil)
     }
 }
 

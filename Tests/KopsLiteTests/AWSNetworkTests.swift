@@ -18,9 +18,11 @@ struct AWSNetworkTests {
     private static let zones = "--zones us-east-1a,us-east-1b,us-east-1c"
 
     @Test("load balancers have the names that kops gives them") func names() {
-        #expect(Entrance.api.targetGroup(of: "privatecalico.example.com") == "tcp-privatecalico-example-lveo5b")
-        #expect(Entrance.bastion.targetGroup(of: "privatecalico.example.com") == "bastion-privatecalico-exa-hocohm")
-        #expect(Entrance.bastion.targetGroup(of: "private.kopslite.local") == "bastion-private-kopslite-abbhpi")
+        #expect(BalancedService.api.targetGroup(of: "privatecalico.example.com") == "tcp-privatecalico-example-lveo5b")
+        #expect(
+            BalancedService.bastion.targetGroup(of: "privatecalico.example.com") == "bastion-privatecalico-exa-hocohm"
+        )
+        #expect(BalancedService.bastion.targetGroup(of: "private.kopslite.local") == "bastion-private-kopslite-abbhpi")
     }
 
     @Test("a private cluster with a bastion takes no more calls than its budget") func budget() async throws {

@@ -58,7 +58,7 @@ struct ClusterOutput {
             region: "us-east-1",
             target: .direct,
             store: nil,
-            surroundings: Surroundings()
+            sharedResources: SharedResources()
         )
         return try model.resources().map { "\($0.name) \(AttributeValue.map($0.attributes))" }
     }

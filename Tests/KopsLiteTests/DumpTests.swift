@@ -182,9 +182,9 @@ import Testing
     @Test func onlyTheRepositoryOfAPlainClusterIsWithheld() async throws {
         let bench = try await Bench.withGeneration()
         for (path, bytes) in try await bench.repository.generations(of: name).current().objects() {
-            var disclosure = Disclosure(of: path)
-            _ = disclosure.shown(try JSONValue(parsing: bytes))
-            #expect(disclosure.withheld.allSatisfy { $0 == "10.0.0.1/files" }, "\(path)")
+            var allowlist = ValueAllowlist(of: path)
+            _ = allowlist.shown(try JSONValue(parsing: bytes))
+            #expect(allowlist.withheld.allSatisfy { $0 == "10.0.0.1/files" }, "\(path)")
         }
     }
 
@@ -199,9 +199,9 @@ import Testing
             "https://host/repository@planted/files",
         ]
         for (object, type) in [("spec/cluster.json", "cluster"), ("spec/instancegroups/a.json", "instanceGroup")] {
-            var disclosure = Disclosure(of: object)
+            var allowlist = ValueAllowlist(of: object)
             for path in paths(of: type) + [["unknown"]] {
-                let shown = disclosure.shown(.array(texts.map(JSONValue.string)), at: ["spec"] + path)
+                let shown = allowlist.shown(.array(texts.map(JSONValue.string)), at: ["spec"] + path)
                 #expect(shown.array?.contains { $0.string?.contains("planted") == true } == false, "\(path)")
             }
         }

@@ -19,12 +19,12 @@ struct KeyedCluster {
 
     struct Machine {
         let role: InstanceRole
-        let acquisition: Acquisition
+        let inputLoader: InputLoader
         let key: ReaderKey
         let node = FakeNode()
 
         /// The store as protokube sees it.
-        var store: any StateStore { AuthenticatedStore(acquisition.store, keys: NodeState(node: node)) }
+        var store: any StateStore { AuthenticatedStore(inputLoader.store, keys: NodeState(node: node)) }
         var inputs: NodeInputs { get async throws { try #require(await SealedInputs.read(from: node)) } }
     }
 
@@ -75,7 +75,7 @@ struct KeyedCluster {
         let secrets = try await bench.repository.secrets(of: Self.name)
         let declared = try #require(await bench.repository.resolved(Self.name).machines.first { $0.name == name })
         let (key, now) = (try ReaderKey(decoding: secrets.keyring.key(of: .init(declared.role)).encoded()), bench.now)
-        let acquisition = Acquisition(
+        let inputLoader = InputLoader(
             boot: BootConfig(
                 store: bench.store.url,
                 clusterName: Self.name,
@@ -90,7 +90,7 @@ struct KeyedCluster {
             now: { now },
             machineKey: try await MachineKeyIssuer(secrets, now: now).key(of: declared)
         )
-        let machine = Machine(role: declared.role, acquisition: acquisition, key: key)
+        let machine = Machine(role: declared.role, inputLoader: inputLoader, key: key)
         let path = FilePath(ReaderKey.path)
         try await machine.node.makeDirectory(path.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
         try await machine.node.write(key.encoded(), to: path, attributes: FileAttributes(mode: 0o600))
@@ -101,13 +101,13 @@ struct KeyedCluster {
     /// Lets a machine apply the current generation, which it must be able to.
     func follow(_ name: String) async throws {
         let machine = try #require(machines[name])
-        let inputs = try await machine.acquisition.run(sealed: nil, clock: SimulatedClock()).inputs
+        let inputs = try await machine.inputLoader.run(sealed: nil, clock: SimulatedClock()).inputs
         #expect(inputs.secrets["login"] == Array("text".utf8))
         try await SealedInputs(node: machine.node).write(inputs)
         for agent in machine.role == .node ? ["nodeup"] : ["nodeup", "protokube"] {
             var status = AgentStatus.sample(name, .converged, agent: agent)
             status.generation = inputs.followed.number
-            try await bench.report(status, with: machine.acquisition.machineKey)
+            try await bench.report(status, with: machine.inputLoader.machineKey)
         }
     }
 

@@ -231,7 +231,7 @@ import Testing
             let older = try await live(&bench, address: "10.64.0.1")
             let whole = await bench.store.objects
             let before = await lines(of: bench)
-            var machines: [(nodeup: Acquisition, sealed: NodeInputs)] = []
+            var machines: [(nodeup: InputLoader, sealed: NodeInputs)] = []
             for nodeup in try await [controlPlane(in: bench), worker(in: bench)] {
                 machines.append((nodeup, try await nodeup.run(sealed: nil, clock: SimulatedClock()).inputs))
             }
@@ -395,7 +395,7 @@ import Testing
     }
 
     /// nodeup on the machine that reads the most.
-    private func controlPlane(in bench: Bench) async throws -> Acquisition {
+    private func controlPlane(in bench: Bench) async throws -> InputLoader {
         let keyring = try await bench.repository.currentKeyring(of: name)
         var boot = BootConfig(
             store: bench.store.url,
@@ -406,7 +406,7 @@ import Testing
             trust: keyring.trust
         )
         boot.minimumGeneration = try await bench.repository.generations(of: name).current().number
-        return Acquisition(
+        return InputLoader(
             boot: boot,
             store: bench.store,
             facts: NodeFacts(cgroupVersion: 2, isContainer: true, conntrackWritable: false),
@@ -415,13 +415,13 @@ import Testing
         )
     }
 
-    private func worker(in bench: Bench) async throws -> Acquisition {
+    private func worker(in bench: Bench) async throws -> InputLoader {
         let (controlPlane, key) = try await (
             controlPlane(in: bench), bench.repository.currentKeyring(of: name).key(of: .node)
         )
         var boot = controlPlane.boot
         (boot.instanceGroup, boot.instance) = ("nodes", "nodes-1")
-        return Acquisition(
+        return InputLoader(
             boot: boot,
             store: bench.store,
             facts: controlPlane.facts,

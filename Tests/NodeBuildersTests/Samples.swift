@@ -5,7 +5,7 @@ import NodeBuilders
 import PKI
 import StateStore
 
-/// Inputs like those from the CLI and the acquisition, with secrets that are easy to search for.
+/// Inputs like those from the CLI and nodeup's loader, with secrets that are easy to search for.
 enum Samples {
     static let token = "abcdef.0123456789secret0"
     static let keysetNames = KeysetName.controlPlane.sorted()

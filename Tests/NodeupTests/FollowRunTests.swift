@@ -39,12 +39,12 @@ import Testing
 
     /// A worker that follows the first generation of a published cluster.
     struct Scene: Sendable {
-        let cluster: AcquisitionTests.Scene
+        let cluster: InputLoaderTests.Scene
         let store: CountingStore
         var node: FakeNode { cluster.fixture.node }
 
         init() async throws {
-            cluster = try await AcquisitionTests.Scene()
+            cluster = try await InputLoaderTests.Scene()
             store = CountingStore(cluster.store)
             try await SealedInputs(node: cluster.fixture.node).write(try await cluster.acquire().inputs)
             await cluster.fixture.node.change { $0.put("[Service]\n", at: "/etc/systemd/system/nodeup.service") }

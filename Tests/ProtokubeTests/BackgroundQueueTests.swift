@@ -5,12 +5,12 @@ import Testing
 
 @Suite struct BackgroundQueueTests {
     @Test func whatIsAddedIsDoneInItsOrderBesideWhoAddsIt() async {
-        let sideline = BackgroundQueue()
+        let backgroundQueue = BackgroundQueue()
         let (numbers, number) = AsyncStream.makeStream(of: Int.self)
-        for index in 0..<3 { sideline.add { number.yield(index) } }
-        sideline.add { number.finish() }
+        for index in 0..<3 { backgroundQueue.add { number.yield(index) } }
+        backgroundQueue.add { number.finish() }
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await sideline.run() }
+            group.addTask { await backgroundQueue.run() }
             var found: [Int] = []
             for await number in numbers { found.append(number) }
             #expect(found == [0, 1, 2])

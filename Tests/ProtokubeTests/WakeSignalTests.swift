@@ -23,7 +23,7 @@ import Testing
             probe: { _ in (20 << 30, 10 << 30) },
             http: CurlClient(),
             now: Stopwatch(bench.clock).elapsed,
-            sideline: BackgroundQueue(),
+            backgroundQueue: BackgroundQueue(),
             programs: EtcdVersionCache(),
             declared: DeclaredMembers(clusterState: fixture.clusterState, now: Stopwatch(bench.clock).elapsed)
         )
@@ -43,72 +43,73 @@ import Testing
     }
 
     @Test func aPauseEndsWhenItRings() async throws {
-        let doorbell = WakeSignal()
-        async let pause: Void = doorbell.sleep(for: .seconds(3600), on: Standstill())
-        doorbell.ring(DeviceEvent(.changed, device: "sda"))
+        let wakeSignal = WakeSignal()
+        async let pause: Void = wakeSignal.sleep(for: .seconds(3600), on: Standstill())
+        wakeSignal.ring(DeviceEvent(.changed, device: "sda"))
         try await pause
-        #expect(doorbell.take() == [DeviceEvent(.changed, device: "sda")])
-        #expect(doorbell.take().isEmpty)
+        #expect(wakeSignal.take() == [DeviceEvent(.changed, device: "sda")])
+        #expect(wakeSignal.take().isEmpty)
     }
 
     @Test func anAlarmEndsAPauseOnce() async throws {
-        let doorbell = WakeSignal()
-        async let pause: Void = doorbell.sleep(for: .seconds(3600), on: Standstill())
-        doorbell.alarm()
+        let wakeSignal = WakeSignal()
+        async let pause: Void = wakeSignal.sleep(for: .seconds(3600), on: Standstill())
+        wakeSignal.alarm()
         try await pause
-        #expect(doorbell.takeAlarm())
-        #expect(!doorbell.takeAlarm())
+        #expect(wakeSignal.takeAlarm())
+        #expect(!wakeSignal.takeAlarm())
     }
 
     @Test func whatIsTrueIsLookedAtAnewAfterAnAlarm() async throws {
-        let doorbell = WakeSignal()
+        let wakeSignal = WakeSignal()
         let step = ScriptedStep("etcd", clock: bench.clock) { look, _ in
             guard look == 1 else { throw CancellationError() }
-            doorbell.alarm()
+            wakeSignal.alarm()
         }
-        _ = try? await Pipeline(steps: [step], clock: bench.clock, report: bench.reporter(), doorbell: doorbell).run()
+        _ = try? await Pipeline(steps: [step], clock: bench.clock, report: bench.reporter(), wakeSignal: wakeSignal)
+            .run()
         #expect(step.times == [.zero, .zero], "without any time in between")
     }
 
     @Test func aPauseEndsWithItsTask() async throws {
-        let doorbell = WakeSignal()
-        let pause = Task { try await doorbell.sleep(for: .seconds(3600), on: Standstill()) }
+        let wakeSignal = WakeSignal()
+        let pause = Task { try await wakeSignal.sleep(for: .seconds(3600), on: Standstill()) }
         pause.cancel()
         await #expect(throws: CancellationError.self) { try await pause.value }
     }
 
     @Test func whatNobodyAsksForDoesNotPileUp() {
-        let doorbell = WakeSignal()
-        for _ in 0..<10_000 { doorbell.ring(DeviceEvent(.changed)) }
-        let events = doorbell.take()
+        let wakeSignal = WakeSignal()
+        for _ in 0..<10_000 { wakeSignal.ring(DeviceEvent(.changed)) }
+        let events = wakeSignal.take()
         #expect(events.count <= 256 && events.contains(DeviceEvent(.missed)))
     }
 
     @Test func aStepThatWaitsIsLookedAtWhenADeviceComes() async throws {
-        let doorbell = WakeSignal()
+        let wakeSignal = WakeSignal()
         let step = HearingStep(
             ScriptedStep("volume", clock: bench.clock) { look, _ in
-                if look == 1 { doorbell.ring(DeviceEvent(.changed)) }
+                if look == 1 { wakeSignal.ring(DeviceEvent(.changed)) }
                 if look < 2 { throw PipelineTests.failure(.waiting) }
             }
         )
-        let running = Pipeline(steps: [step], clock: bench.clock, report: bench.reporter(), doorbell: doorbell)
+        let running = Pipeline(steps: [step], clock: bench.clock, report: bench.reporter(), wakeSignal: wakeSignal)
         #expect(try await running.runOnce() == .converged)
         #expect(step.scripted.times == [.zero, .zero], "without any time in between")
     }
 
     @Test(arguments: [Failure.Class.permanent, .transient])
     func aStepThatHasFailedIsNotRungAwake(kind: Failure.Class) async throws {
-        let doorbell = WakeSignal()
+        let wakeSignal = WakeSignal()
         let step = HearingStep(
             ScriptedStep("volume", clock: bench.clock) { look, _ in
                 // A failed repair changes the device, which is itself an event.
-                doorbell.ring(DeviceEvent(.changed))
+                wakeSignal.ring(DeviceEvent(.changed))
                 if look < 5 { throw PipelineTests.failure(kind) }
                 throw CancellationError()
             }
         )
-        let running = Pipeline(steps: [step], clock: bench.clock, report: bench.reporter(), doorbell: doorbell)
+        let running = Pipeline(steps: [step], clock: bench.clock, report: bench.reporter(), wakeSignal: wakeSignal)
         _ = try? await running.run()
         #expect(zip(step.scripted.times, step.scripted.times.dropFirst()).allSatisfy { $1 - $0 >= .milliseconds(500) })
     }

@@ -22,56 +22,56 @@ import Testing
         }
     }
 
-    /// A vigil that begins long after the clock's start, as most do.
-    func vigil() -> WatchdogKeepalive {
+    /// A keepalive that begins long after the clock's start, as most do.
+    func keepalive() -> WatchdogKeepalive {
         clock.advance(by: .seconds(10_000))
         return WatchdogKeepalive(bench.reporter(), now: Stopwatch(clock).elapsed)
     }
 
     /// Counts the watchdog messages during `duration`, with one possible each minute.
-    func words(_ vigil: WatchdogKeepalive, for duration: Duration) async -> Int {
+    func words(_ keepalive: WatchdogKeepalive, for duration: Duration) async -> Int {
         let before = bench.heard.all.count { $0 == "WATCHDOG" }
-        await vigil.keep(every: .seconds(60), on: Ending(clock: clock, end: clock.now.offset + duration))
+        await keepalive.keep(every: .seconds(60), on: Ending(clock: clock, end: clock.now.offset + duration))
         return bench.heard.all.count { $0 == "WATCHDOG" } - before
     }
 
     @Test func aStepThatHangsIsLetGo() async {
-        #expect(await words(vigil(), for: .seconds(3600)) == 2)
+        #expect(await words(keepalive(), for: .seconds(3600)) == 2)
     }
 
     @Test func whatSaysWhenItEndsIsWaitedForAndNoLonger() async {
-        let vigil = vigil()
-        let ended = vigil.begins(within: .seconds(1800))
-        #expect(await words(vigil, for: .seconds(7200)) == (1800 + 120) / 60)
+        let keepalive = keepalive()
+        let ended = keepalive.begins(within: .seconds(1800))
+        #expect(await words(keepalive, for: .seconds(7200)) == (1800 + 120) / 60)
         ended()
-        #expect(await words(vigil, for: .seconds(7200)) == 2, "it may still recover")
+        #expect(await words(keepalive, for: .seconds(7200)) == 2, "it may still recover")
     }
 
     @Test func whatHasEndedIsWaitedForNoLonger() async {
-        let vigil = vigil()
-        vigil.begins(within: .seconds(1800))()
-        #expect(await words(vigil, for: .seconds(7200)) == 2)
+        let keepalive = keepalive()
+        keepalive.begins(within: .seconds(1800))()
+        #expect(await words(keepalive, for: .seconds(7200)) == 2)
     }
 
     @Test func ofWorkAtOnceTheLongestCounts() async {
-        let vigil = vigil()
-        let (long, short) = (vigil.begins(within: .seconds(1800)), vigil.begins(within: .seconds(60)))
+        let keepalive = keepalive()
+        let (long, short) = (keepalive.begins(within: .seconds(1800)), keepalive.begins(within: .seconds(60)))
         short()
-        #expect(await words(vigil, for: .seconds(7200)) == 32)
+        #expect(await words(keepalive, for: .seconds(7200)) == 32)
         long()
     }
 
     @Test func eachSignOfLifeCounts() async {
-        let vigil = vigil()
+        let keepalive = keepalive()
         for _ in 0..<20 {
-            #expect(await words(vigil, for: .seconds(60)) == 1)
+            #expect(await words(keepalive, for: .seconds(60)) == 1)
             // This call is itself a watchdog message.
-            await vigil.progress("")
+            await keepalive.progress("")
         }
-        await vigil.partBegan("addons:kube-dns")
-        #expect(await words(vigil, for: .seconds(3600)) == 2)
-        await vigil.partEnded("addons:kube-dns")
-        #expect(await words(vigil, for: .seconds(3600)) == 2)
+        await keepalive.partBegan("addons:kube-dns")
+        #expect(await words(keepalive, for: .seconds(3600)) == 2)
+        await keepalive.partEnded("addons:kube-dns")
+        #expect(await words(keepalive, for: .seconds(3600)) == 2)
     }
 
     /// The simulated clock, on which a sleep ends only when the test allows it.

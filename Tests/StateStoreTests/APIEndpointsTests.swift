@@ -18,9 +18,9 @@ import Testing
         _ random: inout Seeded,
         machines: Int,
         faults: Int,
-        _ negligence: SimulatedStore.Negligence = .none
+        _ defect: SimulatedStore.Defect = .none
     ) async throws -> [String: Int] {
-        let store = SimulatedStore(faults: faults, negligence: negligence)
+        let store = SimulatedStore(faults: faults, defect: defect)
         let acknowledged = Mutex<[String: Int]>([:])
         func check() async throws {
             let records = try await APIEndpoints(store: store.snapshot(), layout: layout).records()
@@ -74,12 +74,12 @@ import Testing
     }
 
     /// The test above can fail: it finds what a careless store loses.
-    @Test(arguments: [SimulatedStore.Negligence.ignoresAbsent, .ignoresVersions])
-    func whatACarelessStoreLosesIsFound(_ negligence: SimulatedStore.Negligence) async throws {
+    @Test(arguments: [SimulatedStore.Defect.ignoresAbsent, .ignoresVersions])
+    func whatACarelessStoreLosesIsFound(_ defect: SimulatedStore.Defect) async throws {
         for seed in 1...UInt64(300) {
             var random = Seeded(seed)
             do {
-                _ = try await Self.run(&random, machines: 3, faults: 0, negligence)
+                _ = try await Self.run(&random, machines: 3, faults: 0, defect)
             } catch is Lost {
                 return
             }

@@ -160,10 +160,10 @@ import Testing
     private static func run(
         _ seed: UInt64,
         _ publisher: Publisher = .right,
-        _ negligence: SimulatedStore.Negligence = .none
+        _ defect: SimulatedStore.Defect = .none
     ) async throws -> SimulatedStore {
         var random = Seeded(seed)
-        let store = SimulatedStore(faults: seed % 3 == 0 ? 0 : 15, negligence: negligence)
+        let store = SimulatedStore(faults: seed % 3 == 0 ? 0 : 15, defect: defect)
         let acknowledged = Acknowledged()
         let names = ["x", "y", "z"].prefix(seed % 4 == 0 ? 3 : 2)
         var last: Generation?
@@ -252,13 +252,13 @@ import Testing
 
     /// The test above can fail: it detects each deliberate mistake.
     @Test(arguments: [
-        (Publisher.headBeforeManifest, SimulatedStore.Negligence.none), (.objectsAfterHead, .none),
+        (Publisher.headBeforeManifest, SimulatedStore.Defect.none), (.objectsAfterHead, .none),
         (.headWithoutCondition, .none), (.sameNumberAgain, .none), (.right, .ignoresAbsent), (.right, .ignoresVersions),
     ])
-    func whateverRuleIsBrokenIsFound(_ publisher: Publisher, _ negligence: SimulatedStore.Negligence) async throws {
+    func whateverRuleIsBrokenIsFound(_ publisher: Publisher, _ defect: SimulatedStore.Defect) async throws {
         for seed in 1...UInt64(10_000) {
             do {
-                _ = try await Self.run(seed, publisher, negligence)
+                _ = try await Self.run(seed, publisher, defect)
             } catch is Violation {
                 return
             }

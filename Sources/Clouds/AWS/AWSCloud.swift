@@ -12,7 +12,7 @@ package struct AWSCloud: Cloud {
     /// The URL of the state store whose clusters these are; `nil` for any.
     package var store: String?
     let offers = AWSOffers()
-    let freeNames = FreeNames()
+    let nameConflicts = NameConflicts()
     let client: @Sendable (String) async throws -> AWSClient
 
     /// - Parameter client: Returns a client for the region of a cluster, given its name.
@@ -61,8 +61,10 @@ package struct AWSCloud: Cloud {
     /// The DNS name of the API servers' load balancer; `nil` before it exists.
     package func apiBalancer(of clusterName: String) async throws -> String? {
         let account = AWSAccount(client: try await client(clusterName), cluster: clusterName)
-        return try await LoadBalancer.all(in: account).first { $0.name == Entrance.api.balancer(of: clusterName) }?
-            .address.name
+        return try await LoadBalancer.all(in: account).first {
+            $0.name == BalancedService.api.balancer(of: clusterName)
+        }?
+        .address.name
     }
 
     /// Throws if what has the cluster's tag is not this cluster.
@@ -77,7 +79,7 @@ package struct AWSCloud: Cloud {
     private func deletable(_ cluster: String) async throws -> AWSSnapshot {
         let found = try await look(at: cluster, isForDeletion: true)
         for case let table as RouteTable in found.objects { try table.requireOwnSubnets() }
-        try await Tenants(among: found.objects, in: found.account).requireNone()
+        try await ForeignInterfaces(among: found.objects, in: found.account).requireNone()
         return found
     }
 

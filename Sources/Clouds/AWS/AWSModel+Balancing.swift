@@ -4,9 +4,9 @@ import ClusterAPI
 import Core
 
 extension AWSModel {
-    /// An entrance as the spec declares it.
-    struct DeclaredEntrance {
-        let entrance: Entrance
+    /// A balanced service as the spec declares it.
+    struct DeclaredService {
+        let service: BalancedService
         let balancer: LoadBalancerSpec
         let port: Int
         /// The networks that may use it.
@@ -16,10 +16,10 @@ extension AWSModel {
         let host: (name: String?, field: String)
     }
 
-    var entrances: [DeclaredEntrance] {
+    var balancedServices: [DeclaredService] {
         let api = spec.api?.loadBalancer.map { balancer in
-            DeclaredEntrance(
-                entrance: .api,
+            DeclaredService(
+                service: .api,
                 balancer: balancer,
                 port: cluster.network.apiPort,
                 clients: spec.kubernetesApiAccess,
@@ -27,8 +27,8 @@ extension AWSModel {
                 host: (spec.masterPublicName, "masterPublicName")
             )
         }
-        let bastion = DeclaredEntrance(
-            entrance: .bastion,
+        let bastion = DeclaredService(
+            service: .bastion,
             balancer: spec.topology?.bastion?.loadBalancer ?? LoadBalancerSpec(),
             port: 22,
             clients: spec.sshAccess,
@@ -39,8 +39,8 @@ extension AWSModel {
     }
 
     func balancing() throws -> [any AWSResource] {
-        try entrances.flatMap { declared -> [any AWSResource] in
-            let target = declared.entrance.targetGroup(of: cluster.name)
+        try balancedServices.flatMap { declared -> [any AWSResource] in
+            let target = declared.service.targetGroup(of: cluster.name)
             let record = try record(of: declared)
             let balancer = balancer(of: declared, record: record)
             let all: [(any AWSResource)?] = [
@@ -52,26 +52,26 @@ extension AWSModel {
     }
 
     /// A load balancer only reaches machines in its own zones, and costs money in each.
-    private func balancer(of declared: DeclaredEntrance, record: DNSRecord?) -> LoadBalancer {
+    private func balancer(of declared: DeclaredService, record: DNSRecord?) -> LoadBalancer {
         let zones = Set(declared.groups.flatMap(spec.zones(of:)))
         let shared = declared.balancer.additionalSecurityGroups.map { Link<SecurityGroup>.shared(id: $0) }
         return LoadBalancer(
-            name: declared.entrance.balancer(of: cluster.name),
+            name: declared.service.balancer(of: cluster.name),
             isInternal: declared.balancer.scope == .internal,
             subnets: Links(zones.compactMap { spec.subnet(in: $0, facing: declared.balancer.scope) }.map(link)),
-            securityGroups: Links(shared + [.own(name: declared.entrance.securityGroup(of: cluster.name))]),
+            securityGroups: Links(shared + [.own(name: declared.service.securityGroup(of: cluster.name))]),
             gateway: ownGateway,
-            tags: tags("\(declared.entrance.rawValue).\(cluster.name)").adding(
+            tags: tags("\(declared.service.rawValue).\(cluster.name)").adding(
                 record.map { [DNSRecord.tag: $0.name] } ?? [:]
             )
         )
     }
 
-    private func record(of declared: DeclaredEntrance) throws -> DNSRecord? {
-        guard let zone = surroundings.zone, let host = declared.host.name else { return nil }
+    private func record(of declared: DeclaredService) throws -> DNSRecord? {
+        guard let zone = sharedResources.zone, let host = declared.host.name else { return nil }
         guard ".\(host)".hasSuffix(".\(zone.name)") else {
-            throw Surroundings.refusal(declared.host.field, "\(host) is not in the hosted zone \(zone.name)")
+            throw SharedResources.refusal(declared.host.field, "\(host) is not in the hosted zone \(zone.name)")
         }
-        return DNSRecord(zone: zone.id, host: host, balancer: declared.entrance.balancer(of: cluster.name))
+        return DNSRecord(zone: zone.id, host: host, balancer: declared.service.balancer(of: cluster.name))
     }
 }

@@ -10,14 +10,14 @@ extension AWSModel {
     var firewall: [any AWSResource] {
         var rules = [names.role(.controlPlane): controlPlaneRules, names.role(.node): workerRules]
         if !cluster.bastions.isEmpty {
-            rules[bastionFirewall] = [.tcp(22, from: .group(Entrance.bastion.securityGroup(of: cluster.name)))]
+            rules[bastionFirewall] = [.tcp(22, from: .group(BalancedService.bastion.securityGroup(of: cluster.name)))]
         }
-        for each in entrances {
+        for each in balancedServices {
             // "Fragmentation needed", without which large responses never reach some clients.
             let discovery = each.clients.filter { !$0.contains(":") }.map {
                 Rule(transport: "icmp", from: 3, to: 4, source: .network($0))
             }
-            rules[each.entrance.securityGroup(of: cluster.name)] =
+            rules[each.service.securityGroup(of: cluster.name)] =
                 each.clients.map { Rule.tcp(each.port, from: .network($0)) } + discovery
         }
         return rules.sorted { $0.key < $1.key }.flatMap { name, rules -> [any AWSResource] in
@@ -39,7 +39,8 @@ extension AWSModel {
         let workers = Rule.Source.group(names.role(.node))
         let clients: [Rule.Source] =
             spec.api?.loadBalancer == nil
-            ? spec.kubernetesApiAccess.map { .network($0) } : [.group(Entrance.api.securityGroup(of: cluster.name))]
+            ? spec.kubernetesApiAccess.map { .network($0) }
+            : [.group(BalancedService.api.securityGroup(of: cluster.name))]
         let ranges = [("tcp", 1, 2378), ("tcp", 2384, 65535), ("udp", 1, 65535)]
         return commonRules + clients.map { .tcp(cluster.network.apiPort, from: $0) }
             + ranges.map { Rule(transport: $0, from: $1, to: $2, source: workers) }

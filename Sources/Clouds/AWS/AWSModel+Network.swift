@@ -33,14 +33,14 @@ extension AWSModel {
 
     func placement(of group: InstanceGroup) -> Placement {
         let subnets = spec.subnets(of: group)
-        let entrances = entrances.filter { $0.groups.contains(group) }
+        let balancedServices = balancedServices.filter { $0.groups.contains(group) }
         return Placement(
             subnets: Links(subnets.map(link)),
             isPublic: subnets.allSatisfy { $0.type != .private },
             securityGroups: [
                 .own(name: group.spec.role.isBastion ? bastionFirewall : names.role(group.spec.role.role))
             ],
-            targetGroups: Links(entrances.map { .own(name: $0.entrance.targetGroup(of: cluster.name)) })
+            targetGroups: Links(balancedServices.map { .own(name: $0.service.targetGroup(of: cluster.name)) })
         )
     }
 
@@ -56,7 +56,7 @@ extension AWSModel {
 
     private var publicRoutes: [any AWSResource] {
         guard !spec.publiclyRoutedSubnets.isEmpty else { return [] }
-        let gateway: Link<InternetGateway> = surroundings.gateway.map { .shared(id: $0) } ?? .own(name: cluster.name)
+        let gateway: Link<InternetGateway> = sharedResources.gateway.map { .shared(id: $0) } ?? .own(name: cluster.name)
         return [routes(cluster.name, role: "public", of: spec.publiclyRoutedSubnets, to: .internet(gateway))]
     }
 

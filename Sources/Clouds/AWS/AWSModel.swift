@@ -13,7 +13,7 @@ struct AWSModel {
     let target: AWSTarget
     /// The URL of the state store.
     let store: String?
-    let surroundings: Surroundings
+    let sharedResources: SharedResources
 
     var cluster: ResolvedCluster { declaration.cluster }
     var spec: ClusterSpec { cluster.cluster.spec }

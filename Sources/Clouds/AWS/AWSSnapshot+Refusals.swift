@@ -21,11 +21,15 @@ extension AWSSnapshot {
             guard let cidr = IPv4CIDR(subnet.cidr) else { continue }
             if let machine = inventory.machines.first(where: { IPv4Address($0.address).map(cidr.contains) == true }) {
                 let hint = "put it back, move the groups to other subnets, and replace their machines first"
-                throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but \(machine.name) runs in it", hint)
+                throw SharedResources.refusal(
+                    "subnets",
+                    "\(subnet.name) is missing, but \(machine.name) runs in it",
+                    hint
+                )
             }
             guard wanted.contains(where: cidr.overlaps) else { continue }
             let hint = "a subnet cannot be renamed; remove it in one update, and add the new one in the next"
-            throw Surroundings.refusal("subnets", "\(subnet.name) is missing, but still has \(cidr)", hint)
+            throw SharedResources.refusal("subnets", "\(subnet.name) is missing, but still has \(cidr)", hint)
         }
         return objects.filter { !($0 is EBSVolume) || references.contains($0.reference) }
     }
@@ -52,7 +56,7 @@ extension AWSSnapshot {
     func refuseTakenNames(of resources: [Target.Object]) async throws {
         let existing = Set(objects.map { $0.reference })
         let missing = resources.filter { !existing.contains($0.reference) }
-        try await cloud.freeNames.check(missing, in: account)
+        try await cloud.nameConflicts.check(missing, in: account)
         let taken = await account.taken
         if let rival = resources.first(where: { taken.contains(.reference($0.reference)) })?.reference {
             throw Failure(
@@ -65,7 +69,7 @@ extension AWSSnapshot {
         for case let record as DNSRecord in missing {
             guard try await record.namesake(in: account) != nil else { continue }
             let hint = "delete that record, or choose another name"
-            throw Surroundings.refusal("dnsZone", "\(record.host) already leads to something else", hint)
+            throw SharedResources.refusal("dnsZone", "\(record.host) already leads to something else", hint)
         }
     }
 }

@@ -89,7 +89,7 @@ struct AWSSnapshot: CloudSnapshot {
             region: account.client.region,
             target: cloud.target,
             store: cloud.store,
-            surroundings: try await Surroundings(of: declaration.cluster, account.client)
+            sharedResources: try await SharedResources(of: declaration.cluster, account.client)
         )
         let resources = try model.resources()
         try await refuseOwnIDs(in: resources)

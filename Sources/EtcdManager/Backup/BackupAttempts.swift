@@ -17,7 +17,7 @@ public final class BackupAttempts: Sendable {
         case asked(Int)
     }
 
-    private struct Trouble {
+    private struct FailureStreak {
         var count = 0
         var since = Date.distantPast
         var error: any Error
@@ -30,7 +30,7 @@ public final class BackupAttempts: Sendable {
     }
 
     private struct State {
-        var troubles: [Work: Trouble] = [:]
+        var streaks: [Work: FailureStreak] = [:]
         var untried: [BackupName: Int] = [:]
     }
 
@@ -57,16 +57,16 @@ public final class BackupAttempts: Sendable {
         now: () -> Date,
         _ body: () async throws -> Value
     ) async throws -> Value {
-        let last = state.withLock { $0.troubles[work] }
+        let last = state.withLock { $0.streaks[work] }
         if let last, last.holds(at: now(), atMost: longest) { throw last.error }
         do {
             let value = try await body()
-            state.withLock { $0.troubles[work] = nil }
+            state.withLock { $0.streaks[work] = nil }
             return value
         } catch {
             if !(error is CancellationError), (error as? Failure)?.kind != .waiting {
-                let trouble = Trouble(count: (last?.count ?? 0) + 1, since: now(), error: error)
-                state.withLock { $0.troubles[work] = trouble }
+                let streak = FailureStreak(count: (last?.count ?? 0) + 1, since: now(), error: error)
+                state.withLock { $0.streaks[work] = streak }
             }
             throw error
         }

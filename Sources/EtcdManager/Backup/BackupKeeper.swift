@@ -30,7 +30,9 @@ public struct BackupPolicy: Codable, Sendable, Equatable {
     func isProofDue(_ backups: [StoredBackup], now: Date) -> Bool {
         guard !backups.isEmpty else { return false }
         let newest = backups.sorted { $0.name > $1.name }
-        if newest.first?.standing == .unproven, newest.first(where: { $0.standing != .unproven })?.standing == .failed {
+        if newest.first?.proofStatus == .unproven,
+            newest.first(where: { $0.proofStatus != .unproven })?.proofStatus == .failed
+        {
             return true
         }
         let last = backups.compactMap(\.tried).filter { $0 <= now }.max()

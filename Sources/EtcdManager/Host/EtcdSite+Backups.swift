@@ -78,7 +78,7 @@ extension EtcdSite {
             layout: layout,
             etcdCluster: etcdCluster,
             open: { try openStore() },
-            errand: PendingBackup(now: now, aside: { runInBackground($0) }),
+            pendingBackup: PendingBackup(now: now, inBackground: { runInBackground($0) }),
             taker: { try await taker($0, volume) },
             prover: { store in
                 try await volume.requireMounted()
@@ -140,7 +140,7 @@ extension EtcdSite {
             key: try await backupKey()
         )
         var found = try await store.named(backup)
-        if found.standing == .unproven { found.proof = try await prover(store, volume).prove(found) }
+        if found.proofStatus == .unproven { found.proof = try await prover(store, volume).prove(found) }
         if let fault = found.fault(store.commands) { throw fault }
         let peers = start.peers.map { EtcdUnit.Peer(name: $0.key, url: $0.value) }
         try await restore.restore(

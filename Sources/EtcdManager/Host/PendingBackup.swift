@@ -8,27 +8,27 @@ public actor PendingBackup {
     /// How long a backup counts as taken just before a step.
     static let fresh: Duration = .seconds(300)
 
-    private enum Standing {
+    private enum Status {
         case underWay
         case taken(Duration)
         case failed(any Error)
     }
 
     private let now: @Sendable () -> Duration
-    private let aside: @Sendable (@escaping @Sendable () async -> Void) -> Void
-    private var standings: [String: Standing] = [:]
+    private let inBackground: @Sendable (@escaping @Sendable () async -> Void) -> Void
+    private var statuses: [String: Status] = [:]
 
     /// Creates an instance without backups.
     ///
     /// - Parameters:
     ///   - now: A monotonic clock, measured from any fixed instant.
-    ///   - aside: Runs work in the background.
+    ///   - inBackground: Runs work in the background.
     public init(
         now: @escaping @Sendable () -> Duration,
-        aside: @escaping @Sendable (@escaping @Sendable () async -> Void) -> Void
+        inBackground: @escaping @Sendable (@escaping @Sendable () async -> Void) -> Void
     ) {
         self.now = now
-        self.aside = aside
+        self.inBackground = inBackground
     }
 
     /// Returns if the backup before a step is complete; otherwise starts it and throws.
@@ -49,10 +49,10 @@ public actor PendingBackup {
     }
 
     private func run(_ what: String, _ key: String, _ work: @escaping @Sendable () async throws -> Void) throws {
-        switch standings[key] {
+        switch statuses[key] {
         case .taken(let time) where now() - time < Self.fresh: return
         case .failed(let error):
-            standings[key] = nil
+            statuses[key] = nil
             throw error
         case .underWay: break
         case .taken, nil: begin(key, work)
@@ -66,8 +66,8 @@ public actor PendingBackup {
     }
 
     private func begin(_ key: String, _ work: @escaping @Sendable () async throws -> Void) {
-        standings[key] = .underWay
-        aside { [weak self] in
+        statuses[key] = .underWay
+        inBackground { [weak self] in
             do {
                 try await work()
                 await self?.end(key, failing: nil)
@@ -78,6 +78,6 @@ public actor PendingBackup {
     }
 
     private func end(_ key: String, failing error: (any Error)?) {
-        standings[key] = error.map { .failed($0) } ?? .taken(now())
+        statuses[key] = error.map { .failed($0) } ?? .taken(now())
     }
 }

@@ -8,7 +8,7 @@ public struct StoreBackups: BackupVault {
     private let open: @Sendable () throws -> any StateStore
     private let layout: ClusterLayout
     private let etcdCluster: String
-    private let errand: PendingBackup
+    private let pendingBackup: PendingBackup
     private let taker: @Sendable (BackupStore) async throws -> BackupTaker
     private let prover: @Sendable (BackupStore) async throws -> BackupProver
     private let source: @Sendable () async throws -> BackupSource
@@ -21,7 +21,7 @@ public struct StoreBackups: BackupVault {
     ///   - layout: The cluster's paths in the store.
     ///   - etcdCluster: The etcd cluster.
     ///   - open: Opens the store, on every use.
-    ///   - errand: Runs the work in the background.
+    ///   - pendingBackup: Runs the work in the background.
     ///   - taker: Takes backups for a store.
     ///   - prover: Tests the backups in a store.
     ///   - source: The currently recorded cluster.
@@ -30,7 +30,7 @@ public struct StoreBackups: BackupVault {
         layout: ClusterLayout,
         etcdCluster: String,
         open: @escaping @Sendable () throws -> any StateStore,
-        errand: PendingBackup,
+        pendingBackup: PendingBackup,
         taker: @escaping @Sendable (BackupStore) async throws -> BackupTaker,
         prover: @escaping @Sendable (BackupStore) async throws -> BackupProver,
         source: @escaping @Sendable () async throws -> BackupSource,
@@ -39,7 +39,7 @@ public struct StoreBackups: BackupVault {
         self.open = open
         self.layout = layout
         self.etcdCluster = etcdCluster
-        self.errand = errand
+        self.pendingBackup = pendingBackup
         self.taker = taker
         self.prover = prover
         self.source = source
@@ -60,7 +60,7 @@ public struct StoreBackups: BackupVault {
         let (store, source) = (try store, try await source())
         // After a restore, the same step affects other data.
         let key = "\(source.epoch) \(step)"
-        try await errand.take(before: step, key) {
+        try await pendingBackup.take(before: step, key) {
             try await attempts.run(.before(key), pausingAtMost: BackupPolicy.standard.interval, now: now) {
                 _ = try await (try await taker(store)).take(
                     of: [BackupMember(name: "asked", endpoint: endpoint)],
@@ -86,10 +86,10 @@ public struct StoreBackups: BackupVault {
     public func fault(of backup: String) async throws -> Failure? {
         let store = try store
         let found = try await store.named(backup)
-        guard found.standing == .unproven else { return found.fault(store.commands) }
+        guard found.proofStatus == .unproven else { return found.fault(store.commands) }
         // This throws at once if the backup cannot be tested on this machine.
         let prover = try await prover(store)
-        try await errand.prove(found.name) {
+        try await pendingBackup.prove(found.name) {
             try await attempts.run(.trial(found.name), pausingAtMost: BackupPolicy.standard.interval, now: now) {
                 do {
                     _ = try await prover.prove(found)

@@ -6,7 +6,7 @@ import NodeBuilders
 import NodeOS
 import SystemPackage
 
-/// The inputs of the last acquisition, kept on the machine so that the next run does not need the store.
+/// The inputs that were loaded last, kept on the machine so that the next run does not need the store.
 struct SealedInputs {
     let node: any NodeWriter
 

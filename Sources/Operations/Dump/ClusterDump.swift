@@ -135,9 +135,9 @@ package struct ClusterDump {
             for (path, digest) in generation.manifest.objects.sorted(by: <)
             where path.hasPrefix("spec/") && seen.insert(digest).inserted {
                 await files.gather("\(path) of generation \(generation.number), whose values logs may quote") { files in
-                    var disclosure = Disclosure(of: path)
-                    _ = disclosure.shown(try JSONValue(parsing: await generation.object(named: path)))
-                    files.withheld.formUnion(disclosure.withheld)
+                    var allowlist = ValueAllowlist(of: path)
+                    _ = allowlist.shown(try JSONValue(parsing: await generation.object(named: path)))
+                    files.withheld.formUnion(allowlist.withheld)
                 }
             }
         }

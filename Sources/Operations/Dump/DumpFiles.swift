@@ -18,11 +18,11 @@ struct DumpFiles: Sendable {
 
     /// Adds the harmless part of a spec or another object of a generation, below a folder such as `generation/`.
     mutating func add(object bytes: [UInt8], named name: String, below folder: String, isAuthentic: Bool) throws {
-        var disclosure = Disclosure(of: name)
-        let shown = (try? JSONValue(parsing: bytes)).map { disclosure.shown($0) }
+        var allowlist = ValueAllowlist(of: name)
+        let shown = (try? JSONValue(parsing: bytes)).map { allowlist.shown($0) }
         contents[folder + name] = try (shown ?? .string(Redactor.mark)).encoded()
         // Whoever can write to the store must not choose what is left out of other files.
-        if isAuthentic { withheld.formUnion(disclosure.withheld) }
+        if isAuthentic { withheld.formUnion(allowlist.withheld) }
     }
 
     mutating func add(_ other: Self) {

@@ -48,7 +48,7 @@ package struct RestorePlan {
         let before = answering.isEmpty ? "no member answers" : "\(answering.count) of \(members.count) answer"
         let stopping = members.map(\.name).filter { !lost.contains($0) }
         var steps: [[String]] = []
-        if chosen.standing == .unproven {
+        if chosen.proofStatus == .unproven {
             steps.append(["test the backup; if that fails, stop here", before, "unchanged"])
         }
         if !answering.isEmpty {

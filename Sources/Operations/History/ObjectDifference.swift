@@ -27,11 +27,11 @@ package struct ObjectDifference {
 
     /// One line per added (`+`), removed (`-`) or changed (`~`) object, the latter followed by the fields that differ.
     ///
-    /// With `withholding`, only values that a ``Disclosure`` shows are in them.
+    /// With `withholding`, only values that a ``ValueAllowlist`` shows are in them.
     package func lines(withholding: Bool = false) -> [String] {
         entries.flatMap { entry -> [String] in
-            var disclosure = Disclosure(of: entry.name)
-            let fields = withholding ? entry.fields.map { disclosure.shown($0) } : entry.fields
+            var allowlist = ValueAllowlist(of: entry.name)
+            let fields = withholding ? entry.fields.map { allowlist.shown($0) } : entry.fields
             return ["\(entry.sign) \(entry.name)".onOneLine] + fields.flatMap(\.lines).map { "    \($0)" }
         }
     }

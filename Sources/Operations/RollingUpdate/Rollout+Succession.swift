@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// What a run knows of groups that launch machines by themselves; the next run finds it out again.
-struct Successions {
+struct SuccessorTracker {
     /// The machines that cannot be a successor any more.
     var known: Set<String> = []
     /// The machines that have left their groups, although a listing may still have them.
@@ -28,7 +28,7 @@ extension Rollout {
         let (name, emptied) = (machine.name, [drain([machine.name]), watch.pause(update.options.postDrainDelay)])
         let leave = RolloutStep.action { [self] in
             // A machine that has come for another reason would be ready too early.
-            if successions.open == 0 { successions.known.formUnion(try await watch.machines().map(\.name)) }
+            if successors.open == 0 { successors.known.formUnion(try await watch.machines().map(\.name)) }
             try await lease.change { _ in }
             observer.progress("\(surging ? "detaching" : "deleting") \(name)")
             if surging {
@@ -36,8 +36,8 @@ extension Rollout {
             } else {
                 try await launcher.delete([name])
             }
-            successions.left.insert(name)
-            successions.open += 1
+            successors.left.insert(name)
+            successors.open += 1
         }
         let arrival = successor(of: machine, in: cloud, named: named)
         // A drain may have taken minutes.
@@ -90,22 +90,22 @@ extension Rollout {
         var ready = RolloutStep.sequence([])
         let launch = polling("\(machine.name) did not get a successor") { [self] in
             let (members, vacancy) = try await look(at: machine.group, in: cloud)
-            guard let new = members.first(where: { !successions.known.contains($0) }) else { return vacancy }
+            guard let new = members.first(where: { !successors.known.contains($0) }) else { return vacancy }
             observer.progress("\(machine.group) has launched \(new)")
-            successions.known.insert(new)
+            successors.known.insert(new)
             watch.busy.insert(new)
             named(new)
             ready = .sequence([watch.untilReady([new]), .action { [self] in isProven = true }])
             return nil
         }
-        return .sequence([launch, .action { [self] in successions.open -= 1 }, .deferred { ready }])
+        return .sequence([launch, .action { [self] in successors.open -= 1 }, .deferred { ready }])
     }
 
     /// A group's machines, and what it lacks; `nil` if it is complete.
     private func look(at group: String, in cloud: any Autoscaling) async throws -> ([String], vacancy: String?) {
         let groups = try await cloud.groups(of: update.cluster.name)
         watch.notice(groups.machines)
-        let members = groups.members(of: group).map(\.name).filter { !successions.left.contains($0) }
+        let members = groups.members(of: group).map(\.name).filter { !successors.left.contains($0) }
         let capacity = groups.capacities[group] ?? 0
         let vacancy = "\(group) has \(members.count) of \(capacity) machines; its activity in the cloud says why"
         return (members, members.count < capacity ? vacancy : nil)

@@ -15,7 +15,7 @@ final class Rollout {
     let watch: RolloutWatch
     /// Whether a machine of the current group has shown that the generation works; until then only one gets it.
     var isProven = false
-    var successions = Successions()
+    var successors = SuccessorTracker()
     /// Whether a machine has been disturbed in this run.
     private var hasBegun = false
 
@@ -183,7 +183,7 @@ final class Rollout {
         try await lease.change { $0.leaving = machines }
         observer.progress("deleting \(machines.joined(separator: ", "))")
         try await launcher.delete(machines)
-        successions.left.formUnion(machines)
+        successors.left.formUnion(machines)
         try await dismiss(machines)
     }
 

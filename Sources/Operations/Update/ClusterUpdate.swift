@@ -61,10 +61,10 @@ public struct ClusterUpdate: Sendable {
     }
 
     private func plan(_ found: (any CloudSnapshot)?) async throws -> UpdatePlan {
-        let hasKeyring = try await provision.keyring() != nil
+        let hasKeyring = try await provisioner.keyring() != nil
         // Before anything else pins the head, which would look like a rollback beside reports that are newer.
         let standing = try await repository.standing(of: cluster.name)
-        let missing = try await provision.missing()
+        let missing = try await provisioner.missing()
         let keyring: Keyring? =
             if hasKeyring { try await repository.currentKeyring(of: cluster.name, isPreview: true) } else { nil }
         if let current = standing.generation {
@@ -121,9 +121,11 @@ public struct ClusterUpdate: Sendable {
         }
         for line in plan.acceptedDigests { progress("accept: \(line)") }
         for name in plan.missing { progress("create \(name)") }
-        if try await provision.keyring()?.isRecovering == true { try await repository.currentKeyring(of: cluster.name) }
+        if try await provisioner.keyring()?.isRecovering == true {
+            try await repository.currentKeyring(of: cluster.name)
+        }
         let checked = reading(plan.view)
-        let keyring = try await checked.provision.create()
+        let keyring = try await checked.provisioner.create()
         let desired = try await checked.completed(plan, keyring)
         try await uploadAgents(of: plan, progress: progress)
         let replaced = try? await plan.view.generations(of: cluster.name).head()?.head.generation
@@ -156,8 +158,8 @@ public struct ClusterUpdate: Sendable {
     }
     var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
     private var assets: AssetInventory { AssetInventory(cluster: cluster, world: world) }
-    private var provision: Provision {
-        Provision(repository: repository, cluster: cluster, now: now)
+    private var provisioner: KeyProvisioner {
+        KeyProvisioner(repository: repository, cluster: cluster, now: now)
     }
 
     /// The objects for nodes and the resources in the cloud; without a keyring, as far as they do not depend on keys.

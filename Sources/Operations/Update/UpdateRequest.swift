@@ -17,7 +17,7 @@ public struct UpdateRequest: Sendable {
     var past: PastGeneration?
     /// New specs that replace those in the store; `nil` for none.
     var edit: DeclarationEdit?
-    /// Whether the plan is for others to read, and so shows only the values that a ``Disclosure`` does.
+    /// Whether the plan is for others to read, and so shows only the values that a ``ValueAllowlist`` does.
     var withholdsFreeText = false
     /// Whether adding and removing workers is left to a ``RollingUpdate``, which does so after the control plane.
     public var defersWorkers = false

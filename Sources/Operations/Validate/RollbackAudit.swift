@@ -159,5 +159,5 @@ struct RollbackAudit {
     }
 
     /// A backup that has failed its trial may be removed at any time.
-    private func isWorthKeeping(_ key: StoreKey) -> Bool { listedBackup(at: key)?.standing != .failed }
+    private func isWorthKeeping(_ key: StoreKey) -> Bool { listedBackup(at: key)?.proofStatus != .failed }
 }

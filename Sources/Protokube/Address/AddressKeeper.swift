@@ -7,7 +7,7 @@ import Logging
 /// It runs in parallel with the pipeline, whose steps may take longer than a lease lasts.
 struct AddressKeeper: Sendable {
     /// Who holds the address, as far as this machine knows.
-    enum Standing: Sendable {
+    enum Ownership: Sendable {
         /// Not known, with the reason if there is one.
         case unknown(Failure?)
         case held(by: String)
@@ -22,7 +22,7 @@ struct AddressKeeper: Sendable {
     var timing = AddressElection.Timing()
     /// Tells when the address must be elsewhere, whatever the Lease says.
     var recess = AddressSuspension()
-    let standing = SharedValue<Standing>()
+    let ownership = SharedValue<Ownership>()
 
     /// The longest time between reading the clock and setting the kernel's timer; beyond it, the timer runs too long.
     private static let patience: Duration = .milliseconds(500)
@@ -55,14 +55,14 @@ struct AddressKeeper: Sendable {
 
     /// Whether this machine held the address at the last check.
     var isHere: Bool {
-        if case .held(by: identity) = standing.value { true } else { false }
+        if case .held(by: identity) = ownership.value { true } else { false }
     }
 
     /// Checks that some machine holds the address.
     ///
     /// - Throws: ``Failure`` `api-address-unclaimed` (waiting).
     func check() throws {
-        switch standing.value {
+        switch ownership.value {
         case .held: return
         case .unknown(let cause): throw unclaimed(cause)
         case nil: throw unclaimed(nil)
@@ -103,8 +103,8 @@ struct AddressKeeper: Sendable {
         } catch {
             // Unless the API server is known to be down, keep the address for the rest of the tenure.
             if error is NotServing || turn.election.tenure(at: elapsed()) == nil { await leave(&turn, at: elapsed()) }
-            if !Task.isCancelled, elapsed() - turn.good >= timing.lease || standing.value == nil {
-                standing.value = .unknown(Failure(error, during: "address"))
+            if !Task.isCancelled, elapsed() - turn.good >= timing.lease || ownership.value == nil {
+                ownership.value = .unknown(Failure(error, during: "address"))
             }
             return elapsed() + timing.retry
         }
@@ -113,11 +113,11 @@ struct AddressKeeper: Sendable {
         } catch {
             // A machine that cannot add the address leaves it to the others, which check more often than this.
             await leave(&turn, at: elapsed())
-            standing.value = .unknown(Failure(error, during: "address"))
+            ownership.value = .unknown(Failure(error, during: "address"))
             return elapsed() + timing.lease
         }
         turn.good = elapsed()
-        standing.value = turn.election.holder.map { .held(by: $0) } ?? .unknown(nil)
+        ownership.value = turn.election.holder.map { .held(by: $0) } ?? .unknown(nil)
         return turn.election.nextLook(after: began)
     }
 

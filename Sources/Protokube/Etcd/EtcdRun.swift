@@ -26,13 +26,13 @@ struct EtcdRun: Sendable {
     func run(once: Bool) async throws -> Pipeline.Ending {
         let file = EtcdMachineFile(config, node: node)
         let machine = try await file.machine()
-        let doorbell = WakeSignal()
+        let wakeSignal = WakeSignal()
         let now = Stopwatch(clock).elapsed
         // sd_booted(3).
         let isSystemd = try await node.status(of: "/run/systemd/system") != nil
         let programs = EtcdVersionCache(runner: runner)
         let child =
-            isSystemd ? nil : EtcdChild(node: node, programs: programs, now: now, ended: { doorbell.alarm() })
+            isSystemd ? nil : EtcdChild(node: node, programs: programs, now: now, ended: { wakeSignal.alarm() })
         let state = ClusterState(boot: machine.boot, open: { [open] in try open(machine.store) })
         let words = isSystemd ? "journalctl -u etcd-\(machine.name)" : "see etcd's messages in this log"
         let reported = ReportedRun(
@@ -42,7 +42,7 @@ struct EtcdRun: Sendable {
             log: log,
             subject: "etcd \(machine.name)",
             journal: FilePath("/var/lib/kopslite/etcd-\(machine.name)-\(machine.member)-status.json"),
-            doorbell: doorbell
+            wakeSignal: wakeSignal
         )
         let site = StandaloneEtcdSite(
             file: file,
@@ -54,7 +54,7 @@ struct EtcdRun: Sendable {
             now: now,
             open: state.open,
             child: child,
-            sideline: reported.sideline,
+            backgroundQueue: reported.backgroundQueue,
             programs: programs
         )
         let ending: Result<Pipeline.Ending, any Error>
@@ -64,7 +64,7 @@ struct EtcdRun: Sendable {
                     let etcd = EtcdSteps(
                         site,
                         log: words,
-                        sideline: reported.sideline,
+                        backgroundQueue: reported.backgroundQueue,
                         summarises: { await reporter.summarises($0, $1) }
                     )
                     return etcd.member + etcd.upkeep

@@ -18,14 +18,14 @@ struct StandaloneEtcdSite: EtcdSite {
     let open: @Sendable () throws -> any StateStore
     /// Runs etcd where there is no systemd.
     let child: EtcdChild?
-    let sideline: BackgroundQueue
+    let backgroundQueue: BackgroundQueue
     /// The releases of the installed programs.
     let programs: EtcdVersionCache
     /// The declaration that was last compared with the other members.
     let compared = SharedValue<StandaloneEtcdConfig>()
 
     func openStore() throws -> any StateStore { try open() }
-    func runInBackground(_ work: @escaping @Sendable () async -> Void) { sideline.add(work) }
+    func runInBackground(_ work: @escaping @Sendable () async -> Void) { backgroundQueue.add(work) }
 
     func spec() async throws -> EtcdSpec {
         let machine = try await file.machine()

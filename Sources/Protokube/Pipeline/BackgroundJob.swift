@@ -2,11 +2,11 @@
 
 /// Work that a step runs in the background, one run at a time; the step reports the result of the last run.
 struct BackgroundJob<Outcome: Sendable>: Sendable {
-    private let sideline: BackgroundQueue
+    private let backgroundQueue: BackgroundQueue
     private let isUnderWay = SharedValue<Bool>()
     private let outcome = SharedValue<Result<Outcome, any Error>>()
 
-    init(on sideline: BackgroundQueue) { self.sideline = sideline }
+    init(on backgroundQueue: BackgroundQueue) { self.backgroundQueue = backgroundQueue }
 
     /// The result of the last run; `nil` until a run has ended.
     ///
@@ -19,7 +19,7 @@ struct BackgroundJob<Outcome: Sendable>: Sendable {
     func begin(_ work: @escaping @Sendable () async throws -> Outcome) {
         guard isUnderWay.value != true else { return }
         isUnderWay.value = true
-        sideline.add { [self] in
+        backgroundQueue.add { [self] in
             do {
                 outcome.value = .success(try await work())
             } catch {

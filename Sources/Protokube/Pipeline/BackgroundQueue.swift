@@ -4,12 +4,12 @@
 /// the watchdog.
 final class BackgroundQueue: Sendable {
     private let queue: AsyncStream<@Sendable () async -> Void>
-    private let entrance: AsyncStream<@Sendable () async -> Void>.Continuation
+    private let continuation: AsyncStream<@Sendable () async -> Void>.Continuation
 
-    init() { (queue, entrance) = AsyncStream.makeStream() }
+    init() { (queue, continuation) = AsyncStream.makeStream() }
 
     /// Queues work behind what was added before.
-    func add(_ work: @escaping @Sendable () async -> Void) { entrance.yield(work) }
+    func add(_ work: @escaping @Sendable () async -> Void) { continuation.yield(work) }
 
     /// Runs the queued work until the task is cancelled.
     func run() async {

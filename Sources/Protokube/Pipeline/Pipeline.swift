@@ -23,7 +23,7 @@ struct Pipeline: Sendable {
     let report: any PipelineReport
     var pace = RetryTiming()
     /// Ends a sleep early when a device appears, changes or disappears, or when a converged step may have regressed.
-    var doorbell = WakeSignal()
+    var wakeSignal = WakeSignal()
     /// The service manager's watchdog interval; `nil` if it has none.
     var watchdog: Duration?
 
@@ -54,7 +54,7 @@ struct Pipeline: Sendable {
                 await report.states(states, steps, now: stopwatch.elapsed())
                 if let ending = end(states) { return ending }
             } else {
-                try await doorbell.sleep(for: pause(states, now: stopwatch.elapsed()), on: clock)
+                try await wakeSignal.sleep(for: pause(states, now: stopwatch.elapsed()), on: clock)
             }
         }
     }
@@ -70,10 +70,10 @@ struct Pipeline: Sendable {
 
     /// Makes the steps due that events since the last turn concern.
     private func hear(_ states: inout [StepState], now: Duration) {
-        if doorbell.takeAlarm() {
+        if wakeSignal.takeAlarm() {
             for index in states.indices where states[index].hasConverged { states[index].due = now }
         }
-        for event in doorbell.take() {
+        for event in wakeSignal.take() {
             for (index, step) in steps.enumerated() where step.concerns(event, hasConverged: states[index].hasConverged)
             {
                 states[index].heard(at: now)
@@ -105,11 +105,11 @@ struct Pipeline: Sendable {
     /// Converges a step while feeding the watchdog.
     private func converge(_ step: any Step, _ stopwatch: Stopwatch) async throws {
         guard let watchdog else { return try await step.converge(report) }
-        let vigil = WatchdogKeepalive(report, now: stopwatch.elapsed)
+        let keepalive = WatchdogKeepalive(report, now: stopwatch.elapsed)
         // Ends with the step. Three times per interval, so that one message may be late.
-        async let _ = vigil.keep(every: watchdog / 3, on: clock)
-        let listener: LongOperation.Listener = { vigil.begins(within: $0) }
-        try await LongOperation.heard(by: listener) { try await step.converge(vigil) }
+        async let _ = keepalive.keep(every: watchdog / 3, on: clock)
+        let listener: LongOperation.Listener = { keepalive.begins(within: $0) }
+        try await LongOperation.heard(by: listener) { try await step.converge(keepalive) }
     }
 
     private func pause(_ states: [StepState], now: Duration) -> Duration {

@@ -11,7 +11,7 @@ import StateStore
 /// has just removed.
 actor DeclaredMembers {
     /// What one generation declares; an etcd cluster that it lacks has no entry.
-    private struct Word {
+    private struct Declaration {
         var followed: FollowedGeneration
         var members: [String: [String]]
     }
@@ -21,7 +21,7 @@ actor DeclaredMembers {
 
     private let clusterState: ClusterState
     private let now: @Sendable () -> Duration
-    private var newest: Word?
+    private var newest: Declaration?
     private var asked: Duration?
 
     init(clusterState: ClusterState, now: @escaping @Sendable () -> Duration) {
@@ -36,7 +36,7 @@ actor DeclaredMembers {
         if asked.map({ now - $0 >= Self.interval }) ?? true {
             asked = now
             // On an error, keep the last result and try again later.
-            if let word = try? await word(after: inputs) { newest = word }
+            if let declaration = try? await declaration(after: inputs) { newest = declaration }
         }
         guard let newest, newest.followed.number > inputs.followed.number, let names = newest.members[etcd.name] else {
             return (etcd.members, inputs.followed.number)
@@ -44,7 +44,7 @@ actor DeclaredMembers {
         return (names, newest.followed.number)
     }
 
-    private func word(after inputs: NodeInputs) async throws -> Word? {
+    private func declaration(after inputs: NodeInputs) async throws -> Declaration? {
         let last = newest.flatMap { $0.followed.number > inputs.followed.number ? $0.followed : nil } ?? inputs.followed
         let generation = try await clusterState.generation(after: last)
         guard generation.number > last.number else { return nil }
@@ -52,7 +52,7 @@ actor DeclaredMembers {
         guard generation.manifest.objects[name] != nil else {
             // Without its instance group the machine has no member, whoever the other members are.
             let clusters = inputs.config.controlPlane?.etcdClusters ?? []
-            return Word(
+            return Declaration(
                 followed: generation.followed,
                 members: Dictionary(uniqueKeysWithValues: clusters.map { ($0.name, []) })
             )
@@ -60,7 +60,7 @@ actor DeclaredMembers {
         let bytes = try await clusterState.object(name, of: generation)
         let config = try JSONDecoder().decode(NodeConfig.self, from: Data(bytes))
         let clusters = config.controlPlane?.etcdClusters ?? []
-        return Word(
+        return Declaration(
             followed: generation.followed,
             members: Dictionary(uniqueKeysWithValues: clusters.map { ($0.name, $0.members) })
         )

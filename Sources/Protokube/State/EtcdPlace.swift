@@ -19,14 +19,14 @@ struct EtcdPlace: EtcdSite {
     let probe: VolumeSpaceProbe
     let http: any HTTPClient
     let now: @Sendable () -> Duration
-    let sideline: BackgroundQueue
+    let backgroundQueue: BackgroundQueue
     /// The releases of the installed programs.
     let programs: EtcdVersionCache
     let declared: DeclaredMembers
     /// Moves the API servers' address to another machine while this member is stopped.
     var recess = AddressSuspension()
 
-    func runInBackground(_ work: @escaping @Sendable () async -> Void) { sideline.add(work) }
+    func runInBackground(_ work: @escaping @Sendable () async -> Void) { backgroundQueue.add(work) }
     var node: any NodeWriter { nodeState.node }
     var clusterName: String { clusterState.boot.clusterName }
     private var pki: FilePath { NodePaths.etcdPKI(of: etcdCluster) }

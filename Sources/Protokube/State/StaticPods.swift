@@ -13,7 +13,7 @@ import SystemPackage
 /// dependencies serve, and each handover changes an annotation, which makes it a new pod without a back-off.
 struct StaticPods: Sendable {
     /// Whether kubelet has a pod as it is declared.
-    enum Standing: Sendable {
+    enum PodState: Sendable {
         /// nodeup has not declared it for protokube to start.
         case undeclared
         case absent
@@ -45,10 +45,10 @@ struct StaticPods: Sendable {
         }
     }
 
-    /// Those of them that have a standing.
-    func dependents(_ wanted: Standing) async throws -> [String] {
+    /// Those of them that are in a given state.
+    func dependents(_ wanted: PodState) async throws -> [String] {
         var names: [String] = []
-        for name in try await dependents() where try await standing(of: name) == wanted { names.append(name) }
+        for name in try await dependents() where try await podState(of: name) == wanted { names.append(name) }
         return names
     }
 
@@ -66,7 +66,7 @@ struct StaticPods: Sendable {
         return status?.phase == .converged ? status?.generation : nil
     }
 
-    func standing(of name: String) async throws -> Standing {
+    func podState(of name: String) async throws -> PodState {
         guard let declared = try await manifest(source.appending(name)) else { return .undeclared }
         guard try await node.status(of: target.appending(name)) != nil else { return .absent }
         guard var handed = try await manifest(target.appending(name)) else { return .outdated }

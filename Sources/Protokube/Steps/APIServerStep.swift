@@ -17,14 +17,14 @@ struct APIServerStep: Step {
     private static let manifest = NodePaths.apiServerManifest
 
     func converge(_ observer: any StepObserver) async throws {
-        let standing = try await pods.standing(of: Self.manifest)
-        if case .absent = standing { try await pods.hand(Self.manifest) }
+        let podState = try await pods.podState(of: Self.manifest)
+        if case .absent = podState { try await pods.hand(Self.manifest) }
         do {
             try await api.ready()
         } catch {
             restart.noteSilence()
             // An API server that is down has nothing to interrupt, so it need not wait for its turn.
-            if case .outdated = standing, Self.isDown(error) { try await pods.hand(Self.manifest) }
+            if case .outdated = podState, Self.isDown(error) { try await pods.hand(Self.manifest) }
             throw error
         }
     }
@@ -55,7 +55,7 @@ struct APIServerRestartStep: Step {
         if !restart.isUnderWay {
             // Read before the manifests, which may change in between.
             let applied = await pods.appliedGeneration()
-            guard case .outdated = try await pods.standing(of: NodePaths.apiServerManifest) else {
+            guard case .outdated = try await pods.podState(of: NodePaths.apiServerManifest) else {
                 if let applied { await runs(applied) }
                 restart.end()
                 // protokube may have restarted since it took the turn.

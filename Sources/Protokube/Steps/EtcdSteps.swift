@@ -18,12 +18,12 @@ struct EtcdSteps {
 
     /// Makes the steps for a site.
     ///
-    /// `log` says where to find etcd's log, backups run on `sideline`, and `summarises` receives the state of the
+    /// `log` says where to find etcd's log, backups run on `backgroundQueue`, and `summarises` receives the state of the
     /// backups.
     init(
         _ site: any EtcdSite,
         log: String,
-        sideline: BackgroundQueue,
+        backgroundQueue: BackgroundQueue,
         generation: MemberGeneration = MemberGeneration(),
         idleStore: IdleStore? = nil,
         summarises: @escaping @Sendable (String, BackupSummary?) async -> Void
@@ -38,16 +38,16 @@ struct EtcdSteps {
             EtcdStep(etcdCluster: site.etcdCluster, member: runner, log: log, generation: generation),
         ]
         upkeep = [
-            EtcdSpaceStep(site: site, member: runner, pass: BackgroundJob(on: sideline)),
+            EtcdSpaceStep(site: site, member: runner, pass: BackgroundJob(on: backgroundQueue)),
             EtcdProgramStep(site: site),
             EtcdBackupStep(
                 site: site,
                 member: runner,
-                pass: BackgroundJob(on: sideline),
+                pass: BackgroundJob(on: backgroundQueue),
                 summarises: summarises,
                 cache: BackupCache(now: site.now)
             ),
-            EtcdBackupRequestStep(site: site, member: runner, answer: BackgroundJob(on: sideline)),
+            EtcdBackupRequestStep(site: site, member: runner, answer: BackgroundJob(on: backgroundQueue)),
         ]
     }
 }

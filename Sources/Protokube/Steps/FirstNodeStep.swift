@@ -23,7 +23,7 @@ struct FirstNodeStep: Step {
     func converge(_ observer: any StepObserver) async throws {
         let inputs = try await nodeState.inputs()
         guard let podCIDR = Self.podCIDR(in: inputs.config),
-            try await pods.standing(of: NodePaths.controllerManagerManifest) == .absent,
+            try await pods.podState(of: NodePaths.controllerManagerManifest) == .absent,
             try await isFirst(inputs.boot.instance)
         else { return }
         // First, because kubelet asks the runtime for its network once as soon as it sees the CIDR, and then every 5 s.

@@ -9,16 +9,16 @@ import Testing
     private static let now = BackupScene.now
     private static let hour = 3600.0
 
-    private func backup(_ age: Double, _ standing: StoredBackup.Standing) throws -> StoredBackup {
+    private func backup(_ age: Double, _ proofStatus: StoredBackup.ProofStatus) throws -> StoredBackup {
         let record = BackupScene.record([1], taken: Self.now.addingTimeInterval(-age))
         let proof = BackupProof(
             tried: Self.now,
             etcdRelease: "3.4.23",
             record: try record.digest(),
             comparedHash: true,
-            damage: standing == .failed ? BackupDamage("backup-differs", "it differs") : nil
+            damage: proofStatus == .failed ? BackupDamage("backup-differs", "it differs") : nil
         )
-        return StoredBackup(name: record.name, record: record, proof: standing == .unproven ? nil : proof)
+        return StoredBackup(name: record.name, record: record, proof: proofStatus == .unproven ? nil : proof)
     }
 
     private func fault(_ backups: [StoredBackup], begun age: Double?) -> String? {

@@ -119,14 +119,14 @@ import Testing
             days.time.withLock { $0 += 7 * 3600 }
             let broken = ScriptedEtcd { $0.arguments.contains("save") ? CommandResult(code: 1) : nil }
             let pass = try await days.pass(days.keeper(broken, Self.policy))
-            #expect(pass.failures.count == 1 && pass.taken == nil && pass.tried.map(\.standing) == [.proven])
+            #expect(pass.failures.count == 1 && pass.taken == nil && pass.tried.map(\.proofStatus) == [.proven])
             // Damage is not a failure of the pass, but what tests are meant to find.
             let record = try #require(await scene.backups().list().first)
             let place = try scene.backups().key(record.name, "0")
             try await scene.memory.write([1], to: place, when: .always)
             days.time.withLock { $0 += 7 * 3600 }
             let later = try await days.pass(days.keeper(ScriptedEtcd(), Self.policy))
-            #expect(later.failures.isEmpty && later.tried.map(\.standing) == [.proven, .failed])
+            #expect(later.failures.isEmpty && later.tried.map(\.proofStatus) == [.proven, .failed])
             #expect(later.summary.damaged == ["\(record.name) (backup-chunk-damaged)"])
             #expect(
                 later.summary.text(now: days.now)
@@ -158,13 +158,13 @@ import Testing
             let failing = try await days.minutes(240, broken, running: "restore")
             #expect(failing == [9, 240])
             #expect(try await days.minutes(60, ScriptedEtcd(), running: "restore").first == 1)
-            #expect(try await scene.backups().list().contains { $0.standing == .proven })
+            #expect(try await scene.backups().list().contains { $0.proofStatus == .proven })
         }
     }
 
     @Test func theTableSaysWhatCanBeTrusted() throws {
         let now = BackupScene.now
-        func backup(_ age: Double, _ standing: StoredBackup.Standing, _ size: Int64) throws -> StoredBackup {
+        func backup(_ age: Double, _ proofStatus: StoredBackup.ProofStatus, _ size: Int64) throws -> StoredBackup {
             var record = BackupScene.record([1], taken: now.addingTimeInterval(-age), reason: .before("upgrade"))
             record.snapshot.size = size
             let proof = BackupProof(
@@ -172,9 +172,9 @@ import Testing
                 etcdRelease: "3.4.23",
                 record: "",
                 comparedHash: true,
-                damage: standing == .failed ? BackupDamage("backup-differs", "it differs") : nil
+                damage: proofStatus == .failed ? BackupDamage("backup-differs", "it differs") : nil
             )
-            return StoredBackup(name: record.name, record: record, proof: standing == .unproven ? nil : proof)
+            return StoredBackup(name: record.name, record: record, proof: proofStatus == .unproven ? nil : proof)
         }
         var damaged = try backup(900_000, .failed, 1)
         (damaged.record, damaged.damage) = (nil, BackupDamage("backup-meta-damaged", "altered"))

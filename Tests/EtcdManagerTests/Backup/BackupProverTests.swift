@@ -62,7 +62,7 @@ import Testing
                     #expect(try await scene.backups().find(backup.name)?.proof == proof)
                 } catch let error as Failure {
                     #expect(error.code == failure, "\(word): \(error.chain)")
-                    #expect(try await scene.backups().find(backup.name)?.standing == .unproven)
+                    #expect(try await scene.backups().find(backup.name)?.proofStatus == .unproven)
                 }
                 #expect(try await LiveNode().list(scene.directory) == [])
             }
@@ -175,7 +175,7 @@ import Testing
             for await _ in started.prefix(1) { trial.cancel() }
             await #expect(throws: (any Error).self) { try await trial.value }
             #expect(try await LiveNode().list(it.scene.directory).filter { $0.legible.contains("scratch") } == [])
-            #expect(try await it.backups.find(record.name)?.standing == .unproven)
+            #expect(try await it.backups.find(record.name)?.proofStatus == .unproven)
             let below = ["/proc", "-maxdepth", "2", "-name", "cwd", "-lname", "\(it.scene.directory)*"]
             let left = try await SubprocessRunner().result(of: Command("find", below))
             #expect(left.text == "", "a process is still running in the directory")

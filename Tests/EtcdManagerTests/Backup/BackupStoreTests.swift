@@ -177,7 +177,7 @@ import Testing
             let place = try events.key(record.name, BackupStore.recordName)
             try await scene.memory.write(try record.encoded(), to: place, when: .absent)
             let listed = try await events.list()
-            #expect(listed.map(\.damage?.code) == ["backup-foreign"] && listed.first?.standing == .failed)
+            #expect(listed.map(\.damage?.code) == ["backup-foreign"] && listed.first?.proofStatus == .failed)
             let failure = await #expect(throws: Failure.self) { try await events.record(of: record.name) }
             #expect(failure?.code == "backup-foreign")
         }
@@ -188,7 +188,7 @@ import Testing
             let (file, draft) = try await scene.snapshot()
             let backups = scene.backups()
             let record = try await backups.upload(file, as: draft)
-            #expect(try await backups.list().first?.standing == .unproven)
+            #expect(try await backups.list().first?.proofStatus == .unproven)
             for damage in [nil, BackupDamage("backup-chunk-missing", "chunk 0 is missing"), nil] {
                 let proof = BackupProof(
                     tried: BackupScene.now,
@@ -199,14 +199,14 @@ import Testing
                 )
                 try await backups.write(proof, of: record.name)
                 let found = try #require(await backups.list().first)
-                #expect(found.standing == (damage == nil ? .proven : .failed) && found.proof == proof)
+                #expect(found.proofStatus == (damage == nil ? .proven : .failed) && found.proof == proof)
                 #expect(found.tried == BackupScene.now)
             }
             var changed = record
             changed.member = "b"
             let place = try backups.key(record.name, BackupStore.recordName)
             try await scene.memory.write(try changed.encoded(), to: place, when: .always)
-            #expect(try await backups.list().first?.standing == .unproven)
+            #expect(try await backups.list().first?.proofStatus == .unproven)
         }
     }
 

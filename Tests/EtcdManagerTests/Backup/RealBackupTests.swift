@@ -30,7 +30,7 @@ struct RealBackupTests {
             let tried = try await it.prover(key: key).proveDue()
             #expect(tried.map(\.proof?.damage) == [nil])
             let listed = try #require(await it.backups.list().first)
-            #expect(listed.standing == .proven && listed.proof?.comparedHash == true)
+            #expect(listed.proofStatus == .proven && listed.proof?.comparedHash == true)
             #expect(try await LiveNode().list(it.scene.directory).filter { $0.legible.contains("scratch") } == [])
 
             let target = it.scene.directory.appending("restored")
@@ -86,7 +86,7 @@ struct RealBackupTests {
                     proof.damage?.code.hasPrefix(isRecord ? "backup-" : "backup-chunk-damaged") == true,
                     "\(object)"
                 )
-                #expect(try await it.backups.list().map(\.standing) == [.failed])
+                #expect(try await it.backups.list().map(\.proofStatus) == [.failed])
                 let failure = await #expect(throws: (any Error).self) {
                     try await it.restore(record.name, into: it.scene.directory.appending("restored"))
                 }
@@ -146,7 +146,7 @@ struct RealBackupTests {
             let backup = try #require(await it.backups.find(record.name))
             let unproven = await #expect(throws: Failure.self) { try await it.prover(tools: old).prove(backup) }
             #expect(unproven?.code == "backup-newer")
-            #expect(try await it.backups.find(record.name)?.standing == .unproven)
+            #expect(try await it.backups.find(record.name)?.proofStatus == .unproven)
             let tool = await #expect(throws: Failure.self) {
                 try await it.restore(record.name, into: target, of: restored, restorer: old)
             }
@@ -169,7 +169,7 @@ struct RealBackupTests {
                 try await LiveNode().write([1], to: folder.appending("snapshot.db"), attributes: FileAttributes())
             }
             let record = try await it.take()
-            #expect(try await it.prover().proveDue().map(\.standing) == [.proven])
+            #expect(try await it.prover().proveDue().map(\.proofStatus) == [.proven])
             try await it.restore(record.name, into: it.scene.directory.appending("restored"))
             #expect(try await LiveNode().list(it.scene.directory).filter { $0.legible.contains("scratch") } == [])
         }
@@ -208,7 +208,7 @@ struct RealBackupTests {
                 throw error
             }
             try await node.unmount(small)
-            #expect(try await it.backups.list().map(\.standing) == [.unproven])
+            #expect(try await it.backups.list().map(\.proofStatus) == [.unproven])
         }
     }
 }

@@ -23,7 +23,7 @@ import Testing
             let isYoung = now.timeIntervalSince(backup.name.taken) < 7 * 86_400
             return needed.contains(backup.name) || isYoung && backup.record.map { $0.reason != .scheduled } == true
         }
-        var description: String { "\(seed): \(policy), \(backups.map { "\($0.name) \($0.standing)" })" }
+        var description: String { "\(seed): \(policy), \(backups.map { "\($0.name) \($0.proofStatus)" })" }
     }
 
     private static func make(_ seed: UInt64) -> Case {
@@ -68,7 +68,7 @@ import Testing
         let it = Self.make(seed)
         let expired = Set(it.expired)
         if let newest = it.past.last { #expect(!expired.contains(newest.name), "\(it)") }
-        if let proven = it.past.last(where: { $0.standing == .proven }) {
+        if let proven = it.past.last(where: { $0.proofStatus == .proven }) {
             #expect(!expired.contains(proven.name), "\(it)")
         }
         for backup in it.backups {
@@ -109,8 +109,8 @@ import Testing
             let all = Dictionary(grouping: it.past) { span($0.name) }
             let kept = Dictionary(grouping: it.kept.filter { $0.name.taken <= it.now }) { span($0.name) }
             for name in all.keys.sorted().suffix(count) {
-                let best = all[name]?.map(\.standing).max()
-                #expect(kept[name]?.map(\.standing).max() == best, "\(it): \(name)")
+                let best = all[name]?.map(\.proofStatus).max()
+                #expect(kept[name]?.map(\.proofStatus).max() == best, "\(it): \(name)")
             }
         }
     }

@@ -60,7 +60,7 @@ struct SealedBackupTests {
                 await #expect(throws: KeyringError.self) { try await it.restore(record.name, into: target, key: key) }
                 #expect(try await LiveNode().status(of: target) == nil)
                 // Whoever cannot decrypt a backup must not declare it damaged.
-                #expect(try await it.backups.find(record.name)?.standing == .unproven)
+                #expect(try await it.backups.find(record.name)?.proofStatus == .unproven)
             }
             for reader in [SecretReader.admin, .controlPlane] {
                 let key = try Self.keyring.key(of: reader)

@@ -26,9 +26,9 @@ import Testing
                 layout: BackupScene.layout,
                 etcdCluster: "main",
                 open: { [scene] in scene.memory },
-                errand: PendingBackup(
+                pendingBackup: PendingBackup(
                     now: { .seconds(now().timeIntervalSince(BackupScene.now)) },
-                    aside: { [lane] in lane.add($0) }
+                    inBackground: { [lane] in lane.add($0) }
                 ),
                 taker: { [self] store in
                     BackupTaker(

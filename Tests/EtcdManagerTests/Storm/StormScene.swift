@@ -57,9 +57,9 @@ struct StormScene: Sendable {
     private func keep(_ name: String) async {
         for life in 0... where !Task.isCancelled {
             await withTaskGroup(of: Void.self) { group in
-                let (errands, entrance) = AsyncStream.makeStream(of: (@Sendable () async -> Void).self)
-                group.addTask { await live(name, life) { entrance.yield($0) } }
-                group.addTask { for await errand in errands { await errand() } }
+                let (jobs, continuation) = AsyncStream.makeStream(of: (@Sendable () async -> Void).self)
+                group.addTask { await live(name, life) { continuation.yield($0) } }
+                group.addTask { for await job in jobs { await job() } }
                 group.addTask { await events.untilCrash(of: name, after: life) }
                 await group.next()
                 group.cancelAll()
@@ -68,9 +68,9 @@ struct StormScene: Sendable {
         }
     }
 
-    private func live(_ name: String, _ life: Int, aside: @escaping BackgroundJob) async {
+    private func live(_ name: String, _ life: Int, inBackground: @escaping BackgroundJob) async {
         let clock = ContinuousClock()
-        var agent = agent(name, life, aside)
+        var agent = agent(name, life, inBackground)
         while !Task.isCancelled {
             var outlook: EtcdAgent.Outlook?
             do {
@@ -86,7 +86,7 @@ struct StormScene: Sendable {
     /// Runs work in the background.
     private typealias BackgroundJob = @Sendable (@escaping @Sendable () async -> Void) -> Void
 
-    private func agent(_ name: String, _ life: Int, _ aside: @escaping BackgroundJob) -> EtcdAgent {
+    private func agent(_ name: String, _ life: Int, _ inBackground: @escaping BackgroundJob) -> EtcdAgent {
         let clock = ContinuousClock()
         let start = clock.now
         let volume = MemberVolume(node: LiveNode(), directory: cluster.directory.appending(name), source: .directory)
@@ -109,7 +109,7 @@ struct StormScene: Sendable {
                 etcd: StormGateway(cluster: cluster, member: name, credentials: credentials),
                 backups: backups(
                     name,
-                    PendingBackup(now: { start.duration(to: clock.now) }, aside: aside)
+                    PendingBackup(now: { start.duration(to: clock.now) }, inBackground: inBackground)
                 ),
                 now: { start.duration(to: clock.now) },
                 randomID: { "0123456789abcdef0123456789abcdef" }
@@ -217,12 +217,12 @@ struct StormScene: Sendable {
         )
     }
 
-    private func backups(_ name: String, _ errand: PendingBackup) -> StoreBackups {
+    private func backups(_ name: String, _ pendingBackup: PendingBackup) -> StoreBackups {
         StoreBackups(
             layout: Self.layout,
             etcdCluster: "main",
             open: { [store] in store },
-            errand: errand,
+            pendingBackup: pendingBackup,
             taker: { taker($0, name) },
             prover: { prover($0, name) },
             source: { Self.source }

@@ -22,7 +22,7 @@ import Testing
             now: { .zero },
             open: { MemoryStore() },
             child: nil,
-            sideline: BackgroundQueue(),
+            backgroundQueue: BackgroundQueue(),
             programs: EtcdVersionCache()
         )
         let member = EtcdMemberRunner(make: { try await site.agent() }, spec: { try await site.spec() })

@@ -34,7 +34,7 @@ struct LoadBalancer: AWSObject {
         let listed = try await account.balancing(
             Self.self,
             "LoadBalancer",
-            named: Entrance.allCases.map { $0.balancer(of: cluster) }
+            named: BalancedService.allCases.map { $0.balancer(of: cluster) }
         )
         var all: [Self] = []
         for (name, id, found, tags) in listed {

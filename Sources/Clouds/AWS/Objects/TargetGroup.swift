@@ -31,7 +31,7 @@ struct TargetGroup: AWSObject {
     }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
-        let names = Entrance.allCases.map { $0.targetGroup(of: account.names.cluster) }
+        let names = BalancedService.allCases.map { $0.targetGroup(of: account.names.cluster) }
         var all: [Self] = []
         for (name, id, found, tags) in try await account.balancing(Self.self, "TargetGroup", named: names) {
             let settings = try await account.details("DescribeTargetGroupAttributes", ["TargetGroupArn": .string(id)])

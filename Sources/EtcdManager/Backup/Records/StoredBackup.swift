@@ -5,7 +5,7 @@ public import FoundationEssentials
 /// A backup as listed in the store, whole or damaged.
 public struct StoredBackup: Sendable, Equatable {
     /// How far a backup can be trusted.
-    public enum Standing: Int, Sendable, Comparable {
+    public enum ProofStatus: Int, Sendable, Comparable {
         /// It could not be restored.
         case failed
         /// It was never tested.
@@ -35,7 +35,7 @@ public struct StoredBackup: Sendable, Equatable {
     }
 
     /// How far it can be trusted.
-    public var standing: Standing {
+    public var proofStatus: ProofStatus {
         if damage != nil { return .failed }
         guard let proof else { return .unproven }
         return proof.isGood ? .proven : .failed

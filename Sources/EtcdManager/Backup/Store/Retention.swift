@@ -56,8 +56,8 @@ public struct Retention: Codable, Sendable, Equatable {
         kept.formUnion(best(of: past, by: \.hour, count: hourly))
         kept.formUnion(best(of: past, by: \.day, count: daily))
         kept.formUnion(best(of: past, by: \.month, count: monthly))
-        kept.formUnion([past.first, past.first { $0.standing == .proven }].compactMap { $0?.name })
-        kept.formUnion(past.filter { $0.standing != .failed }.prefix(Self.newest).map(\.name))
+        kept.formUnion([past.first, past.first { $0.proofStatus == .proven }].compactMap { $0?.name })
+        kept.formUnion(past.filter { $0.proofStatus != .failed }.prefix(Self.newest).map(\.name))
         kept.formUnion(past.filter { Self.isWanted($0, now: now) }.map(\.name))
         return past.map(\.name).filter { !kept.contains($0) }.reversed()
     }
@@ -81,7 +81,7 @@ public struct Retention: Codable, Sendable, Equatable {
                 best.append((span(backup.name), backup))
                 continue
             }
-            if backup.standing > last.backup.standing { best[best.count - 1].backup = backup }
+            if backup.proofStatus > last.backup.proofStatus { best[best.count - 1].backup = backup }
         }
         return best.map(\.backup.name)
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// A service that clients reach through a load balancer.
-enum Entrance: String, CaseIterable {
+enum BalancedService: String, CaseIterable {
     case api
     case bastion
 

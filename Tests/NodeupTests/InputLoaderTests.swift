@@ -12,7 +12,7 @@ import Testing
 @testable import Nodeup
 
 /// What a worker reads from a store, and what it refuses.
-@Suite struct AcquisitionTests {
+@Suite struct InputLoaderTests {
     static let now = Date(timeIntervalSince1970: 1_700_000_000)
 
     /// A published cluster and a machine that is about to join it as a worker.
@@ -39,7 +39,7 @@ import Testing
             )
             try await APIEndpoints(store: store, layout: layout)
                 .publish(
-                    EndpointRecord(address: "10.0.0.10", port: 443, updated: AcquisitionTests.now),
+                    EndpointRecord(address: "10.0.0.10", port: 443, updated: InputLoaderTests.now),
                     of: "control-plane-1"
                 )
             var config = fixture.inputs.config
@@ -58,32 +58,32 @@ import Testing
                 layout: layout,
                 signers: signers ?? keyring.signing,
                 author: "a@b"
-            ).publish(objects: objects, previous: try await reader.head(), message: "m", now: AcquisitionTests.now)
+            ).publish(objects: objects, previous: try await reader.head(), message: "m", now: InputLoaderTests.now)
         }
 
         func acquire(
             _ sealed: NodeInputs? = nil,
             key: ReaderKey? = nil,
-            at time: Date = AcquisitionTests.now,
-            standing: Standing = .new,
+            at time: Date = InputLoaderTests.now,
+            stage: NodeStage = .new,
             isAttended: Bool = false
-        ) async throws -> Acquisition.Outcome {
+        ) async throws -> InputLoader.Outcome {
             let key = try key ?? keyring.key(of: .node)
             // With the permissions of a worker, and no others.
             let access = StoreAccess(of: .node, in: layout, group: boot.instanceGroup, instance: boot.instance)
-            return try await Acquisition(
+            return try await InputLoader(
                 boot: boot,
                 store: RestrictedStore(store, to: access),
                 facts: fixture.inputs.facts,
                 readerKey: { key },
                 now: { time },
-                standing: standing,
+                stage: stage,
                 isAttended: isAttended
             ).run(sealed: sealed, clock: SimulatedClock())
         }
     }
 
-    private func code(_ body: () async throws -> Acquisition.Outcome) async -> String? {
+    private func code(_ body: () async throws -> InputLoader.Outcome) async -> String? {
         do {
             return try await body().obstacle?.code
         } catch {
@@ -186,7 +186,7 @@ import Testing
     }
 
     static let changes:
-        [(to: String, runtime: ContainerRuntime, standing: Standing, isAttended: Bool, isFollowed: Bool)] = [
+        [(to: String, runtime: ContainerRuntime, stage: NodeStage, isAttended: Bool, isFollowed: Bool)] = [
             ("1.30.9", .containerd, .serving, false, true), ("1.31.0", .containerd, .serving, false, false),
             ("1.31.0", .containerd, .serving, true, true), ("1.31.0", .containerd, .booted, false, true),
             ("1.30.6", .docker, .serving, true, false), ("1.30.6", .docker, .booted, true, false),
@@ -195,7 +195,7 @@ import Testing
 
     /// The machine stays entirely as it is, and reports how to make it follow.
     @Test(arguments: changes) func whatPodsWouldNotSurviveWaitsForAnOperator(
-        _ change: (to: String, runtime: ContainerRuntime, standing: Standing, isAttended: Bool, isFollowed: Bool)
+        _ change: (to: String, runtime: ContainerRuntime, stage: NodeStage, isAttended: Bool, isFollowed: Bool)
     ) async throws {
         let scene = try await Scene()
         let sealed = try await scene.acquire().inputs
@@ -203,7 +203,7 @@ import Testing
         config.kubernetesVersion = change.to
         config.containerRuntime = change.runtime
         try await scene.publish(config)
-        let outcome = try await scene.acquire(sealed, standing: change.standing, isAttended: change.isAttended)
+        let outcome = try await scene.acquire(sealed, stage: change.stage, isAttended: change.isAttended)
         #expect(outcome.obstacle?.code == (change.isFollowed ? nil : "waits-for-operator"))
         #expect((outcome.inputs == sealed) == !change.isFollowed)
     }
@@ -215,23 +215,23 @@ import Testing
         let image = Asset(sha256: String(repeating: "7", count: 64), sources: ["http://a/b.tar"], image: "proxy:next")
         (config.kubernetesVersion, config.assets["kube-proxy"]) = ("1.31.0", image)
         try await scene.publish(config)
-        let held = try await scene.acquire(sealed, standing: .serving).inputs
+        let held = try await scene.acquire(sealed, stage: .serving).inputs
         #expect(held.followed == sealed.followed && held.config.kubernetesVersion == sealed.config.kubernetesVersion)
         #expect(held.config.assets["next-kube-proxy"] == image)
-        #expect(try await scene.acquire(held, standing: .serving).inputs == held)
+        #expect(try await scene.acquire(held, stage: .serving).inputs == held)
     }
 
     @Test func aMachineKnowsWhetherItsPodsRun() async throws {
         let node = FakeNode()
         await node.change { $0.putDirectory("/var/lib/kopslite") }
-        #expect(try await Standing(on: node) == .new)
-        try await Standing.noteConverged(on: node)
-        #expect(try await Standing(on: node) == .serving)
+        #expect(try await NodeStage(on: node) == .new)
+        try await NodeStage.noteConverged(on: node)
+        #expect(try await NodeStage(on: node) == .serving)
         await node.forgetEffects()
-        try await Standing.noteConverged(on: node)
+        try await NodeStage.noteConverged(on: node)
         #expect(await node.effects.isEmpty)
         await node.reboot()
-        #expect(try await Standing(on: node) == .booted)
+        #expect(try await NodeStage(on: node) == .booted)
     }
 
     @Test func anOlderHeadIsRefused() async throws {
@@ -281,15 +281,15 @@ import Testing
         let profile = CertificateProfile(commonName: "a", usages: [.client], lifetime: .seconds(60))
         var own = try scene.keyring.key(ofMachine: "nodes-1", with: reader)
         own.joinCertificate = try CertificateIssuer(keyset: authority).issue(profile, now: Self.now).certificate
-        func check(_ key: MachineKey?, after seconds: Double = 0, _ standing: Standing = .new) throws {
-            try Acquisition(
+        func check(_ key: MachineKey?, after seconds: Double = 0, _ stage: NodeStage = .new) throws {
+            try InputLoader(
                 boot: scene.boot,
                 store: scene.store,
                 facts: scene.fixture.inputs.facts,
                 readerKey: { reader },
                 now: { Self.now + seconds },
                 machineKey: key,
-                standing: standing
+                stage: stage
             ).checkMachineKey()
         }
         try check(own)

@@ -4,7 +4,7 @@ import ClusterAPI
 import Core
 
 /// What a cluster uses in its account without owning it, checked against the spec before anything is created.
-struct Surroundings: Sendable {
+struct SharedResources: Sendable {
     /// The internet gateway of an existing VPC.
     private(set) var gateway: String?
     /// The hosted zone for the cluster's names.

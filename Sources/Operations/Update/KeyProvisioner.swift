@@ -6,7 +6,7 @@ import PKI
 import StateStore
 
 /// Creates the keys and secrets that every cluster needs, each only once.
-struct Provision {
+struct KeyProvisioner {
     let repository: ClusterRepository
     let cluster: ResolvedCluster
     let now: Date

@@ -6,7 +6,7 @@ import Foundation
 /// Shows the values of a spec or of another object of a generation that are known to be harmless, and withholds the rest.
 ///
 /// See <doc:0004-dumps-show-what-is-allowed>.
-struct Disclosure {
+struct ValueAllowlist {
     /// The object's name in a generation, such as `spec/cluster.json`.
     private let object: String
     /// What has been withheld so far, which logs may quote.

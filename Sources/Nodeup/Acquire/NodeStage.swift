@@ -4,7 +4,7 @@ import NodeOS
 import SystemPackage
 
 /// How far a machine has come as a node, which decides what may change on it.
-enum Standing: Sendable {
+enum NodeStage: Sendable {
     /// No run has converged yet, so there is nothing to disrupt.
     case new
     /// It was a node before this boot, and its pods have not started yet.
@@ -25,7 +25,7 @@ enum Standing: Sendable {
 
     /// Records that a run has converged; writes only once per boot.
     static func noteConverged(on node: any NodeWriter) async throws {
-        guard try await Standing(on: node) != .serving else { return }
+        guard try await NodeStage(on: node) != .serving else { return }
         try await node.write(
             [UInt8](node.bootID().utf8),
             to: path,

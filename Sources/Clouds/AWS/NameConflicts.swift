@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// The names that a plan is about to give to resources, each looked up once, since listings by tag miss those of others.
-actor FreeNames {
+actor NameConflicts {
     /// As many as Auto Scaling takes in one call.
     private static let batch = 50
 

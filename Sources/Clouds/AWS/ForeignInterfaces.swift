@@ -7,7 +7,7 @@ import Core
 /// What others keep in a cluster's own VPC or subnets, and would lose its routes and gateways with the cluster.
 ///
 /// Machines, databases, functions and load balancers all show as network interfaces.
-struct Tenants {
+struct ForeignInterfaces {
     private static let shown = 10
 
     private let cluster: String
@@ -25,7 +25,7 @@ struct Tenants {
         let machines = try await Self.machines(in: account)
         let gateways = objects.flatMap { ($0 as? NATGateway)?.interfaces ?? [] }
         // These outlive their load balancer by minutes.
-        let balancers = Entrance.allCases.map { "ELB net/\($0.balancer(of: account.names.cluster))/" }
+        let balancers = BalancedService.allCases.map { "ELB net/\($0.balancer(of: account.names.cluster))/" }
         interfaces = all.filter { interface in
             !machines.contains(interface["attachment", "instanceId"])
                 && !gateways.contains(interface["networkInterfaceId"])

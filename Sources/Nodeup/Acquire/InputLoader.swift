@@ -11,7 +11,7 @@ import StateStore
 ///
 /// A machine that has been built once keeps its sealed inputs and no longer needs the store: if the store cannot be
 /// read, it continues with them and reports the reason.
-struct Acquisition {
+struct InputLoader {
     let boot: BootConfig
     let store: any StateStore
     let facts: NodeFacts
@@ -21,7 +21,7 @@ struct Acquisition {
     /// The key that this machine was launched with.
     var machineKey: MachineKey?
     /// How far this machine has come, which decides what it may change.
-    var standing = Standing.new
+    var stage = NodeStage.new
     /// Whether an operator is present, who has drained the node if necessary.
     var isAttended = true
     /// How long a worker waits for the control plane's address.
@@ -42,7 +42,7 @@ struct Acquisition {
         do {
             let fresh = try await fresh(sealed: sealed, clock: clock)
             guard let sealed, sealed.boot == boot, let change = DisruptiveChange(from: sealed.config, to: fresh.config),
-                !standing.allows(change, isAttended: isAttended)
+                !stage.allows(change, isAttended: isAttended)
             else { return Outcome(inputs: fresh) }
             return Outcome(
                 inputs: sealed.preloadingProxy(of: fresh),
@@ -63,7 +63,7 @@ struct Acquisition {
     ///
     /// - Throws: ``Failure`` `machine-key-unusable` (permanent).
     func checkMachineKey() throws {
-        guard standing == .new else { return }
+        guard stage == .new else { return }
         func unusable(_ reason: String) -> Failure {
             Failure(
                 .permanent,
