@@ -63,7 +63,7 @@ import Testing
         in bench: Bench,
         _ others: @escaping @Sendable (Int) async throws -> Void
     ) async throws
-        -> Admission.Keys
+        -> IssuedKeys
     {
         let boot = BootConfig(
             store: bench.store.url,
@@ -110,7 +110,7 @@ extension Bench {
     }
 
     /// What the control plane gives a worker that it admits.
-    func keys(ofInstance name: String) async throws -> Admission.Keys {
+    func keys(ofInstance name: String) async throws -> IssuedKeys {
         let secrets = try await repository.secrets(of: "demo.example.com")
         var keys = try RoleKeys(secrets.keyring).keys(ofInstance: name, as: .node)
         let issuer = try await CertificateIssuer(keyset: secrets.keyset(KeysetName.kubernetes).keyset)

@@ -26,7 +26,7 @@ struct InstanceKeys {
     func fetch(now: Date) async throws {
         guard let region = boot.awsRegion, try await node.status(of: FilePath(MachineKey.path)) == nil else { return }
         let client = AWSClient(ofMachineIn: region)
-        let keys: Admission.Keys
+        let keys: IssuedKeys
         do {
             let config = try await boot.configuration(in: store, after: nil, now: now).config
             if config.role == .controlPlane {
@@ -50,7 +50,7 @@ struct InstanceKeys {
     func admission(
         under config: NodeConfig,
         proof: (String) async throws -> [String: String]
-    ) async throws -> Admission.Keys {
+    ) async throws -> IssuedKeys {
         let layout = ClusterLayout(clusterName: boot.clusterName)
         let admission = try Admission(of: boot.instance, in: store, layout: layout)
         let key = ReaderKey(reader: .node)
@@ -87,7 +87,7 @@ struct InstanceKeys {
 
     /// The keys are sealed as a whole, so their sender had the private key of a certificate for this very node, which
     /// only the cluster's CA issues.
-    private func isIssued(_ keys: Admission.Keys, under config: NodeConfig) -> Bool {
+    private func isIssued(_ keys: IssuedKeys, under config: NodeConfig) -> Bool {
         guard let pem = keys.machine.joinCertificate,
             let authorities = config.certificateAuthorities[KeysetName.kubernetes]
         else { return false }

@@ -43,7 +43,7 @@ struct JoinRun {
     /// Uses up the document, and sets the machine up for nodeup.service without starting it.
     func apply() async throws {
         var baseline = try await Baseline(of: node, joining: boot.clusterName, volumes: document.volumes)
-        let keys: JoinTicket.Keys
+        let keys: IssuedKeys
         do {
             // A trial, so that a full disk shows while the document is still good. It must not outlive an interruption,
             // since a machine with a baseline counts as joined.

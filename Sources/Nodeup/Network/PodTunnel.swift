@@ -61,7 +61,7 @@ struct PodTunnel {
 
     private static func hardwareAddress(of machine: IPv4Address) -> String {
         let bytes: [UInt8] = [0x02, 0x57] + withUnsafeBytes(of: machine.number.bigEndian) { [UInt8]($0) }
-        return bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
+        return bytes.map { [$0].hex }.joined(separator: ":")
     }
 
     @discardableResult

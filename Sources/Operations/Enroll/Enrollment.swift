@@ -111,7 +111,7 @@ public struct Enrollment: Sendable {
             expires: world.now + TimeInterval(validity.components.seconds)
         )
         let issuer = try await MachineKeyIssuer(repository.secrets(of: cluster.name), now: world.now)
-        let keys = try JoinTicket.Keys(
+        let keys = try IssuedKeys(
             machine: issuer.key(of: machine),
             reader: keyring.key(of: SecretReader(host.role))
         )

@@ -104,7 +104,7 @@ struct InstancesStep: Step {
         )
     }
 
-    private func keys(of instance: EC2Instance) async throws -> Admission.Keys {
+    private func keys(of instance: EC2Instance) async throws -> IssuedKeys {
         guard let authority = try await nodeState.inputs().keysets[KeysetName.kubernetes] else {
             throw Failure(.permanent, code: "keyset-missing", "this machine has no keyset \(KeysetName.kubernetes)")
         }

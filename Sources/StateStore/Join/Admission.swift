@@ -20,12 +20,6 @@ package struct Admission: Sendable {
         }
     }
 
-    /// The keys of one machine.
-    package struct Keys: Codable, Sendable, Equatable {
-        package let reader: ReaderKey
-        package var machine: MachineKey
-    }
-
     private struct Document: Codable {
         var request: Request?
         var keys: SealedSecret?
@@ -36,7 +30,7 @@ package struct Admission: Sendable {
     package enum Reply: Sendable {
         case pending
         /// Anybody can seal keys to a request, so their sender is still to be checked.
-        case keys(Keys)
+        case keys(IssuedKeys)
         /// Neither the request nor keys for it.
         case displaced
     }
@@ -73,7 +67,7 @@ package struct Admission: Sendable {
     package func request() async throws -> Request? { try await Self.document(store.read(place))?.request }
 
     /// Answers a request whose proof has been verified.
-    package func grant(_ keys: Keys, to request: Request) async throws {
+    package func grant(_ keys: IssuedKeys, to request: Request) async throws {
         let sealed = try SealedSecret(encodeForStore(keys), at: place, to: [request.recipient])
         let answer = try encodeForStore(Document(keys: sealed, followsForgery: request.followsForgery))
         try await store.write(ObjectAuthenticator(keys.machine).adding(to: answer, at: place), to: place, when: .always)
@@ -84,7 +78,7 @@ package struct Admission: Sendable {
         let document = try await Self.document(store.read(place))
         if document?.request == request { return .pending }
         guard let bytes = try? document?.keys?.open(at: place, with: key),
-            let keys = try? JSONDecoder().decodeBounded(Keys.self, from: bytes)
+            let keys = try? JSONDecoder().decodeBounded(IssuedKeys.self, from: bytes)
         else { return .displaced }
         return .keys(keys)
     }

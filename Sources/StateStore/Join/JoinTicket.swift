@@ -9,20 +9,6 @@ public import FoundationEssentials
 /// - Shape: JSON at `<cluster>/join/<role>/<machine>.json`, with `expires` and, until it is used, a ChaCha20-Poly1305 `box`
 ///   (RFC 8439) that also authenticates the whole document.
 public struct JoinTicket: Sendable {
-    /// What a ticket holds.
-    public struct Keys: Codable, Sendable {
-        /// The machine's own key.
-        public let machine: MachineKey
-        /// The key of its role.
-        public let reader: ReaderKey
-
-        /// Creates a value from its parts.
-        public init(machine: MachineKey, reader: ReaderKey) {
-            self.machine = machine
-            self.reader = reader
-        }
-    }
-
     /// The SHA-256 of a ticket in each of its two states, since the machine that empties it cannot add a code.
     package struct Digests: Codable, Sendable, Equatable {
         package let unused: String
@@ -51,7 +37,7 @@ public struct JoinTicket: Sendable {
 
     /// Writes the ticket, which makes the machine's earlier documents useless.
     @discardableResult
-    package func issue(_ keys: Keys) async throws -> Digests {
+    package func issue(_ keys: IssuedKeys) async throws -> Digests {
         let box = try ChaChaPoly.seal(encodeForStore(keys), using: key, authenticating: document.signedBytes())
         let bytes = try encodeForStore(Stored(expires: document.expires, box: box.combined))
         try await store.write(bytes, to: place, when: .always)
@@ -66,7 +52,7 @@ public struct JoinTicket: Sendable {
     /// Takes the keys out of the store; of several attempts at once, only one succeeds.
     ///
     /// - Throws: As ``check()``.
-    public func redeem() async throws -> Keys {
+    public func redeem() async throws -> IssuedKeys {
         let (keys, version) = try await open()
         do {
             try await store.write(emptied(), to: place, when: .version(version))
@@ -86,7 +72,7 @@ public struct JoinTicket: Sendable {
 
     private func emptied() throws -> [UInt8] { try encodeForStore(Stored(expires: document.expires)) }
 
-    private func open() async throws -> (Keys, ObjectVersion) {
+    private func open() async throws -> (IssuedKeys, ObjectVersion) {
         let withdrawn = JoinDocument.refusal(
             "withdrawn",
             "was withdrawn or replaced, or is not for the cluster in \(store.url)"
@@ -95,7 +81,7 @@ public struct JoinTicket: Sendable {
         guard let box = stored.box else { throw Self.used }
         guard
             let bytes = try? ChaChaPoly.open(.init(combined: box), using: key, authenticating: document.signedBytes()),
-            let keys = try? JSONDecoder().decode(Keys.self, from: bytes)
+            let keys = try? JSONDecoder().decode(IssuedKeys.self, from: bytes)
         else { throw withdrawn }
         return (keys, object.version)
     }

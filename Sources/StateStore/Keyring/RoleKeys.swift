@@ -23,8 +23,8 @@ package struct RoleKeys: Codable, Sendable, Equatable {
     package func encoded() throws -> String { String(decoding: try encodeForStore(self), as: UTF8.self) }
 
     /// What a machine of a role needs; a worker's key still lacks its certificate.
-    package func keys(ofInstance name: String, as reader: SecretReader) -> Admission.Keys {
+    package func keys(ofInstance name: String, as reader: SecretReader) -> IssuedKeys {
         let own = reader == .controlPlane ? controlPlane : node
-        return Admission.Keys(reader: own, machine: controlPlane.key(ofInstance: name, with: own))
+        return IssuedKeys(machine: controlPlane.key(ofInstance: name, with: own), reader: own)
     }
 }

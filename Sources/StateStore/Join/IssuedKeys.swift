@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The keys that a machine gets when it joins, from a ``JoinTicket`` or from the control plane.
+public struct IssuedKeys: Codable, Sendable, Equatable {
+    /// The machine's own key.
+    public var machine: MachineKey
+    /// The key of its role.
+    public let reader: ReaderKey
+
+    /// Creates a value from its parts.
+    public init(machine: MachineKey, reader: ReaderKey) {
+        self.machine = machine
+        self.reader = reader
+    }
+}
