@@ -117,8 +117,8 @@ let package = Package(
         library(
             "Operations",
             [
-                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP",
-                "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
+                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager",
+                "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform", "StateStore", system,
             ],
             resources: [
                 .embedInCode("Update/user-data.sh"), .embedInCode("Update/install-nodeup.sh"),
@@ -198,8 +198,8 @@ let package = Package(
         tests(
             "KopsLite",
             [
-                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI",
-                "NodeBuilders", "NodeOS", "Protokube",
+                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager", "HTTP",
+                "KubeAPI", "NodeBuilders", "NodeOS", "Protokube",
                 "Nodeup", "ObjectStores", "Operations", "PKI", "StateStore", argumentParser, subprocess, system,
             ],
             resources: [.copy("Golden")]

@@ -25,9 +25,9 @@ public protocol CloudObject<Reader, Writer>: Sendable {
     /// Throws if the found object must not be changed into this one.
     func check(against found: Self) throws
     /// What a plan calls a change of these attributes in place.
-    static func action(changing attributes: Set<String>) -> ResourceChange.Action
+    static func action(changing attributes: Set<String>) -> PlanEntry.Action
     /// What an action on these attributes costs the machines.
-    static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost
+    static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost
 
     /// Reads this one object from the cloud; `nil` if there is nothing to compare with.
     func find(in cloud: Reader) async throws -> Self?
@@ -45,9 +45,9 @@ extension CloudObject {
     /// Allows every change.
     public func check(against found: Self) throws {}
     /// Calls every change a modification.
-    public static func action(changing attributes: Set<String>) -> ResourceChange.Action { .modify }
+    public static func action(changing attributes: Set<String>) -> PlanEntry.Action { .modify }
     /// No action costs anything.
-    public static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost {
+    public static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost {
         .nothing
     }
 

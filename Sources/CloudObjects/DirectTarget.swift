@@ -10,13 +10,13 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     /// An object of this cloud.
     public typealias Object = any CloudObject<Reader, Writer>
     private typealias Graph = TaskGraph<CloudView<Reader>, (cloud: Writer, view: CloudView<Reader>)>
-    private typealias Planned = (task: Graph.Item, change: ResourceChange?)
+    private typealias Planned = (task: Graph.Item, change: PlanEntry?)
 
     private let graph: Graph
-    private var planned: [TaskID: ResourceChange] = [:]
+    private var planned: [TaskID: PlanEntry] = [:]
 
     /// The plan, sorted by resource; empty if everything is as declared.
-    public var changes: [ResourceChange] { graph.ids.compactMap { planned[$0] }.sorted() }
+    public var changes: [PlanEntry] { graph.ids.compactMap { planned[$0] }.sorted() }
 
     /// Plans without calling the cloud.
     ///
@@ -60,15 +60,11 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     public func apply(
         on writer: Writer,
         reader: Reader,
-        approved: [ResourceChange],
+        approved: [PlanEntry],
         options: ConvergeOptions = ConvergeOptions(),
-        progress: (ResourceChange) -> Void
+        progress: (PlanEntry) -> Void
     ) async throws {
-        let entries = approved.map { change in
-            let id = ObjectReference(kind: change.kind, name: change.name).task(deleting: change.action == .delete)
-            return Plan.Entry(id: id, action: .change, changes: change.approves, failure: nil)
-        }
-        let plan = Plan(entries: entries)
+        let plan = Plan(entries: approved.map(\.approval))
         // The engine checks each task as it runs, which is too late for what has been deleted by then.
         let approval = Approval(plan)
         for id in graph.ids { try approval.check(planned[id]?.approves ?? [], of: id) }

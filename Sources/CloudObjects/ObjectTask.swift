@@ -73,25 +73,24 @@ struct ObjectTask<Object: CloudObject>: ConvergentTask {
     }
 
     /// The task's entry in the plan; `nil` if there is nothing to do.
-    func change() throws -> ResourceChange? {
+    func change() throws -> PlanEntry? {
         guard let step = try plan(from: snapshot).first else { return nil }
         let exists = snapshot?.object.isComplete == true
-        let action: ResourceChange.Action = deletes ? .delete : exists ? Object.action(changing: step.fields) : .create
-        var change = ResourceChange(action, Object.kind, object.name, details: deletes ? [] : step.changes.map(detail))
+        let action: PlanEntry.Action = deletes ? .delete : exists ? Object.action(changing: step.fields) : .create
+        var change = PlanEntry(action, Object.kind, object.name, changes: deletes ? [] : step.changes.map(shown))
         change.approves = step.changes
         change.cost = Object.cost(of: action, changing: step.fields)
-        if change.cost != .nothing { change.details.append("cost: \(change.cost)") }
         return change
     }
 
     /// A change as a plan shows it: of a list or a map, only what differs.
-    private func detail(of change: Change) -> String {
+    private func shown(_ change: Change) -> Change {
         guard let old = snapshot?.attributes[change.field], let new = object.attributes[change.field] else {
-            return change.description
+            return change
         }
         let (gone, come) = (old.description(besides: new), new.description(besides: old))
-        guard gone != nil || come != nil else { return change.description }
-        return Change(change.field, from: gone.map { .text($0) }, to: come.map { .text($0) }).description
+        guard gone != nil || come != nil else { return change }
+        return Change(change.field, from: gone.map { .text($0) }, to: come.map { .text($0) })
     }
 }
 

@@ -17,8 +17,8 @@ public protocol Cloud: Sendable {
     /// - Throws: `Failure` `plan-outdated` if any other change is needed.
     func apply(
         _ desired: DesiredCloud,
-        approved: [ResourceChange],
-        progress: @Sendable (ResourceChange) -> Void
+        approved: [PlanEntry],
+        progress: @Sendable (PlanEntry) -> Void
     ) async throws
     /// Makes sure that these machines could be launched, before their predecessors are given up.
     ///
@@ -27,7 +27,7 @@ public protocol Cloud: Sendable {
     /// The resources that deleting a cluster would remove; throws if something stands in the way.
     func inventory(toDelete clusterName: String) async throws -> CloudInventory
     /// Deletes all resources of a cluster; can be repeated safely.
-    func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws
+    func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws
 }
 
 extension Cloud {
@@ -50,7 +50,7 @@ public protocol CloudSnapshot: Sendable {
     /// What there is.
     var inventory: CloudInventory { get }
     /// The changes that would establish `desired`, sorted, such as `create machine nodes-1`; empty if there are none.
-    func plan(_ desired: DesiredCloud) async throws -> [ResourceChange]
+    func plan(_ desired: DesiredCloud) async throws -> [PlanEntry]
 }
 
 /// All cloud resources that a cluster needs.

@@ -11,7 +11,7 @@ struct FakeObject: CloudObject, Equatable {
     var attributes: [String: AttributeValue] = [:]
 
     static func link(_ name: String) -> AttributeValue { .reference(FakeObject(name: name).reference) }
-    static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost {
+    static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost {
         action == .delete ? .replace : action == .modify ? .reload : .nothing
     }
 
@@ -61,7 +61,7 @@ actor FakeObjectCloud {
         try DirectTarget(declared: declared.map { $0 }, found: objects.values.map { $0 })
     }
 
-    nonisolated func apply(_ declared: [FakeObject], approved: [ResourceChange]? = nil) async throws {
+    nonisolated func apply(_ declared: [FakeObject], approved: [PlanEntry]? = nil) async throws {
         let target = try await plan(declared)
         try await target.apply(on: self, reader: self, approved: approved ?? target.changes) { _ in }
     }

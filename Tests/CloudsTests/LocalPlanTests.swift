@@ -224,7 +224,7 @@ struct LocalLockTests {
 
 extension LocalCloud {
     /// The changes that would establish `desired` now.
-    func plan(_ desired: DesiredCloud) async throws -> [ResourceChange] {
+    func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
         try await snapshot(of: desired.clusterName).plan(desired)
     }
 

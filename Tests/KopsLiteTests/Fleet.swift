@@ -138,8 +138,7 @@ actor Fleet: MachineControl, KubernetesAPI {
         return try await LocalCloud().prepare(desired)
     }
 
-    func apply(_ desired: DesiredCloud, approved: [ResourceChange], progress: @Sendable (ResourceChange) -> Void) throws
-    {
+    func apply(_ desired: DesiredCloud, approved: [PlanEntry], progress: @Sendable (PlanEntry) -> Void) throws {
         for change in TestCloud.Snapshot(machines: machines.values.map(\.found), isReal: true).plan(desired) {
             #expect(approved.contains(change), "\(change) was not planned")
             progress(change)
@@ -195,7 +194,7 @@ actor Fleet: MachineControl, KubernetesAPI {
         return Execution(status: 0)
     }
 
-    func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) { machines = [:] }
+    func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) { machines = [:] }
     func stop(machine: String, of clusterName: String) { machines[machine]?.found.state = "stopped" }
     func start(machine: String, of clusterName: String) { machines[machine]?.found.state = "running" }
     func console(of machine: String, of clusterName: String) -> [UInt8] { [] }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Convergence
 import Core
 import Testing
 
@@ -63,6 +64,6 @@ import Testing
 
     @Test func aLongTextIsComparedByLines() {
         let changes = FieldChange.between(["t": "a\nb\n", "gone": 1], and: ["t": "a\nc\n"])
-        #expect(changes.flatMap(\.lines) == ["~ t:", "    - b", "    + c", "- gone: 1"])
+        #expect(changes.flatMap(\.change.lines) == ["~ t:", "    - b", "    + c", "- gone: 1"])
     }
 }

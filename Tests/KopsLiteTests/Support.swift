@@ -72,18 +72,18 @@ actor TestCloud: MachineControl {
             )
         }
 
-        func plan(_ desired: DesiredCloud) -> [ResourceChange] {
+        func plan(_ desired: DesiredCloud) -> [PlanEntry] {
             guard isReal else { return [] }
             let surplus = machines.map(\.name).filter { name in
                 !desired.retained.contains(name) && !desired.machines.contains { $0.name == name }
             }
-            let changes = desired.machines.compactMap { wanted -> ResourceChange? in
+            let changes = desired.machines.compactMap { wanted -> PlanEntry? in
                 guard let found = machines.first(where: { $0.name == wanted.name }) else {
-                    return ResourceChange(.create, "machine", wanted.name)
+                    return PlanEntry(.create, "machine", wanted.name)
                 }
-                return found.state == "running" ? nil : ResourceChange(.start, "machine", wanted.name)
+                return found.state == "running" ? nil : PlanEntry(.start, "machine", wanted.name)
             }
-            return (changes + surplus.map { ResourceChange(.delete, "machine", $0) }).sorted()
+            return (changes + surplus.map { PlanEntry(.delete, "machine", $0) }).sorted()
         }
     }
 
@@ -95,8 +95,8 @@ actor TestCloud: MachineControl {
     func snapshot(of clusterName: String) -> any CloudSnapshot { look() }
     func apply(
         _ desired: DesiredCloud,
-        approved: [ResourceChange],
-        progress: @Sendable (ResourceChange) -> Void
+        approved: [PlanEntry],
+        progress: @Sendable (PlanEntry) -> Void
     ) {
         for change in look().plan(desired) {
             #expect(approved.contains(change), "\(change) was not planned")
@@ -117,9 +117,9 @@ actor TestCloud: MachineControl {
             )
         }
     }
-    func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) {
+    func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) {
         deleted.append(clusterName)
-        for machine in machines { progress(ResourceChange(.delete, "machine", machine.name)) }
+        for machine in machines { progress(PlanEntry(.delete, "machine", machine.name)) }
         machines = []
     }
 

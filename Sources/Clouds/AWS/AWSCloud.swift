@@ -22,8 +22,8 @@ package struct AWSCloud: Cloud {
 
     package func apply(
         _ desired: DesiredCloud,
-        approved: [ResourceChange],
-        progress: @Sendable (ResourceChange) -> Void
+        approved: [PlanEntry],
+        progress: @Sendable (PlanEntry) -> Void
     ) async throws {
         let found = try await look(at: desired.clusterName)
         let (target, files) = try await found.work(for: desired)
@@ -37,7 +37,7 @@ package struct AWSCloud: Cloud {
     }
 
     /// Machines go first, since they hold on to most other things.
-    package func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
+    package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
         let found = try await deletable(clusterName)
         // Other rules go with their security group.
         let obstacles = found.objects.filter { ($0 as? Ingress)?.admitsGroups != false }
@@ -86,8 +86,8 @@ package struct AWSCloud: Cloud {
     private func run(
         _ target: AWSSnapshot.Target,
         in account: AWSAccount,
-        approved: [ResourceChange],
-        _ progress: (ResourceChange) -> Void
+        approved: [PlanEntry],
+        _ progress: (PlanEntry) -> Void
     ) async throws {
         let options = ConvergeOptions(width: 8, clock: account.client.clock)
         try await target.apply(on: account, reader: account, approved: approved, options: options, progress: progress)

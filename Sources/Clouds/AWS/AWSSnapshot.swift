@@ -71,7 +71,7 @@ struct AWSSnapshot: CloudSnapshot {
         Ownership(of: account.names.cluster, among: objects, firewall: account.names.role(.controlPlane))
     }
 
-    func plan(_ desired: DesiredCloud) async throws -> [ResourceChange] {
+    func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
         let (target, files) = try await work(for: desired)
         return try (target.changes + (files?.changes() ?? [])).sorted()
     }

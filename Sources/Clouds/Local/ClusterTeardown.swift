@@ -7,7 +7,7 @@ import SystemPackage
 struct ClusterTeardown: Sendable {
     let host: LocalHost
 
-    func run(progress: (ResourceChange) -> Void) async throws {
+    func run(progress: (PlanEntry) -> Void) async throws {
         try await removeMachines(progress)
         try await removeVolumes(progress)
         try await removeNetwork(progress)
@@ -16,9 +16,9 @@ struct ClusterTeardown: Sendable {
         LocalFiles.removeDirectory(host.layout.root)
     }
 
-    private func removeMachines(_ progress: (ResourceChange) -> Void) async throws {
+    private func removeMachines(_ progress: (PlanEntry) -> Void) async throws {
         let names = host.reader.machineNames()
-        for name in names { progress(ResourceChange(.delete, "machine", name)) }
+        for name in names { progress(PlanEntry(.delete, "machine", name)) }
         // No clean shutdown is needed, since the volumes are deleted too.
         for group in host.groups.names(prefix: host.names.controlGroupPrefix) { try await host.end(group) }
         for name in names {
@@ -26,9 +26,9 @@ struct ClusterTeardown: Sendable {
         }
     }
 
-    private func removeVolumes(_ progress: (ResourceChange) -> Void) async throws {
+    private func removeVolumes(_ progress: (PlanEntry) -> Void) async throws {
         let images = LocalFiles.list(host.layout.volumes).filter { $0.hasSuffix(".img") }
-        for image in images { progress(ResourceChange(.delete, "volume", String(image.dropLast(4)))) }
+        for image in images { progress(PlanEntry(.delete, "volume", String(image.dropLast(4)))) }
         // Detach any file in the cluster's directory, whether it has a record or not.
         let volumes = LocalFiles.list(host.layout.volumes).map { host.layout.volumes.appending($0) }
             .compactMap(LocalFiles.identity)
@@ -37,10 +37,10 @@ struct ClusterTeardown: Sendable {
         }
     }
 
-    private func removeNetwork(_ progress: (ResourceChange) -> Void) async throws {
+    private func removeNetwork(_ progress: (PlanEntry) -> Void) async throws {
         let hadRules = try await LocalFirewall.ofHost().remove(host.names)
         if hadRules || host.reader.hasBridge || LocalFiles.exists(host.layout.network) {
-            progress(ResourceChange(.delete, "network", host.names.clusterName))
+            progress(PlanEntry(.delete, "network", host.names.clusterName))
         }
         for interface in LocalFiles.list("/sys/class/net") where interface.hasPrefix("vb-\(host.names.id)-") {
             _ = try await Command.onHost("ip", "link", "delete", interface).result()

@@ -77,8 +77,8 @@ public struct LocalCloud: Cloud {
     /// - Throws: `Failure` `cloud-busy` if another process is changing the cluster, `plan-outdated`.
     public func apply(
         _ desired: DesiredCloud,
-        approved: [ResourceChange],
-        progress: @Sendable (ResourceChange) -> Void
+        approved: [PlanEntry],
+        progress: @Sendable (PlanEntry) -> Void
     ) async throws {
         var host = try host(of: desired.clusterName)
         let objects = try objects(for: desired, on: host.reader)
@@ -113,7 +113,7 @@ public struct LocalCloud: Cloud {
     }
 
     /// Deletes the cluster's machines, volumes and network, including all data.
-    public func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) async throws {
+    public func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
         let host = try host(of: clusterName)
         guard host.reader.hasFiles else { return try await ClusterTeardown(host: host).run(progress: progress) }
         try await LocalLock.hold(host.layout.cluster) { try await ClusterTeardown(host: host).run(progress: progress) }
@@ -171,7 +171,7 @@ public struct LocalCloud: Cloud {
         _ name: String?,
         in repository: String,
         on host: LocalHost,
-        progress: (ResourceChange) -> Void
+        progress: (PlanEntry) -> Void
     ) async throws -> FilePath {
         let suite = name ?? CloudCatalog.localImages[0]
         if suite.hasPrefix("/") {
@@ -183,7 +183,7 @@ public struct LocalCloud: Cloud {
         }
         let image = LocalImage(suite: suite, cache: cache)
         if !LocalFiles.isDirectory(image.directory) {
-            progress(ResourceChange(.create, "image", "\(suite) from Debian's mirror, once for all clusters"))
+            progress(PlanEntry(.create, "image", "\(suite) from Debian's mirror, once for all clusters"))
             try await image.make(waiting: host)
         }
         return image.directory
@@ -215,7 +215,7 @@ struct LocalSnapshot: CloudSnapshot {
     let host: LocalHostReader
     let inventory: CloudInventory
 
-    func plan(_ desired: DesiredCloud) async throws -> [ResourceChange] {
+    func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
         try await cloud.objects(for: desired, on: host).plan(on: host).changes
     }
 }

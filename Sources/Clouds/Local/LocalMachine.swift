@@ -37,11 +37,11 @@ struct LocalMachine: CloudObject {
         return all
     }
 
-    static func action(changing attributes: Set<String>) -> ResourceChange.Action {
+    static func action(changing attributes: Set<String>) -> PlanEntry.Action {
         attributes == ["state"] ? .start : .modify
     }
 
-    static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost {
+    static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost {
         action == .delete ? .drain : .nothing
     }
 

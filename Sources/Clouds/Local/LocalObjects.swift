@@ -24,8 +24,8 @@ struct LocalObjects: Sendable {
     /// Applies the objects; without `approved`, whatever is needed now is allowed.
     func apply(
         on host: LocalHost,
-        approved: [ResourceChange]? = nil,
-        progress: (ResourceChange) -> Void = { _ in }
+        approved: [PlanEntry]? = nil,
+        progress: (PlanEntry) -> Void = { _ in }
     ) async throws {
         let target = try await plan(on: host.reader)
         try await target.apply(

@@ -27,19 +27,14 @@ public struct MetalCloud: MachineControl {
         let cloud: MetalCloud
         let inventory: CloudInventory
 
-        func plan(_ desired: DesiredCloud) async throws -> [ResourceChange] {
+        func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
             let layout = ClusterLayout(clusterName: desired.clusterName)
             let tickets = try await JoinTicket.expired(in: cloud.store, layout, now: cloud.now)
-                .map { ResourceChange(.delete, "\($0)", details: ["expired without being used"]) }
+                .map { PlanEntry(.delete, "\($0)", notes: ["expired without being used"]) }
             let machines = inventory.machines
                 .filter { !desired.groups.contains($0.instanceGroup) && !desired.retained.contains($0.name) }
                 .map {
-                    ResourceChange(
-                        .delete,
-                        "machine",
-                        $0.name,
-                        details: ["afterwards, run nodeup reset on \($0.address)"]
-                    )
+                    PlanEntry(.delete, "machine", $0.name, notes: ["afterwards, run nodeup reset on \($0.address)"])
                 }
             return (tickets + machines).sorted()
         }
@@ -63,8 +58,8 @@ public struct MetalCloud: MachineControl {
     /// Deletes the machines of groups that are gone, and expired tickets.
     public func apply(
         _ desired: DesiredCloud,
-        approved: [ResourceChange],
-        progress: @Sendable (ResourceChange) -> Void
+        approved: [PlanEntry],
+        progress: @Sendable (PlanEntry) -> Void
     ) async throws {
         let cluster = desired.clusterName
         for change in try await snapshot(of: cluster).plan(desired) where approved.contains(change) {
@@ -80,7 +75,7 @@ public struct MetalCloud: MachineControl {
     }
 
     /// Does nothing, since the list goes with the rest of the cluster's state.
-    public func delete(_ clusterName: String, progress: @Sendable (ResourceChange) -> Void) {}
+    public func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) {}
 
     /// Takes a machine off the list, and makes its join document useless.
     public func deleteMachine(_ machine: String, of clusterName: String) async throws {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Convergence
 import Core
+import Foundation
 
 /// A field that differs between two versions of a document.
 struct FieldChange: Equatable {
@@ -31,15 +33,28 @@ struct FieldChange: Equatable {
             && before.names.filter { after[$0] != nil } == after.names.filter { before[$0] != nil }
     }
 
-    /// The change in one line; in a text of several lines, also those that differ.
-    var lines: [String] {
-        let path = path.description.onOneLine
-        guard let old else { return ["+ \(path): \(Self.text(new))"] }
-        guard let new else { return ["- \(path): \(Self.text(old))"] }
-        guard let before = old.string, let after = new.string, (before + after).contains("\n") else {
-            return ["~ \(path): \(Self.text(old)) -> \(Self.text(new))"]
+    /// The change as a plan shows it; of a text of several lines, only those that differ.
+    var change: Change {
+        let name = path.description.onOneLine
+        if let before = old?.string, let after = new?.string, (before + after).contains("\n") {
+            return Change("~", "\(name):", parts: Self.difference(from: before, to: after))
         }
-        return ["~ \(path):"] + UpdatePlan.difference(from: before, to: after).map { "    \($0)" }
+        return Change(name, from: old.map { .json(Self.text($0)) }, to: new.map { .json(Self.text($0)) })
+    }
+
+    /// The lines that differ between two texts, without context; removed lines come before added ones.
+    private static func difference(from old: String, to new: String) -> [Change] {
+        let before = old.split(separator: "\n", omittingEmptySubsequences: false)
+        let after = new.split(separator: "\n", omittingEmptySubsequences: false)
+        let edits = after.difference(from: before).map { edit -> (place: Int, sign: String, line: Substring) in
+            switch edit {
+            case .remove(let offset, let line, _): (2 * offset, "-", line)
+            case .insert(let offset, let line, _): (2 * offset + 1, "+", line)
+            }
+        }
+        return edits.sorted { $0.place < $1.place }.map {
+            Change($0.sign, $0.line.trimmingCharacters(in: .whitespaces))
+        }
     }
 
     /// A value in one line of JSON.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
+import Convergence
 import Core
 import StateStore
 
@@ -145,7 +146,7 @@ package struct Replacement {
                 action: found == nil ? .create : found?.bytes == bytes ? .nothing : .replace,
                 difference: found != nil && theirs == nil
                     ? ["! the stored spec is damaged or forged, so what others have changed in it is lost"]
-                    : FieldChange.between(theirs ?? result.document, and: result.document).flatMap(\.lines),
+                    : FieldChange.between(theirs ?? result.document, and: result.document).flatMap(\.change.lines),
                 kept: FieldChange.between(ours, and: result.document).map {
                     "\($0.path): theirs is \(FieldChange.text($0.new)), yours is \(FieldChange.text($0.old))"
                 }

@@ -2,6 +2,7 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
+import Convergence
 import Core
 import Foundation
 import StateStore
@@ -148,8 +149,8 @@ package struct ClusterDump {
         request.withholdsFreeText = true
         var plan = try await ClusterUpdate(request, in: world).plan()
         // The attributes of cloud objects, such as user-data, are named without their values.
-        for (index, change) in plan.changes.enumerated() where !change.name.isEmpty {
-            plan.changes[index].details = change.details.map { $0.components(separatedBy: "  ")[0] }
+        for (index, entry) in plan.changes.enumerated() where !entry.name.isEmpty {
+            plan.changes[index].changes = entry.changes.map { Change($0.sign, $0.field) }
         }
         files.add(lines: plan.text.components(separatedBy: "\n"), as: "plan.txt")
     }

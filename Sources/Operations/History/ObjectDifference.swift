@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Convergence
 import Core
 
 /// What differs between the objects of two generations.
 package struct ObjectDifference {
     private struct Entry {
-        let sign: Character
+        let sign: String
         /// Such as `spec/cluster.json`.
         let name: String
         var fields: [FieldChange] = []
@@ -25,16 +26,19 @@ package struct ObjectDifference {
         }
     }
 
-    /// One line per added (`+`), removed (`-`) or changed (`~`) object, the latter followed by the fields that differ.
+    /// One change per object, with the fields that differ as its parts.
     ///
     /// With `withholding`, only values that a ``ValueAllowlist`` shows are in them.
-    package func lines(withholding: Bool = false) -> [String] {
-        entries.flatMap { entry -> [String] in
+    func changes(withholding: Bool) -> [Change] {
+        entries.map { entry -> Change in
             var allowlist = ValueAllowlist(of: entry.name)
             let fields = withholding ? entry.fields.map { allowlist.shown($0) } : entry.fields
-            return ["\(entry.sign) \(entry.name)".onOneLine] + fields.flatMap(\.lines).map { "    \($0)" }
+            return Change(entry.sign, entry.name.onOneLine, parts: fields.map(\.change))
         }
     }
+
+    /// The changes as they are printed.
+    package func lines(withholding: Bool = false) -> [String] { changes(withholding: withholding).flatMap(\.lines) }
 
     /// The change in a few words, such as `cluster: kubelet.maxPods; add group large`; `nil` if there is none.
     ///

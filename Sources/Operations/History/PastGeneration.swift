@@ -116,9 +116,9 @@ struct PastGeneration: Sendable {
     }
 
     /// The deletions that no other revert can undo.
-    var losses: [ResourceChange] {
+    var losses: [PlanEntry] {
         let reason = "was never published, and is an older copy or not valid together with generation \(number)"
-        return unpublished.map { ResourceChange(.delete, $0, details: [reason]) }
+        return unpublished.map { PlanEntry(.delete, $0, notes: [reason]) }
     }
 
     /// What going back does to the current specs.

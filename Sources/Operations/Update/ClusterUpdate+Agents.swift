@@ -8,8 +8,8 @@ import StateStore
 extension ClusterUpdate {
     private var agents: StoredAgents { StoredAgents(store: store, layout: layout) }
 
-    func agentChanges(for lock: AssetLock) async throws -> [ResourceChange] {
-        var changes: [ResourceChange] = []
+    func agentChanges(for lock: AssetLock) async throws -> [PlanEntry] {
+        var changes: [PlanEntry] = []
         for entry in lock.assets where entry.asset.isInStore {
             if try await !agents.contains(entry.asset) { changes.append(entry.upload) }
         }
@@ -25,7 +25,7 @@ extension ClusterUpdate {
 }
 
 extension AssetLock.Entry {
-    fileprivate var upload: ResourceChange { ResourceChange(.create, "agent", name) }
+    fileprivate var upload: PlanEntry { PlanEntry(.create, "agent", name) }
 
     /// The agent that came with the CLI, which has to be this very file.
     func installed(in world: any World) throws -> [UInt8] {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import ClusterAPI
+import Convergence
 import Foundation
 import StateStore
 
@@ -11,31 +12,31 @@ extension ClusterUpdate {
         _ objects: [String: [UInt8]],
         _ standing: GenerationHealth,
         _ keyring: Keyring?
-    ) async throws -> ResourceChange? {
+    ) async throws -> PlanEntry? {
         // Before the first generation, nothing can be lost.
         let isFirst = standing.place.number == 0 && standing.place.version == nil
-        var details = standing.fault.flatMap { isFirst ? nil : ["! \($0)"] } ?? []
+        let notes: [String] = standing.fault.flatMap { isFirst ? nil : ["! \($0)"] } ?? []
         guard let current = standing.generation else {
-            details += objects.keys.sorted().map { "+ \($0)" }
-            return ResourceChange(.create, "generation", details: details)
+            let added = objects.keys.sorted().map { Change("+", $0) }
+            return PlanEntry(.create, "generation", changes: added, notes: notes)
         }
-        details += try await ObjectDifference(from: current.objects(), to: objects)
-            .lines(withholding: request.withholdsFreeText)
-        if let keyring { details += Self.trustLines(from: current.manifest.trust, to: keyring.trust) }
-        if details.isEmpty, keyring?.revision != current.manifest.keyringRevision { details.append("~ keyring") }
-        let halfLife = now + GenerationManifest.lifetime / 2
-        if details.isEmpty, let expires = current.manifest.expires,
-            current.followed.expiry(of: cluster.name, at: halfLife) != nil
-        {
-            details.append("~ renewal: it is valid only until \(expires)")
+        var changes = try await ObjectDifference(from: current.objects(), to: objects)
+            .changes(withholding: request.withholdsFreeText)
+        if let keyring { changes += Self.trustChanges(from: current.manifest.trust, to: keyring.trust) }
+        let isRevised = keyring?.revision != current.manifest.keyringRevision
+        if changes.isEmpty, notes.isEmpty, isRevised { changes = [Change("~", "keyring")] }
+        if !changes.isEmpty || !notes.isEmpty {
+            return PlanEntry(.modify, "generation", changes: changes, notes: notes)
         }
-        return details.isEmpty ? nil : ResourceChange(.modify, "generation", details: details)
+        let expiry = current.followed.expiry(of: cluster.name, at: now + GenerationManifest.lifetime / 2)
+        guard let expires = current.manifest.expires, expiry != nil else { return nil }
+        return PlanEntry(.modify, "generation", changes: [Change("~", "renewal: it is valid only until \(expires)")])
     }
 
     /// Nodes also need to learn of changed signing keys.
-    private static func trustLines(from old: [TrustedKey], to new: [TrustedKey]) -> [String] {
-        old.filter { !new.contains($0) }.map { "- signing key \($0.id)" }
-            + new.filter { !old.contains($0) }.map { "+ signing key \($0.id)" }
+    private static func trustChanges(from old: [TrustedKey], to new: [TrustedKey]) -> [Change] {
+        let removed: [Change] = old.filter { !new.contains($0) }.map { Change("-", "signing key \($0.id)") }
+        return removed + new.filter { !old.contains($0) }.map { Change("+", "signing key \($0.id)") }
     }
 
     /// What `log` says about the next generation.

@@ -2,6 +2,7 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
+import Convergence
 import StateStore
 
 /// The keys and addresses by which a cluster knows its machines.
@@ -20,14 +21,14 @@ extension ClusterUpdate {
     }
 
     /// The existing machines whose addresses the store lacks; on AWS, the control plane records them.
-    func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [ResourceChange] {
+    func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [PlanEntry] {
         guard !cluster.cluster.isAWS else { return [] }
         let known = try await addresses.all()
         let absent = cluster.absentTwins(beside: Set(launched.map(\.name)))
-        let lines =
-            launched.filter { known[$0.name] != $0.address }.map { "+ \($0.name) \($0.address)" }
-            + known.filter { absent.contains($0.key) }.map { "- \($0) \($1)" }
-        return lines.isEmpty ? [] : [ResourceChange(.modify, Self.addressesKind, details: lines.sorted())]
+        let added = launched.filter { known[$0.name] != $0.address }.map { Change("+", "\($0.name) \($0.address)") }
+        let removed = known.filter { absent.contains($0.key) }.map { Change("-", "\($0.key) \($0.value)") }
+        let changes = (added + removed).sorted { $0.description < $1.description }
+        return changes.isEmpty ? [] : [PlanEntry(.modify, Self.addressesKind, changes: changes)]
     }
 
     /// Records the addresses that the cloud has given to machines, and forgets those of machines that are deleted.

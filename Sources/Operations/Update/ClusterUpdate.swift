@@ -2,6 +2,7 @@
 import CloudObjects
 import Clouds
 package import ClusterAPI
+import Convergence
 import Core
 import Foundation
 import HTTP
@@ -76,7 +77,7 @@ public struct ClusterUpdate: Sendable {
         let specs = try await validatedSpecs()
         let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]
         let desired = try await desired(declared, lock, keyring)
-        var changes = missing.map { ResourceChange(.create, $0) } + versions
+        var changes = missing.map { PlanEntry(.create, $0) } + versions
         if let change = try await generationChange(desired.objects, standing, keyring) { changes.append(change) }
         if let change = try await declarationChange(beside: changes) { changes.append(change) }
         changes += request.past?.losses ?? []
@@ -84,8 +85,8 @@ public struct ClusterUpdate: Sendable {
         let removal = try await checkedRemoval(of: found?.inventory.machines ?? [])
         try await refuseEncryptionBesideOlderMachines()
         if request.acceptsRollback {
-            let older = try await repository.superseded(in: cluster.name).keys.sorted().map { "+ \($0)" }
-            if !older.isEmpty { changes.append(ResourceChange(.modify, "accepted older copies", details: older)) }
+            let older = try await repository.superseded(in: cluster.name).keys.sorted().map { Change("+", "\($0)") }
+            if !older.isEmpty { changes.append(PlanEntry(.modify, "accepted older copies", changes: older)) }
         } else {
             try await ReplayCheck(commands, specs: request.edit?.replaced ?? specs, in: repository).run(
                 publishing: desired.objects,
@@ -138,7 +139,7 @@ public struct ClusterUpdate: Sendable {
         await ChangeMarker(store: store, layout: layout).touch()
         // If publishing fails, the specs must not change either.
         try await request.past?.declare(cluster.name, over: replaced, in: repository)
-        for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.details.joined())") }
+        for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.notes.joined())") }
         if request.leavesMachines { return }
         var cloud = desired.cloud
         var renderer = machines(plan.lock, keyring)

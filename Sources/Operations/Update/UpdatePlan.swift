@@ -2,13 +2,12 @@
 public import CloudObjects
 import Clouds
 import ClusterAPI
-import Foundation
 import StateStore
 
 /// The changes that an update would make, and everything that is needed to make them.
 public struct UpdatePlan {
     /// What would be created, modified or deleted.
-    public internal(set) var changes: [ResourceChange]
+    public internal(set) var changes: [PlanEntry]
     /// The downloads that pass only because the request accepts new digests, each with the reason for doubt.
     public let acceptedDigests: [String]
     /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
@@ -31,7 +30,7 @@ public struct UpdatePlan {
     /// The report, in the same three parts as in kops.
     public var text: String {
         guard !isEmpty else { return "No changes need to be applied" }
-        let parts: [([ResourceChange.Action], String)] = [
+        let parts: [([PlanEntry.Action], String)] = [
             ([.create], "Will create resources:"), ([.modify, .start], "Will modify resources:"),
             ([.delete], "Will delete items:"),
         ]
@@ -53,24 +52,5 @@ public struct UpdatePlan {
         result.machines.removeAll { $0.role == .node && !existing.contains($0.name) }
         result.retained.formUnion(Set(removal.machines).subtracting(removal.controlPlanes))
         return result
-    }
-
-    /// The lines that differ between two texts, without context; removed lines (`-`) come before added ones (`+`).
-    package static func difference(from old: String, to new: String) -> [String] {
-        let before = old.split(separator: "\n", omittingEmptySubsequences: false)
-        let after = new.split(separator: "\n", omittingEmptySubsequences: false)
-        return after.difference(from: before).sorted { offset(of: $0) < offset(of: $1) }.map { change in
-            switch change {
-            case .insert(_, let line, _): "+ \(line.trimmingCharacters(in: .whitespaces))"
-            case .remove(_, let line, _): "- \(line.trimmingCharacters(in: .whitespaces))"
-            }
-        }
-    }
-
-    private static func offset(of change: CollectionDifference<Substring>.Change) -> (Int, Int) {
-        switch change {
-        case .remove(let offset, _, _): (offset, 0)
-        case .insert(let offset, _, _): (offset, 1)
-        }
     }
 }

@@ -19,7 +19,7 @@ struct VersionCheck {
     ///
     /// - Returns: The change of the minor release for a plan, with its way back; empty if there is none.
     /// - Throws: ``CommandFailure`` that explains what to do instead.
-    func run() async throws -> [ResourceChange] {
+    func run() async throws -> [PlanEntry] {
         guard let current = await CurrentConfiguration(of: cluster.name, in: repository),
             let old = ClusterVersions(current)
         else {
@@ -37,7 +37,7 @@ struct VersionCheck {
         }
         if new.kubernetes.minor > old.kubernetes.minor { try refuseOldEtcd() }
         let step = UpgradeStep(old: old, new: new)
-        return [ResourceChange(.modify, "versions", details: [step.summary] + step.advice(for: cluster.name))]
+        return [PlanEntry(.modify, "versions", notes: [step.summary] + step.advice(for: cluster.name))]
     }
 
     private func isTooOld(_ component: Component, _ version: KubernetesVersion) -> Bool {

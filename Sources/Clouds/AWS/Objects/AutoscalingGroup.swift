@@ -44,7 +44,7 @@ struct AutoscalingGroup: AWSObject {
         ]
     }
 
-    static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost {
+    static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost {
         action == .delete ? .drain : .nothing
     }
 

@@ -18,7 +18,7 @@ struct DetachedInstance: AWSObject {
 
     var attributes: [String: AttributeValue] { [:] }
 
-    static func cost(of action: ResourceChange.Action, changing attributes: Set<String>) -> MachineCost { .drain }
+    static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost { .drain }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
         among(try await account.client.instances(of: account.names.cluster), account.names)

@@ -14,7 +14,7 @@ struct TemplateFiles {
     let files: [String: [UInt8]]
 
     /// What writing would change.
-    func changes() throws -> [ResourceChange] {
+    func changes() throws -> [PlanEntry] {
         if let found = read(main), !String(decoding: found, as: UTF8.self).contains(mark) {
             throw Failure(
                 .permanent,
@@ -23,18 +23,18 @@ struct TemplateFiles {
                 hint: "choose another directory with --out"
             )
         }
-        let written = files.compactMap { path, bytes -> ResourceChange? in
+        let written = files.compactMap { path, bytes -> PlanEntry? in
             let found = read(path)
-            return found == bytes ? nil : ResourceChange(found == nil ? .create : .modify, "file", path)
+            return found == bytes ? nil : PlanEntry(found == nil ? .create : .modify, "file", path)
         }
         // Only what the main file has referred to is known to be ours.
         let before = String(decoding: read(main) ?? [], as: UTF8.self)
         let data = (try? FileManager.default.contentsOfDirectory(atPath: "\(directory)/data")) ?? []
         let surplus = data.map { "data/\($0)" }.filter { files[$0] == nil && before.contains("/\($0)\"") }
-        return (written + surplus.map { ResourceChange(.delete, "file", $0) }).sorted()
+        return (written + surplus.map { PlanEntry(.delete, "file", $0) }).sorted()
     }
 
-    func write(_ progress: (ResourceChange) -> Void) throws {
+    func write(_ progress: (PlanEntry) -> Void) throws {
         for change in try changes() {
             progress(change)
             let file = URL(filePath: "\(directory)/\(change.name)")

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Convergence
+
+/// One resource in the plan of an update, with its changes.
+public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertible {
+    /// The kind of change.
+    public enum Action: String, Sendable {
+        case create
+        case modify
+        case delete
+        case start
+    }
+
+    /// The kind of change.
+    public var action: Action
+    /// `network`, `volume` or `machine` in a cloud; otherwise the whole resource, such as `keyset/kubernetes-ca`.
+    public var kind: String
+    /// The name in the cloud, unique in the cluster; empty for anything else.
+    public var name: String
+    /// The changes as a dry run shows them.
+    public var changes: [Change]
+    /// Additional information for people.
+    public var notes: [String]
+    /// What the entry costs the machines.
+    public internal(set) var cost = MachineCost.nothing
+    /// The changes in full, which may be made once this entry is approved.
+    package var approves: [Change]
+
+    /// Creates a value from its parts.
+    public init(_ action: Action, _ kind: String, _ name: String = "", changes: [Change] = [], notes: [String] = []) {
+        (self.action, self.kind, self.name) = (action, kind, name)
+        (self.changes, self.approves, self.notes) = (changes, changes, notes)
+    }
+
+    /// The entry as the engine approves it.
+    package var approval: Plan.Entry {
+        let id = ObjectReference(kind: kind, name: name).task(deleting: action == .delete)
+        return Plan.Entry(id: id, action: action == .create ? .create : .change, changes: approves, failure: nil)
+    }
+
+    /// The lines that a dry run prints below the resource.
+    public var details: [String] {
+        let lines: [String] = notes + changes.flatMap(\.lines)
+        return cost == .nothing ? lines : lines + ["cost: \(cost)"]
+    }
+
+    /// What changes, such as `machine/nodes-1`.
+    public var resource: String { name.isEmpty ? kind : "\(kind)/\(name)" }
+    /// The line without details, such as `create machine nodes-1`.
+    public var description: String { "\(action.rawValue) \(name.isEmpty ? kind : "\(kind) \(name)")" }
+    /// Compares the resources.
+    public static func < (left: Self, right: Self) -> Bool { left.resource < right.resource }
+}
