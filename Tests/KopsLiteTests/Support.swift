@@ -14,7 +14,9 @@ import Testing
 @testable import Operations
 
 /// Compares a text with a golden file; `UPDATE_GOLDEN=1` rewrites the file, but the test still fails.
-func expectGolden(_ text: String, _ name: String, source: SourceLocation = #_sourceLocation) throws {
+func expectGolden(_ printed: String, _ name: String, source: SourceLocation = #_sourceLocation) throws {
+    // The digest of a plan depends on the cluster's keys, which are new in each run.
+    let text = printed.replacing(#/--expect-plan [0-9a-f]{64}/#, with: "--expect-plan DIGEST")
     let file = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
         .appendingPathComponent("Golden").appendingPathComponent(name)
     let found = (try? Data(contentsOf: file)).map { String(decoding: $0, as: UTF8.self) }

@@ -74,6 +74,17 @@ public struct Plan: Sendable {
         // Length prefixes keep different plans from producing the same text.
         return parts.map { "\($0.utf8.count):\($0)" }.joined().utf8.sha256
     }
+
+    /// Throws `plan-outdated` unless this is the plan that was approved by its digest.
+    package func require(digest expected: String) throws(Failure) {
+        guard digest != expected else { return }
+        throw Failure(
+            .permanent,
+            code: "plan-outdated",
+            "the plan has changed since it was approved: its digest is \(digest), not \(expected)",
+            hint: "review a new plan and approve its digest; nothing has been changed"
+        )
+    }
 }
 
 extension Plan.Entry {

@@ -11,6 +11,8 @@ struct CommandContext: Sendable {
     var readAnswer: @Sendable () -> String? = { readLine() }
     /// Runs one of the operator's programs with additional environment variables, and returns its exit status.
     var runProgram: @Sendable ([String], [String: String]) async throws -> Int32 = Program.run
+    /// The command line as it was typed, without the program's name.
+    var arguments: [String] = []
 
     /// Creates the keyring if a declaration is that of a new cluster, and says where it is.
     func beginKeyring(for declaration: Declaration, in repository: ClusterRepository) async throws {
@@ -20,8 +22,11 @@ struct CommandContext: Sendable {
     }
 
     /// Shows the plan of an update, or applies it if it is confirmed.
-    func update(_ request: UpdateRequest, isConfirmed: Bool) async throws {
-        try await UpdateReport(update: ClusterUpdate(request, in: world), console: console)
-            .run(isConfirmed: isConfirmed)
+    @discardableResult
+    func update(_ request: UpdateRequest, isConfirmed: Bool) async throws -> UpdatePlan {
+        let update = try ClusterUpdate(request, in: world)
+        let plan = try await update.plan()
+        try await UpdateReport(update: update, console: console).run(plan, isConfirmed: isConfirmed)
+        return plan
     }
 }

@@ -33,8 +33,10 @@ struct Runner: Sendable {
     var context: CommandContext
     var parse: @Sendable ([String]) throws -> any ParsableCommand = { try Root.parseAsRoot($0) }
 
-    func run(_ arguments: [String]) async -> Int32 {
-        let arguments = KopsSpelling.translate(arguments)
+    func run(_ typed: [String]) async -> Int32 {
+        var context = self.context
+        context.arguments = typed
+        let arguments = KopsSpelling.translate(typed)
         do {
             let unknown = Spelling.unknownCommand(in: arguments, of: Root.self as any ParsableCommand.Type) {
                 ([$0._commandName] + $0.configuration.aliases, $0.configuration.subcommands)

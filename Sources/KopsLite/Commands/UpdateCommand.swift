@@ -22,6 +22,7 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
+    @OptionGroup var approval: PlanOption
     @OptionGroup var scope: UpdateTargetOptions
     @OptionGroup var rollback: RollbackOption
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
@@ -30,6 +31,7 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var kubeconfig: KubeconfigOptions
 
     func validate() throws {
+        try approval.check(isConfirmed: yes)
         if wait != nil, !yes { throw ValidationError("--wait requires --yes") }
         if kubeconfig.admin, scope.target != .direct {
             throw ValidationError("--admin requires --target direct; export a kubeconfig once the machines run")
@@ -39,7 +41,8 @@ struct UpdateClusterCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
-        if yes {
+        // Moving a keyring is a write, and no plan can have been approved before it.
+        if yes, approval.expectPlan == nil {
             for line in try await repository.adoptOlderKeyring(of: name, in: context.world) {
                 context.console.note(line)
             }
@@ -48,10 +51,12 @@ struct UpdateClusterCommand: ContextCommand {
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.awsTarget = scope.awsTarget
+        request.expectedPlan = approval.expectPlan
         rollback.apply(to: &request)
         digests.apply(to: &request)
         let export = try kubeconfig.export(in: context)
-        try await context.update(request, isConfirmed: yes)
+        let plan = try await context.update(request, isConfirmed: yes)
+        if !yes, !plan.isEmpty { context.console.line(PlanOption.advice(for: plan, arguments: context.arguments)) }
         if yes { try await export?.runWhenPossible(for: cluster, in: repository, context) }
         guard let wait else { return }
         let head = try await FollowProgress.wait(for: cluster, in: repository, within: wait.duration, context.world) {

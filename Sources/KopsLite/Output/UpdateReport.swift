@@ -19,8 +19,7 @@ struct UpdateReport {
     }
 
     /// Shows the changes, or applies them if confirmed.
-    func run(isConfirmed: Bool) async throws {
-        let plan = try await update.plan()
+    func run(_ plan: UpdatePlan, isConfirmed: Bool) async throws {
         for line in try await StoreAudit(of: update.cluster, in: update.repository).weaknesses() {
             console.note("warning: \(line)")
         }

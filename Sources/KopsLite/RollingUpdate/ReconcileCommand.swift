@@ -26,14 +26,18 @@ struct ReconcileClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
+    @OptionGroup var approval: PlanOption
     @OptionGroup var rollout: RolloutArguments
     @OptionGroup var rollback: RollbackOption
     @OptionGroup var digests: DigestOption
+
+    func validate() throws { try approval.check(isConfirmed: yes) }
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
         var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        request.expectedPlan = approval.expectPlan
         rollback.apply(to: &request)
         digests.apply(to: &request)
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
@@ -43,7 +47,10 @@ struct ReconcileClusterCommand: ContextCommand {
         guard yes || !reconciliation.isEmpty else { return }
         if !reconciliation.rollout.isEmpty { console.line("\n" + reconciliation.rollout.text) }
         console.line()
-        guard yes else { return console.line("Must specify --yes to apply changes") }
+        guard yes else {
+            console.line("Must specify --yes to apply changes")
+            return console.line(PlanOption.advice(for: reconciliation.changes, arguments: context.arguments))
+        }
         let outcome = try await reconciliation.apply(observer: rollout.observer(of: name, in: context)) {
             console.line($0)
         }

@@ -135,14 +135,7 @@ public struct ListRun: Sendable {
 
     private func approved(_ expected: String, _ request: Request) async throws -> Plan {
         let plan = try await plan(request)
-        guard plan.digest == expected else {
-            throw Failure(
-                .permanent,
-                code: "plan-outdated",
-                "the plan has changed since it was approved: its digest is \(plan.digest), not \(expected)",
-                hint: "review a new plan and approve its digest; nothing has been changed"
-            )
-        }
+        try plan.require(digest: expected)
         return plan
     }
 }

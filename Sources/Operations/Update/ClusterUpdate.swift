@@ -28,11 +28,13 @@ public struct ClusterUpdate: Sendable {
         now = world.now
     }
 
-    /// The changes, without making any.
+    /// The changes, without making any; throws if the request expects another plan.
     public func plan() async throws -> UpdatePlan {
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
         let view = try await repository.pinned(cluster.name)
-        return try await preferring(found?.inventory.machines ?? []).reading(view).plan(found)
+        let planned = try await preferring(found?.inventory.machines ?? []).reading(view).plan(found)
+        if let expected = request.expectedPlan { try planned.require(digest: expected) }
+        return planned
     }
 
     /// Makes the changes of a plan, and reports each one.
@@ -109,7 +111,8 @@ public struct ClusterUpdate: Sendable {
             view: repository,
             desired: (desired.objects, wanted),
             removal: removal,
-            launched: found?.inventory.machines ?? []
+            launched: found?.inventory.machines ?? [],
+            scope: request.scope
         )
     }
 

@@ -23,6 +23,8 @@ public struct UpdatePlan {
     let removal: MachineRemoval
     /// The machines that exist.
     let launched: [CloudInventory.Machine]
+    /// The request's ``UpdateRequest/scope``.
+    let scope: String
 
     /// Whether the cluster already matches its specs.
     public var isEmpty: Bool { changes.isEmpty }

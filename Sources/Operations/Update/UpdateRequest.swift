@@ -25,6 +25,8 @@ public struct UpdateRequest: Sendable {
     public var acceptsNewDigests = false
     /// Limits that to the files that a refusal has shown, by the digest that it gave for all of them.
     public var expectedDigests: String?
+    /// The ``UpdatePlan/digest`` of the only plan that may be applied; `nil` for any.
+    public var expectedPlan: String?
     /// Whether to publish specs, secrets and keys that come from an older copy of the store.
     public var acceptsRollback = false
     /// Whether to publish an older minor release of Kubernetes than the control plane has run.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
+import Convergence
 import Core
 import FoundationEssentials
 
@@ -25,7 +26,11 @@ struct TemplateFiles {
         }
         let written = files.compactMap { path, bytes -> PlanEntry? in
             let found = read(path)
-            return found == bytes ? nil : PlanEntry(found == nil ? .create : .modify, "file", path)
+            guard found != bytes else { return nil }
+            var entry = PlanEntry(found == nil ? .create : .modify, "file", path)
+            let old: Change.Shown? = found.map { .digest($0.sha256, bytes: $0.count) }
+            entry.approves = [Change("content", from: old, to: .digest(bytes.sha256, bytes: bytes.count))]
+            return entry
         }
         // Only what the main file has referred to is known to be ours.
         let before = String(decoding: read(main) ?? [], as: UTF8.self)

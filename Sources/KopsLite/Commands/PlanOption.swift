@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import Clouds
+import Core
+import Operations
+
+/// Applies a plan by the digest that its dry run has printed.
+struct PlanOption: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "With --yes: change nothing unless the plan has this digest, as printed without --yes.",
+            valueName: "digest"
+        )
+    )
+    var expectPlan: String?
+
+    func check(isConfirmed: Bool) throws {
+        guard let expectPlan else { return }
+        guard isConfirmed else { throw ValidationError("--expect-plan requires --yes") }
+        guard expectPlan.isSHA256 else {
+            throw ValidationError("--expect-plan needs the 64 hex digits at the end of a dry run's output")
+        }
+    }
+
+    /// Repeats the dry run's own command line, so that no option is lost that the plan or its application depends on.
+    static func advice(for plan: UpdatePlan, arguments: [String]) -> String {
+        let words: [String] = arguments.map { word in
+            let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "-_./:=".contains($0) }
+            return isPlain && !word.isEmpty ? word : word.shellQuoted
+        }
+        let line = words.joined(separator: " ")
+        return "To apply exactly this plan: kopslite \(line) --yes --expect-plan \(plan.digest)"
+    }
+}

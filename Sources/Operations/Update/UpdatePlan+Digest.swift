@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import Convergence
+import Core
+import StateStore
+
+extension UpdatePlan {
+    /// The SHA-256 of everything that decides what is applied, as 64 hex digits, by which the plan is approved.
+    ///
+    /// Neither the time nor any private key goes into it, so equal input gives an equal digest.
+    public var digest: String { complete.digest }
+
+    /// Throws unless this is the plan that was approved by its digest.
+    func require(digest expected: String) throws {
+        do {
+            try complete.require(digest: expected)
+        } catch {
+            throw CommandFailure("[\(error.code)] \(error.message)", remedy: error.hint)
+        }
+    }
+
+    /// The plan with all that its text abbreviates or leaves out; the objects include the specs and the assets' digests.
+    private var complete: Plan {
+        let objects: [Change] = desired.objects.sorted { $0.key < $1.key }.map {
+            Change($0.key, to: .digest($0.value.sha256, bytes: $0.value.count))
+        }
+        let circumstances: [String: String] = [
+            "store": desired.cloud.store,
+            "scope": scope,
+            "replaced generation": "\(standing.place.number) \(standing.place.manifest ?? "")",
+            "removed machines": removal.machines.joined(separator: " "),
+            "order": removal.order.joined(separator: "\n"),
+        ]
+        let others: [Change] = circumstances.sorted { $0.key < $1.key }.map { Change($0.key, to: .text($0.value)) }
+        let entries = changes.sorted() + [PlanEntry(.create, "input", changes: objects + others)]
+        return Plan(entries: entries.map(\.approval))
+    }
+}
+
+extension UpdateRequest {
+    /// The options with which the same changes have another effect.
+    var scope: String {
+        let target: String = leavesMachines ? "store" : awsTarget.map { "\($0)" } ?? "direct"
+        return "\(target), defers workers: \(defersWorkers), accepts rollback: \(acceptsRollback)"
+    }
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+import Foundation
+import StateStore
+import Testing
+
+/// A dry run prints the command that applies its plan and no other.
+@Suite("plan digest") struct PlanDigestTests {
+    private static let update = "update cluster demo.example.com"
+    private static let reconcile = "reconcile cluster demo.example.com"
+    private static let set = "set cluster demo.example.com spec.kubelet.maxPods="
+
+    /// A cluster with a change that waits to be published.
+    private func edited() async throws -> Bench {
+        let bench = try await Bench.withGeneration()
+        try await bench.succeed("\(Self.set)50")
+        return bench
+    }
+
+    /// A cluster without keysets, whose plan only names the objects of its first generation.
+    private func declared() async throws -> Bench {
+        var bench = try await Bench.withCluster("--zones local-a --file-repository \(RepositoryHTTP.url)")
+        bench.cloud = TestCloud(isReal: true)
+        return bench
+    }
+
+    private func approval(of line: String, _ bench: Bench) async throws -> String {
+        let printed = try await bench.succeed(line)
+        return try PrintedHint.command("\(line) --yes --expect-plan ", in: printed)
+    }
+
+    private func expectOutdated(_ command: String, _ bench: Bench) async {
+        let objects = await bench.store.objects.mapValues(\.version)
+        let log = await bench.cloud.log
+        let result = await bench.run(command)
+        #expect(result.code == 1 && result.notes.contains("[plan-outdated]"), "\(result.text)")
+        let objectsAfter = await bench.store.objects.mapValues(\.version)
+        let logAfter = await bench.cloud.log
+        #expect(objectsAfter == objects && logAfter == log)
+    }
+
+    @Test("is the same an hour later, and applies the plan once", arguments: [false, true])
+    func applies(isNew: Bool) async throws {
+        var bench: Bench = if isNew { try await declared() } else { try await edited() }
+        let command = try await approval(of: Self.update, bench)
+        bench.now = bench.now.addingTimeInterval(3600)
+        let later = try await approval(of: Self.update, bench)
+        #expect(later == command)
+        let applied = try await bench.succeed(command)
+        #expect(applied.contains("publish generation \(isNew ? 1 : 2)"))
+        await expectOutdated(command, bench)
+    }
+
+    @Test("changes with a spec, even if the printed plan does not")
+    func specEdit() async throws {
+        let bench = try await declared()
+        let command = try await approval(of: Self.update, bench)
+        try await bench.succeed("\(Self.set)60")
+        await expectOutdated(command, bench)
+    }
+
+    @Test("changes with the generation that is replaced, even if the changes are the same")
+    func otherPublication() async throws {
+        let bench = try await edited()
+        let command = try await approval(of: Self.update, bench)
+        try await bench.succeed("\(Self.update) --yes", "revert 1 --name demo.example.com --yes", "\(Self.set)50")
+        await expectOutdated(command, bench)
+    }
+
+    @Test("changes with an asset, even if new digests are accepted")
+    func changedAsset() async throws {
+        var bench = try await declared()
+        let command = try await approval(of: "\(Self.update) --accept-new-digests", bench)
+        bench.fileRepository.replaced = "kubelet"
+        await expectOutdated(command, bench)
+    }
+
+    @Test("changes with the target")
+    func otherTarget() async throws {
+        let bench = try await edited()
+        let command = try await approval(of: "\(Self.update) --target store", bench)
+        await expectOutdated(command.replacing(" --target store", with: ""), bench)
+    }
+
+    @Test("guards reconcile too")
+    func reconciliation() async throws {
+        let bench = try await edited()
+        await expectOutdated("\(Self.reconcile) --yes --expect-plan \(String(repeating: "0", count: 64))", bench)
+    }
+
+    @Test("is refused without --yes, or if it is cut short", arguments: ["update", "reconcile"])
+    func misuse(verb: String) async {
+        let line = "\(verb) cluster demo.example.com"
+        let unconfirmed = await Bench().run(line, "--expect-plan abc")
+        #expect(unconfirmed.notes.contains("--expect-plan requires --yes"))
+        let short = await Bench().run(line, "--yes --expect-plan abc")
+        #expect(short.notes.contains("64 hex digits"))
+    }
+}
