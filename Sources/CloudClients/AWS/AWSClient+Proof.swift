@@ -59,7 +59,7 @@ extension AWSClient {
 
     /// The cluster's own profile has a role of the same name; of the others, IAM only tells about those in the spec.
     private func role(of worker: EC2Instance, in cluster: String) async throws -> String? {
-        let own = AWSNames(cluster).role(.node)
+        let own = AWSNames(cluster).iamRole(.node)
         guard let profile = worker.profile, profile != own else { return own }
         let found = try await call(.iam, "GetInstanceProfile", ["InstanceProfileName": .string(profile)])
         return found.list("InstanceProfile", "Roles").first?["RoleName"]

@@ -53,7 +53,7 @@ extension AWSModel {
     private func launchTemplate(_ name: String, of group: InstanceGroup, _ tags: Tags) throws -> LaunchTemplate {
         let (settings, placement) = (group.spec.awsSettings, placement(of: group))
         let ownProfile: Link<InstanceProfile>? =
-            group.spec.role.isBastion ? nil : .own(name: names.role(group.spec.role.role))
+            group.spec.role.isBastion ? nil : .own(name: names.iamRole(group.spec.role.role))
         let sharedKey = spec.awsSettings.text("sshKeyName") ?? ""
         return LaunchTemplate(
             name: name,

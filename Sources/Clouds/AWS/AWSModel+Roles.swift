@@ -10,13 +10,13 @@ extension AWSModel {
         get throws {
             let needed = InstanceRole.allCases.filter { $0.needsIAMRole(among: cluster.groups) }
             return try needed.flatMap { role -> [any AWSResource] in
-                [try iamRole(role), InstanceProfile(name: names.role(role), role: names.role(role))]
+                [try iamRole(role), InstanceProfile(name: names.iamRole(role), role: names.iamRole(role))]
             }
         }
     }
 
     private func iamRole(_ role: InstanceRole) throws -> IAMRole {
-        let (name, settings) = (names.role(role), spec.awsSettings)
+        let (name, settings) = (names.iamRole(role), spec.awsSettings)
         let additional = try settings.part("additionalPolicies")?.text(role.policyKey).flatMap {
             try JSONValue(parsing: Array($0.utf8)).array
         }

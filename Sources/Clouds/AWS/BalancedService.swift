@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 
 /// A service that clients reach through a load balancer.
 enum BalancedService: String, CaseIterable {
@@ -9,14 +10,13 @@ enum BalancedService: String, CaseIterable {
     func targetGroup(of cluster: String) -> String { Self.shortName(self == .api ? "tcp" : rawValue, cluster) }
     func securityGroup(of cluster: String) -> String { "\(rawValue)-elb.\(cluster)" }
 
-    /// A name of at most 32 characters, which ends with the start of its FNV-1a hash in base32hex.
+    /// A name of at most 32 characters, which ends with its hash.
     ///
     /// - Source: kops `GetResourceName32`.
     /// - Differs: no two dashes follow each other, which a target group may be refused for.
     private static func shortName(_ prefix: String, _ cluster: String) -> String {
         let name = "\(prefix)-\(cluster.replacing(".", with: "-"))"
-        let hash = name.utf8.reduce(2_166_136_261 as UInt32) { ($0 ^ UInt32($1)) &* 16_777_619 }
         let start = name.prefix(25).split(separator: "-").joined(separator: "-")
-        return "\(start)-\(String(hash >> 2 | 1 << 30, radix: 32).dropFirst())"
+        return "\(start)-\(AWSNames.suffix(for: name))"
     }
 }

@@ -18,8 +18,20 @@ package struct AWSNames: Sendable {
 
     package init(_ cluster: String) { self.cluster = cluster }
 
-    /// The name of a role's IAM role, instance profile and security group.
+    /// The name of a role's security group.
     package func role(_ role: InstanceRole) -> String { "\(role == .controlPlane ? "masters" : "nodes").\(cluster)" }
+
+    /// The name of a role's IAM role and instance profile: that of its security group, cut to the 64 characters of IAM.
+    package func iamRole(_ role: InstanceRole) -> String {
+        let name = self.role(role)
+        return name.count <= 64 ? name : "\(name.prefix(57))-\(Self.suffix(for: name))"
+    }
+
+    /// Six characters that tell shortened names apart: the start of the whole name's FNV-1a hash in base32hex.
+    package static func suffix(for name: String) -> String {
+        let hash = name.utf8.reduce(2_166_136_261 as UInt32) { ($0 ^ UInt32($1)) &* 16_777_619 }
+        return String(String(hash >> 2 | 1 << 30, radix: 32).dropFirst())
+    }
 
     /// The name of a group's launch template and autoscaling group.
     package func group(_ name: String, role: InstanceRole) -> String {

@@ -59,8 +59,8 @@ extension ClusterCheck {
         func refuse(_ path: SpecPath, _ message: String, _ remedy: String) {
             problems.append(SpecProblem(path, message, remedy: remedy))
         }
-        if AWSNames(cluster.metadata.name).role(.controlPlane).count > 64 {
-            refuse(SpecPath("metadata", "name"), "is too long for the name of an IAM role", "use up to 56 characters")
+        if AWSNames(cluster.metadata.name).ownershipTag.count > 128 {
+            refuse(SpecPath("metadata", "name"), "is too long for the key of a tag", "use up to 106 characters")
         }
         if let network = full.networkCIDR, !(16...25).contains(network.prefix) {
             refuse(SpecPath("spec", "networkCIDR"), "\(network) cannot be a VPC", "use a prefix length from 16 to 25")
@@ -80,6 +80,14 @@ extension GroupCheck {
         if let image = group.spec.image, !image.hasPrefix("ami-"), image.split(separator: "/", maxSplits: 1).count < 2 {
             let remedy = "use an ID such as ami-0123456789abcdef0, or OWNER/NAME"
             problems.append(SpecProblem(SpecPath("spec", "image"), "\"\(image)\" is not an image", remedy: remedy))
+        }
+        // EC2 takes 128 characters, but Terraform only 125.
+        let template = AWSNames(cluster.metadata.name).group(group.metadata.name, role: group.spec.role.role)
+        if template.count > 125 {
+            let message = "gives its launch template a name of \(template.count) characters, but 125 is the limit"
+            problems.append(
+                SpecProblem(SpecPath("metadata", "name"), message, remedy: "shorten it, or the cluster's name")
+            )
         }
         if let size = group.spec.rootVolumeSize, !(8...16_384).contains(size) {
             problems.append(

@@ -33,8 +33,8 @@ struct IAMRole: AWSObject {
 
     /// IAM cannot filter by tag, but the names are known.
     static func all(in account: AWSAccount) async throws -> [Self] {
-        async let controlPlane = named(account.names.role(.controlPlane), in: account)
-        async let node = named(account.names.role(.node), in: account)
+        async let controlPlane = named(account.names.iamRole(.controlPlane), in: account)
+        async let node = named(account.names.iamRole(.node), in: account)
         return try await [controlPlane, node].compactMap(\.self)
     }
 

@@ -17,7 +17,7 @@ struct InstanceProfile: AWSObject, Linkable {
     var attributes: [String: AttributeValue] { role.map { ["role": IAMRole.reference($0)] } ?? [:] }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
-        let (path, names) = (path(in: account.client.region), InstanceRole.allCases.map(account.names.role))
+        let (path, names) = (path(in: account.client.region), InstanceRole.allCases.map(account.names.iamRole))
         return try await account.client
             .list("InstanceProfiles", .iam, "ListInstanceProfiles", ["PathPrefix": .string(path)])
             .filter { $0["Path"] == path && names.contains($0["InstanceProfileName"]) }
