@@ -62,7 +62,7 @@ struct CorpusTests {
     }
 
     /// How many of the files for AWS have been accepted so far; raise it with every one more.
-    private static let floor = 22
+    private static let floor = 23
 
     @Test(.enabled(if: directory != nil, "KOPS_CORPUS names no folder"))
     func acceptedFilesAreGivenBack() async throws {

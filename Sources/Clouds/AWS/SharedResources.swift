@@ -58,8 +58,18 @@ struct SharedResources: Sendable {
             throw refusal("networkID", "\(id) would lose its gateways when the cluster \(other) is deleted", hint)
         }
         let blocks = [vpc["cidrBlock"]] + vpc.list("cidrBlockAssociationSet").map { $0["cidrBlock"] }
-        guard blocks.contains("\(cluster.networkCIDR)") else {
-            throw refusal("networkCIDR", "\(cluster.networkCIDR) is not a network of \(id)", "use \(blocks[0])")
+        try check(cluster.networkCIDR, with: cluster.cluster.spec.subnets, fits: blocks, of: id)
+    }
+
+    /// A cluster's network may span several blocks of its VPC, but a subnet has to be inside one of them.
+    static func check(_ network: IPv4CIDR, with subnets: [SubnetSpec], fits blocks: [String], of vpc: String) throws {
+        let spanned: [IPv4CIDR] = blocks.compactMap { IPv4CIDR($0) }.filter { network.contains($0) }
+        guard let first = spanned.first else {
+            throw refusal("networkCIDR", "\(network) contains no network of \(vpc)", "use \(blocks[0])")
+        }
+        for (number, subnet) in subnets.enumerated() where subnet.id == nil {
+            guard let cidr = subnet.cidr, !spanned.contains(where: { $0.contains(cidr) }) else { continue }
+            throw refusal("subnets[\(number)].cidr", "\(cidr) is in no network of \(vpc)", "use a part of \(first)")
         }
     }
 

@@ -62,8 +62,11 @@ extension ClusterCheck {
         if AWSNames(cluster.metadata.name).ownershipTag.count > 128 {
             refuse(SpecPath("metadata", "name"), "is too long for the key of a tag", "use up to 106 characters")
         }
-        if let network = full.networkCIDR, !(16...25).contains(network.prefix) {
-            refuse(SpecPath("spec", "networkCIDR"), "\(network) cannot be a VPC", "use a prefix length from 16 to 25")
+        // An existing VPC may have several networks, which networkCIDR then spans.
+        let shortest = full.networkID == nil ? 16 : 8
+        if let network = full.networkCIDR, !(shortest...25).contains(network.prefix) {
+            let remedy = "use a prefix length from \(shortest) to 25"
+            refuse(SpecPath("spec", "networkCIDR"), "\(network) cannot be a VPC", remedy)
         }
         return problems + awsSubnetProblems() + awsAccessProblems()
     }

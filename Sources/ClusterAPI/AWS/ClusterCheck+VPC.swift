@@ -41,6 +41,8 @@ extension ClusterCheck {
             }
             if let cidr = subnet.cidr, cidr.prefix > 28 {
                 refuse("cidr", "\(cidr) is too small", "use a prefix length of 28 or less")
+            } else if let cidr = subnet.cidr, cidr.prefix < 16, full.networkID != nil {
+                refuse("cidr", "\(cidr) is too large for a subnet", "state one with a prefix length of 16 or more")
             } else if subnet.cidr == nil, subnet.id == nil {
                 refuse("cidr", "no eighth of networkCIDR is left for this subnet", "state its network")
             }
