@@ -26,7 +26,7 @@ struct WideNetworkTests {
         var subnet = SubnetSpec(zone: "us-east-1a")
         subnet.cidr = IPv4CIDR(cidr)
         do {
-            try Surroundings.check(network, with: [subnet], fits: ["10.10.0.0/16", "10.11.0.0/16"], of: "vpc-1")
+            try SharedResources.check(network, with: [subnet], fits: ["10.10.0.0/16", "10.11.0.0/16"], of: "vpc-1")
         } catch {
             return "\(error)"
         }
