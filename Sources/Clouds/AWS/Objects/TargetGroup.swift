@@ -31,7 +31,13 @@ struct TargetGroup: AWSObject {
     }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
-        let names = BalancedService.allCases.map { $0.targetGroup(of: account.names.cluster) }
+        try await named(BalancedService.allCases.map { $0.targetGroup(of: account.names.cluster) }, in: account)
+    }
+
+    /// Each group costs a call, so with the other one the number of calls would depend on which was created first.
+    func current(in account: AWSAccount) async throws -> Self? { try await Self.named([name], in: account).first }
+
+    private static func named(_ names: [String], in account: AWSAccount) async throws -> [Self] {
         var all: [Self] = []
         for (name, id, found, tags) in try await account.balancing(Self.self, "TargetGroup", named: names) {
             let settings = try await account.details("DescribeTargetGroupAttributes", ["TargetGroupArn": .string(id)])
