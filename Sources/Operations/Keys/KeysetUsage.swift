@@ -78,8 +78,8 @@ struct KeysetUsage {
     private func reports() async throws -> [AgentStatus] {
         var machines: [String] = []
         do {
-            machines = try await ClusterRepository(store: store).authenticEndpoints(of: layout.clusterName).keys
-                .sorted()
+            let endpoints = try await PublishedEndpoints(of: layout.clusterName, in: ClusterRepository(store: store))
+            machines = try await endpoints.authentic().keys.sorted()
         } catch StoreError.corrupt {}
         return try await store.read(machines.compactMap { try? layout.status(of: "nodeup", on: $0) }).values
             .compactMap { try? AgentStatus(parsing: $0.bytes) }

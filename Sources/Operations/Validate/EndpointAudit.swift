@@ -12,16 +12,15 @@ struct EndpointAudit {
     func findings(beside observation: ClusterObservation) async throws -> [String] {
         let layout = ClusterLayout(clusterName: cluster)
         let (key, update) = (try layout.endpoints(), "kopslite update cluster \(cluster) --yes")
-        let records: [String: EndpointRecord]
-        do { records = try await APIEndpoints(store: repository.store, layout: layout).records() } catch StoreError
-            .corrupt
-        {
+        let endpoints: PublishedEndpoints
+        do {
+            endpoints = try await PublishedEndpoints(of: cluster, in: repository)
+        } catch StoreError.corrupt {
             return ["\(key) is damaged; run \(update)"]
         }
-        let known = try await MachineAddresses(store: repository.store, layout: layout).all()
-        let keys = await repository.endpointKeys(of: cluster)
+        let (records, known) = (endpoints.records, try await endpoints.addresses.all())
         let faults: [String] = try records.compactMap { machine, record in
-            if !record.isSigned(for: machine, by: keys) {
+            if endpoints.signed[machine] == nil {
                 return
                     "\(key) has an address for \(machine) without a valid signature, which is ignored; if that lasts,"
                     + " check who can write to the store, delete the object, and run \(update)"
