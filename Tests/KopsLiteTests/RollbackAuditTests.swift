@@ -205,4 +205,13 @@ import Testing
             #expect(await findings(bench) == [])
         }
     }
+
+    @Test func aClusterThatIsInUseAgainNoLongerCountsAsDeleted() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let url = bench.store.url
+            try await bench.repository.changeSightings(of: name) { $0.deletedFrom = url }
+            try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
+            #expect(try await bench.repository.sightings(of: name).deletedFrom == nil)
+        }
+    }
 }

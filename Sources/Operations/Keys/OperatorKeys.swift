@@ -73,6 +73,8 @@ actor OperatorKeys: AuthenticationKeys {
         // Machines come and go by the thousand, and their reports say by themselves whether they are stale.
         let isForgotten = change.isRemoval && change.key.parts[1] == "status"
         try? location(of: cluster).own?.changeSightings(for: keyring) {
+            // A cluster that is written to has been restored, so an empty store no longer shows that it was deleted.
+            $0.deletedFrom = nil
             replaced[change.key] = $0.objects[change.key.description]
             $0.objects[change.key.description] = isForgotten ? nil : sighting
         }
