@@ -41,6 +41,7 @@ import Testing
         release: String = "3.4.23",
         keys: Int64 = 12,
         epoch: Int = 1,
+        chunks: [BackupChunk] = [],
         damage: BackupDamage? = nil,
         isTried: Bool = false
     ) async throws -> BackupName {
@@ -61,7 +62,7 @@ import Testing
                 records: 12,
                 hashKV: nil
             ),
-            chunks: [],
+            chunks: chunks,
             encryption: nil
         )
         let key = try place.backups.key(record.name, BackupStore.recordName)

@@ -279,4 +279,32 @@ import Testing
         let other = await bench.run("etcd status d.example.com")
         #expect(other.code == 1, "\(other.text)")
     }
+
+    @Test("a backup that lacks a chunk is not offered, although it was proven")
+    func incomplete() async throws {
+        let (bench, place) = try await Machines.begun()
+        let whole = try await Machines.upload(place, .scheduled, age: 600, isTried: true)
+        let chunk = BackupChunk(name: "0", size: 20_992, sha256: String(repeating: "0", count: 64))
+        let lacking = try await Machines.upload(place, .scheduled, chunks: [chunk], isTried: true)
+        let named = await bench.run("etcd restore demo.example.com --backup \(lacking) --yes")
+        #expect(named.code == 1 && named.notes.contains("chunk 0 is missing"), "\(named.text)")
+        #expect(await bench.run("etcd backups demo.example.com").output.contains("NO: backup-chunk-missing"))
+        try await bench.succeed("etcd restore demo.example.com --yes")
+        #expect(try await place.registers.read(.command)?.value.restore == whole.description)
+    }
+
+    @Test("status offers a full backup before an empty one, however old that is", arguments: [10.0, 5000])
+    func fullAlternative(age: Double) async throws {
+        let (bench, place) = try await Machines.begun()
+        let older = try await Machines.upload(place, .scheduled, age: 9000, revision: 8000, keys: 8000)
+        let empty = try await Machines.upload(place, .scheduled, age: age, revision: 1, keys: 0)
+        let full = try await Machines.upload(place, .scheduled, age: 240, revision: 9000, keys: 8383)
+        let reason = AgentFailure(code: "backup-differs", message: "it differs")
+        _ = try await place.registers.change(.record) {
+            $0?.refusal = RestoreRefusal(command: "1", backup: full.description, reason: reason)
+        }
+        let status = await bench.run("etcd status demo.example.com").output
+        #expect(status.contains("\(empty) has 0 keys, but \(full) has 8383"), "\(status)")
+        #expect(status.contains("8000 keys: kopslite etcd restore demo.example.com --backup \(older)"), "\(status)")
+    }
 }

@@ -49,7 +49,7 @@ struct EtcdBackupsCommand: ContextCommand {
     @OptionGroup var options: EtcdOptions
 
     func run(in context: CommandContext) async throws {
-        let backups = try await options.place(in: context).backups.list()
+        let backups = try await options.place(in: context).backups.listCheckingChunks()
         let rows = BackupTable.rows(backups, now: context.world.now)
         if !rows.isEmpty { context.console.output(Table(BackupTable.columns, rows: rows, isSorted: false).text + "\n") }
         context.console.line(BackupSummary(of: backups).text(now: context.world.now))

@@ -35,7 +35,7 @@ struct EtcdStatusCommand: ContextCommand {
             context.console.line(leader.text(try await place.agent(on: leader.machine), now: context.world.now))
         }
         context.console.line("under way: \(record.operation?.text ?? "nothing")")
-        let backups = try await place.backups.list()
+        let backups = try await place.backups.listCheckingChunks()
         for line in try await restores(record, statuses, backups, place, context.world) { context.console.line(line) }
         let health = BackupHealth(of: backups, begun: record.begun, now: context.world.now)
         context.console.line("backups: \(health.summary.text(now: context.world.now))")

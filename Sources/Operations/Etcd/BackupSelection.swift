@@ -80,6 +80,8 @@ struct BackupSelection {
                 "none of the \(backups.count) backups can be restored; the newest, \(last.name): \(objection)"
             )
         }
+        // First, since the other refusals would offer a backup without saying that it is nearly empty.
+        if let fuller = fuller(than: found) { throw choice(between: found, and: fuller, commands, lost: lost) }
         if let last = backups.first, last.name.taken.timeIntervalSince(found.name.taken) > interval + Self.slack {
             let age = Age.text(last.name.taken.timeIntervalSince(found.name.taken))
             let reason = objection(to: last).map { " (\($0))" } ?? ""
@@ -95,27 +97,43 @@ struct BackupSelection {
                 remedy: "to accept losing them: \(commands.restore(found.name, lost: lost))"
             )
         }
-        if let fuller = fuller(than: found) {
-            let other = objection(to: fuller) == nil ? commands.restore(fuller.name, lost: lost) + ", or " : ""
-            throw CommandFailure(
-                "the newest usable backup \(found.name) has \(found.keys) keys, but \(fuller.name) has \(fuller.keys)",
-                remedy: "choose one: \(other)\(commands.restore(found.name, lost: lost))"
-            )
-        }
         return found
     }
 
-    /// A backup with far more keys that is newer or from before the last restore, whose keys clients may not have
-    /// deleted on purpose.
+    private func choice(
+        between found: StoredBackup,
+        and fuller: StoredBackup,
+        _ commands: OperatorCommands,
+        lost: [String]
+    ) -> CommandFailure {
+        let usable = ([fuller] + backups).first { objection(to: $0) == nil && Self.dwarfs($0, found) }
+        let lead = usable.map {
+            "choose that with \($0.keys) keys: \(commands.restore($0.name, lost: lost)), or "
+        }
+        return CommandFailure(
+            "the newest usable backup \(found.name) has \(found.keys) keys, but \(fuller.name) has \(fuller.keys)",
+            remedy: (lead ?? "no usable one has as many; to restore it all the same: ")
+                + commands.restore(found.name, lost: lost)
+        )
+    }
+
+    /// A backup with far more keys that is newer, was asked for, or is from before the last restore, whose keys clients
+    /// may not have deleted on purpose.
     private func fuller(than found: StoredBackup) -> StoredBackup? {
-        guard let keys = found.record?.snapshot.keys, let epoch = found.record?.source.epoch else { return nil }
+        guard let epoch = found.record?.source.epoch else { return nil }
         return backups.first { other in
-            guard let record = other.record, let count = record.snapshot.keys, count > Self.share * max(keys, 1),
+            guard let record = other.record, Self.dwarfs(other, found),
                 identity == nil || record.source.identity == identity
             else { return false }
             let isRecent = found.name.taken.timeIntervalSince(other.name.taken) < Retention.wantedAge
-            return other.name > found.name || record.source.epoch < epoch && isRecent
+            return other.name > found.name || other.name.description == refused
+                || record.source.epoch < epoch && isRecent
         }
+    }
+
+    private static func dwarfs(_ one: StoredBackup, _ other: StoredBackup) -> Bool {
+        guard let many = one.record?.snapshot.keys, let few = other.record?.snapshot.keys else { return false }
+        return many > share * max(few, 1)
     }
 }
 

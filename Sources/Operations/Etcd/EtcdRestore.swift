@@ -23,7 +23,7 @@ package struct EtcdRestore {
             throw CommandFailure("--lost: \(stranger) is not one of the members \(members.joined(separator: ", "))")
         }
         let statuses = try await place.statuses(of: members, now: world.now)
-        let backups = try await place.backups.list()
+        let backups = try await place.backups.listCheckingChunks()
         let choice = BackupSelection(
             backups: backups,
             identity: record?.id,

@@ -21,7 +21,7 @@ public struct StoredBackup: Sendable, Equatable {
     public var name: BackupName
     /// The backup's record; `nil` if it cannot be read.
     public var record: BackupRecord?
-    /// What is wrong with the record.
+    /// What is wrong with the record, or which of its chunks is missing.
     public var damage: BackupDamage?
     /// The last proof of this very record; proofs of other bytes do not count.
     public var proof: BackupProof?

@@ -62,7 +62,7 @@ extension BackupStore {
     private func read(_ chunk: BackupChunk, of name: BackupName) async throws -> [UInt8] {
         let place = try key(name, chunk.name)
         guard let object = try await LongOperation.within(Self.pieceLimit, { try await store.read(place) }) else {
-            throw BackupDamage("backup-chunk-missing", "chunk \(chunk.name) is missing")
+            throw chunk.absence
         }
         let digest = object.bytes.sha256
         guard object.bytes.count == chunk.size, digest == chunk.sha256 else {

@@ -222,7 +222,7 @@ public struct BackupStore: Sendable {
     }
 
     /// The objects below each backup's name; anything else is ignored.
-    private func objects() async throws -> [BackupName: Set<String>] {
+    func objects() async throws -> [BackupName: Set<String>] {
         let prefix = try layout.backups(of: etcdCluster)
         var found: [BackupName: Set<String>] = [:]
         for key in try await store.list(prefix) where key.parts.count == prefix.parts.count + 2 {
