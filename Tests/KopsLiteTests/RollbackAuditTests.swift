@@ -214,4 +214,27 @@ import Testing
             #expect(try await bench.repository.sightings(of: name).deletedFrom == nil)
         }
     }
+
+    @Test func aLostGroupHidesNoOtherFinding() async throws {
+        let bench = try await Bench.withGeneration()
+        for key in try [layout.instanceGroup("nodes"), layout.endpoints()] {
+            await bench.store.remove(key, when: .always)
+        }
+        let result = await bench.run("validate cluster \(name)")
+        #expect(result.code == 2 && result.text.contains("spec of instance group nodes"), "\(result.text)")
+        #expect(result.text.contains("discovery/api.json is missing"), "\(result.text)")
+    }
+
+    @Test func nobodyIsToldToLaunchAGroupThatIsPutBack() async throws {
+        var bench = Bench()
+        bench.cloud = TestCloud(isReal: true)
+        try await bench.succeed("create cluster \(name) --file-repository \(RepositoryHTTP.url)")
+        try await bench.succeed("create ig more --name \(name)", "update cluster \(name) --yes")
+        let key = try layout.instanceGroup("more")
+        let spec = try #require(await bench.store.read(key))
+        try await bench.succeed("delete ig more --name \(name) --yes")
+        try await bench.store.write(spec.bytes, to: key, when: .always)
+        let text = await bench.run("validate cluster \(name)").text
+        #expect(text.contains("did not have enough nodes") && !text.contains("create them with"), "\(text)")
+    }
 }

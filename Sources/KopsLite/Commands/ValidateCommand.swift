@@ -47,7 +47,8 @@ struct ValidateClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolveOrUseKubectl(clusterName, in: context))
+        let name = try nameOption.resolveOrUseKubectl(clusterName, in: context)
+        let cluster = try await repository.resolvedDespiteLostGroups(name)
         if output == .table {
             context.console.line("Validating cluster \(cluster.name)")
             context.console.line()

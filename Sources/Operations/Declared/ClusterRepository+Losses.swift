@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 import Core
 import StateStore
 
@@ -69,6 +69,19 @@ extension ClusterRepository {
             remedy: await bringingBack(current.number, of: name)
                 + "; delete the group afterwards if you no longer need it"
         )
+    }
+
+    /// A cluster as it is declared; if a group's spec is lost, as it was published, so that the rest can be examined.
+    package func resolvedDespiteLostGroups(_ name: String) async throws -> ResolvedCluster {
+        _ = try await existing(name)
+        let declared = try await groups(of: name)
+        do {
+            try await refuseLostGroup(besides: declared, of: name)
+        } catch let loss as CommandFailure {
+            guard let past = try? await PastGeneration(generations(of: name).current()) else { throw loss }
+            return try await withHosts(past.resolved(name, store: store.url))
+        }
+        return try await resolved(name)
     }
 
     /// The highest generation that this operator has seen, machines report or the store has, if it is beyond a number.

@@ -82,10 +82,12 @@ struct ClusterValidation {
                 cluster.isMetal
                 ? "; add one with \(Enrollment.command(for: name, of: cluster.name))"
                 : observation.machines.isEmpty ? "" : "; create them with kopslite update cluster \(cluster.name) --yes"
+            // An update refuses a damaged store, and the group itself may be an old copy.
+            let advice = observation.storeFaults.isEmpty ? remedy : ""
             return .init(
                 kind: "InstanceGroup",
                 name: name,
-                message: "InstanceGroup \"\(name)\" did not have enough nodes \(count) vs \(least)" + remedy
+                message: "InstanceGroup \"\(name)\" did not have enough nodes \(count) vs \(least)" + advice
             )
         }
     }

@@ -18,6 +18,11 @@ enum StoreFaults {
         }
         if let replayed = try await ReplayCheck(of: cluster, in: repository).failure() { faults.append(replayed) }
         do {
+            try await repository.refuseLostGroup(besides: repository.groups(of: cluster), of: cluster)
+        } catch let loss as CommandFailure {
+            faults.append(loss)
+        }
+        do {
             try await repository.refuseLostKeysets(of: cluster)
         } catch let failure as Failure where failure.code == "keyset-lost" {
             faults.append(failure)
