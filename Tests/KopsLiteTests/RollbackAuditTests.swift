@@ -237,4 +237,35 @@ import Testing
         let text = await bench.run("validate cluster \(name)").text
         #expect(text.contains("did not have enough nodes") && !text.contains("create them with"), "\(text)")
     }
+
+    /// Has the control plane report a version of an object that the store does not have.
+    private func witnessCommand(stamp: Int, in bench: Bench) async throws {
+        var status = AgentStatus.sample(TestMachine.name, .converged, agent: "protokube")
+        status.stamps = ["etcd/main/command.json": stamp]
+        try await bench.report(status)
+    }
+
+    @Test func thePrintedCommandEndsWhatAControlPlaneHasSeenUntilThen() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let (accept, now) = ("update cluster \(name) --yes --accept-rollback", Int(bench.now.timeIntervalSince1970))
+            try await witnessCommand(stamp: (now - 1) * 1000, in: bench)
+            #expect(await findings(bench).count == 1)
+            #expect(await bench.run("validate cluster \(name)").text.contains("as you want it: kopslite \(accept)"))
+            try await bench.succeed(accept)
+            #expect(await findings(bench) == [])
+            try await witnessCommand(stamp: (now + 1) * 1000, in: bench)
+            #expect(await findings(bench).count == 1)
+        }
+    }
+
+    @Test func aFindingIsNotMaskedByOneThatQuotesItsKey() async throws {
+        try await Bench.withOwnKeyring { bench in
+            let key = "\(name)/etcd/main/command.json"
+            try await witnessCommand(stamp: 1, in: bench)
+            try await APIEndpoints(store: bench.store, layout: layout)
+                .publish(EndpointRecord(address: "6.6.6.6", port: 443, updated: bench.now), of: key)
+            let text = await bench.run("validate cluster \(name)").text
+            #expect(text.contains("an address for \(key) ") && text.contains("\(key) was there earlier"), "\(text)")
+        }
+    }
 }

@@ -23,41 +23,59 @@ struct RollbackAudit {
     /// What is wrong with each such object; what is seen now is remembered for the next time.
     func findings() async throws -> [StoreKey: String] {
         let before = try await repository.sightings(of: cluster.name)
-        var known = before
-        for (key, stamp) in reportedStamps where stamp > before.accepted ?? -1 {
-            known.note(.init(stamp: stamp), at: key)
-        }
         let read = repository.authenticated.witness.stamps.filter { $0.key.parts[0] == cluster.name }
-        let doubtful = try known.objects.map { (try StoreKey($0), $1) }.filter { read[$0] ?? -1 < $1.stamp }
+        let doubtful = try witnessed(besides: before).filter { read[$0] ?? -1 < $1.stamp }
         // Read again, since they may have changed during this check, or not have been part of it.
         let found = try await repository.store.read(doubtful.map(\.0))
         var findings: [StoreKey: String] = [:]
         var next = Sightings()
         for (key, stamp) in read where isWorthKeeping(key) { next.note(seen(stamp, at: key), at: key) }
-        for (key, var sighting) in doubtful {
-            if let object = found[key], !object.isRejected, object.stamp >= sighting.stamp {
-                next.note(seen(object.stamp, at: key), at: key)
-            } else if found[key]?.isRejected == true || found[key] == nil && sighting.isRemoved == true {
-                next.note(sighting, at: key)
-            } else if found[key] == nil, try await !isLost(key, sighting, beside: read) {
-                // Somebody has deleted it, so this version must not come back.
-                if ["spec", "private"].contains(key.parts[1]) {
-                    next.note(.init(stamp: sighting.stamp + 1, isRemoved: true), at: key)
-                }
-            } else {
-                let missed = sighting.missed ?? observation.taken
-                sighting.missed = missed
-                next.note(sighting, at: key)
-                guard observation.taken.timeIntervalSince(missed) <= Self.patience else { continue }
-                findings[key] = Self.message(key, isMissing: found[key] == nil, wasRemoved: sighting.isRemoved == true)
-            }
+        for (key, sighting) in doubtful {
+            let verdict = try await judge(found[key], at: key, against: sighting, beside: read)
+            if let kept = verdict.kept { next.note(kept, at: key) }
+            findings[key] = verdict.finding
         }
+        try await remember(next, since: before)
+        return findings
+    }
+
+    /// The newest version of each object that this machine or a control plane has seen.
+    private func witnessed(besides own: Sightings) throws -> [(StoreKey, Sightings.Sighting)] {
+        var known = own
+        for (key, stamp) in reportedStamps where stamp > own.accepted ?? -1 { known.note(.init(stamp: stamp), at: key) }
+        return try known.objects.map { (try StoreKey($0), $1) }
+    }
+
+    /// What to remember of an object that was not read in the version that was seen, and what to report.
+    private func judge(
+        _ object: StoredObject?,
+        at key: StoreKey,
+        against sighting: Sightings.Sighting,
+        beside read: [StoreKey: Int]
+    ) async throws -> (kept: Sightings.Sighting?, finding: String?) {
+        if let object {
+            if object.isRejected { return (sighting, nil) }
+            if object.stamp >= sighting.stamp { return (seen(object.stamp, at: key), nil) }
+        } else if sighting.isRemoved == true {
+            return (sighting, nil)
+        } else if try await !isLost(key, sighting, beside: read) {
+            // Somebody has deleted it, so this version must not come back.
+            let removal = Sightings.Sighting(stamp: sighting.stamp + 1, isRemoved: true)
+            return (["spec", "private"].contains(key.parts[1]) ? removal : nil, nil)
+        }
+        let missed = sighting.missed ?? observation.taken
+        var kept = sighting
+        kept.missed = missed
+        guard observation.taken.timeIntervalSince(missed) <= Self.patience else { return (kept, nil) }
+        return (kept, Self.message(key, isMissing: object == nil, wasRemoved: sighting.isRemoved == true))
+    }
+
+    private func remember(_ next: Sightings, since before: Sightings) async throws {
         try await repository.changeSightings(of: cluster.name) { latest in
             // Another command may have written something meanwhile.
             let newer = latest.objects.filter { before.objects[$0] != $1 }
             latest.objects = next.objects.merging(newer) { $0.stamp > $1.stamp ? $0 : $1 }
         }
-        return findings
     }
 
     private static func message(_ key: StoreKey, isMissing: Bool, wasRemoved: Bool) -> String {

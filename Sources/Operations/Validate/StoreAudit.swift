@@ -72,8 +72,17 @@ package struct StoreAudit {
                 warnings += found.unfinished
             }
         }
-        let named = observation.storeFaults + warnings + damage
-        warnings += try await RollbackAudit(
+        warnings += try await rollbacks(in: history, observation, besides: observation.storeFaults + warnings + damage)
+        return isWhole ? (damage, warnings) : ([], warnings + damage)
+    }
+
+    /// The older and missing objects that no other line starts with, and how these warnings end.
+    private func rollbacks(
+        in history: [Generation],
+        _ observation: ClusterObservation,
+        besides named: [String]
+    ) async throws -> [String] {
+        let lines = try await RollbackAudit(
             cluster: cluster,
             repository: repository,
             observation: observation,
@@ -81,7 +90,10 @@ package struct StoreAudit {
         )
         .findings().filter { key, _ in !named.contains { $0.trimmingPrefix("\(store.url)/").hasPrefix("\(key) ") } }
         .values.sorted()
-        return isWhole ? (damage, warnings) : ([], warnings + damage)
+        let end =
+            "a warning about an older or missing object ends when that is written again, or after a week; if the store"
+            + " is as you want it: \(update) --accept-rollback"
+        return lines.isEmpty ? [] : lines + [end]
     }
 
     /// The agents that are missing, and in a check of the whole store also those that are altered.
