@@ -100,7 +100,7 @@ struct AWSBench: World {
     let clock: any Clock<Duration> = TestClock()
     let shell: any RemoteShell = TestShell()
     let author = "test@host"
-    let keyringDirectory: String? = nil
+    var keyringDirectory: String?
 
     var now: Date { Date() }
     var http: any HTTPClient { wire }

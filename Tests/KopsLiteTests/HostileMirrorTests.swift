@@ -147,4 +147,31 @@ import Testing
         bench.environment["KOPSLITE_TRUSTED_REPOSITORIES"] = "http://10.0.0.1 \(RepositoryHTTP.url)/"
         try await bench.succeed(update)
     }
+
+    @Test("a known file cannot get another size, with which machines would refuse it from any source")
+    func changedSize() async throws {
+        var bench = try await declared()
+        let (url, genuine) = ("\(RepositoryHTTP.url)/assets.lock.json", try digest(of: kubelet))
+        let locks = [10, 11].map { size in
+            """
+            {"assets": [{"name": "kubelet", "kind": "file", "path": "\(kubelet)", "sha256": "\(genuine)", "size": \(size)}]}
+            """
+        }
+        bench.fileRepository.elsewhere[url] = locks[0]
+        try await bench.succeed(update)
+        bench.fileRepository.elsewhere[url] = locks[1]
+        await expectRefusal(update, naming: [kubelet, "another size"], in: bench)
+    }
+
+    @Test("a file with an odd path is left out", arguments: ["../odd.tar", "/odd.tar", "a/odd.tar?b", "a b/odd.tar"])
+    func oddPath(_ path: String) async throws {
+        var bench = try await declared()
+        let genuine = try digest(of: kubelet)
+        bench.fileRepository.elsewhere["\(RepositoryHTTP.url)/assets.lock.json"] = """
+            {"assets": [{"name": "pause", "kind": "image", "image": "pause:1", "path": "\(path)", "sha256": "\(genuine)"}]}
+            """
+        try await bench.succeed(update)
+        let listed = try await bench.succeed("get assets demo.example.com")
+        #expect(!listed.contains("odd.tar"), "\(listed)")
+    }
 }

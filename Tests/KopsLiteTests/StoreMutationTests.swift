@@ -379,6 +379,52 @@ import Testing
         }
     }
 
+    @Test func aDeletedBackupThatWasAskedForIsNamedAlthoughAScheduledOneWouldHaveExpired() async throws {
+        try await Bench.withOwnKeyring { bench throws in
+            try await report(generation: 1, address: "10.64.0.11", in: bench)
+            let asked = try await backUp([1], in: bench).name
+            for _ in 0..<5 {
+                bench.now += 60
+                try await backUp([1], reason: .scheduled, in: bench)
+            }
+            #expect(await !bench.run("validate cluster \(name)").text.contains("\(asked)/meta.json"))
+            try await EtcdPlace(name, "main", in: bench.authenticated).backups.delete(asked)
+            #expect(await bench.run("validate cluster \(name)").text.contains("\(asked)/meta.json was there earlier"))
+        }
+    }
+
+    /// Only clusters on AWS have one.
+    @Test func anSSHCredential() async throws {
+        let key = try ClusterLayout(clusterName: name).sshCredential("admin")
+        let create = "create cluster --zones us-east-1c --ssh-public-key key"
+        let first = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICmGj6DSTnixhIZp/KJ88vaV+GbHofYLZEpM8usqTFIi\n"
+        let second = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJcB8I8j0UbUYcQ51ljUzJ2fONdyZhj2F5nZt/9hSIew\n"
+        let directory = NSTemporaryDirectory() + "keyrings-\(UUID())"
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        try await AWSBench.run { fresh in
+            var (bench, other) = (fresh, AWSBench(endpoint: fresh.endpoint))
+            (bench.keyringDirectory, other.keyringDirectory) = (directory + "/own", directory + "/other")
+            let (store, otherStore): (any StateStore, any StateStore) = (bench.store, other.store)
+            for each in [bench, other] { try await each.succeed(create, input: first) }
+            let older = try await store.read(key)
+            let foreign = try await otherStore.read(key)
+            try await bench.succeed("delete sshpublickey --yes")
+            try await bench.succeed("create sshpublickey -i key", input: second)
+            try await bench.succeed("update cluster --yes")
+            let object = try #require(await store.read(key))
+            #expect(await !bench.run("validate cluster").text.contains("\(key)"))
+            for mutation in Mutation.allCases {
+                if let bytes = mutation.applied(to: object, older: older, foreign: foreign) {
+                    try await store.write(bytes, to: key, when: .always)
+                    #expect(await bench.run("update cluster --yes").code == 1, "\(mutation)")
+                } else {
+                    try await store.remove(key, when: .always)
+                }
+                #expect(await bench.run("validate cluster").text.contains("\(key)"), "\(mutation)")
+            }
+        }
+    }
+
     @Test(arguments: [Mutation.delete, .older])
     func theNoteOfADeletedSecretIsNamedWhileItMatters(_ mutation: Mutation) async throws {
         var bench = try await Bench.withGeneration()
