@@ -363,7 +363,7 @@ extension AWSBench {
         return all
     }
 
-    fileprivate func lintTemplate() async throws {
+    func lintTemplate() async throws {
         let out = NSTemporaryDirectory() + "templates-\(UUID())"
         defer { try? FileManager.default.removeItem(atPath: out) }
         try await succeed("update cluster --target cloudformation --out \(out) --yes")

@@ -52,6 +52,11 @@ struct AWSShapeTests {
             testDescription: "private with a bastion",
             options: "--zones us-east-1a,us-east-1b --topology private --bastion"
         ),
+        Shape(
+            testDescription: "IPv6",
+            options: "--zones us-east-1a --topology private --bastion"
+                + " --set spec.subnets[0].ipv6CIDR=/64#1 --set spec.subnets[1].ipv6CIDR=/64#2"
+        ),
     ]
 
     @Test("a cluster is created, changed and deleted, and leaves the account as it was", arguments: shapes)

@@ -13,7 +13,7 @@ struct FieldReferenceTests {
     /// Fields whose refusal only shows with a value that some cloud takes.
     private static let values: [String: JSONValue] = [
         "subnets[].type": "Private", "topology.dns.type": "Private", "topology.masters": "private",
-        "topology.nodes": "private",
+        "topology.nodes": "private", "subnets[].ipv6CIDR": "/64#1",
     ]
     private static let kinds: [Schema.Kind: String] = [
         .int: "number", .textOrInt: "number or percentage", .texts: "list of texts", .lists: "map of lists",

@@ -65,7 +65,7 @@ struct SurfaceTests {
         "nodePortAccess": ["192.0.2.0/24"], "rootVolumeEncryptionKey": "arn:aws:kms:us-east-1:123456789012:key/a",
         "rootVolumeIops": 4000, "rootVolumeSize": 50, "rootVolumeThroughput": 200, "rootVolumeType": "gp2",
         "sshAccess": ["192.0.2.0/24"], "subnets.[].cidr": "10.64.0.128/26", "subnets.[].zone": "us-east-1b",
-        "suspendProcesses": ["AZRebalance"], "tenancy": "dedicated",
+        "subnets.[].ipv6CIDR": "/64#1", "suspendProcesses": ["AZRebalance"], "tenancy": "dedicated",
     ]
 
     /// The fields that are accepted although they change no output when set alone.

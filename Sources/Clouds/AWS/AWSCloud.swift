@@ -39,8 +39,8 @@ package struct AWSCloud: Cloud {
     /// Machines go first, since they hold on to most other things.
     package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
         let found = try await deletable(clusterName)
-        // Other rules go with their security group.
-        let obstacles = found.objects.filter { ($0 as? Ingress)?.admitsGroups != false }
+        // Other rules go with their security group, and an IPv6 block with its VPC.
+        let obstacles = found.objects.filter { ($0 as? Ingress)?.admitsGroups != false && !($0 is IPv6Block) }
         for isMachines in [true, false] {
             let objects = obstacles.filter { ($0 is AutoscalingGroup || $0 is DetachedInstance) == isMachines }
             let target = try AWSSnapshot.Target(declared: [], found: objects)

@@ -22,7 +22,8 @@ extension AWSModel {
         }
         return rules.sorted { $0.key < $1.key }.flatMap { name, rules -> [any AWSResource] in
             let isClaimed = spec.networkID != nil && name == names.role(.controlPlane)
-            let group = SecurityGroup(name: name, vpc: vpc, tags: tags(name).adding(isClaimed ? claim : [:]))
+            var group = SecurityGroup(name: name, vpc: vpc, tags: tags(name).adding(isClaimed ? claim : [:]))
+            group.ipv6Block = ipv6Block
             return rules.isEmpty ? [group] : [group, Ingress(name: name, rules: Set(rules))]
         }
     }
@@ -31,7 +32,13 @@ extension AWSModel {
     private var commonRules: [Rule] {
         let admins: [Rule.Source] =
             cluster.bastions.isEmpty ? spec.sshAccess.map { .network($0) } : [.group(bastionFirewall)]
-        return admins.map { .tcp(22, from: $0) } + [Rule(transport: "-1", source: .group(names.role(.controlPlane)))]
+        var rules: [Rule] = admins.map { .tcp(22, from: $0) }
+        rules.append(Rule(transport: "-1", source: .group(names.role(.controlPlane))))
+        // "Packet too big", since no router fragments IPv6.
+        if ipv6Block != nil {
+            rules.append(Rule(transport: "icmpv6", from: 2, to: 0, source: .network(IPv6Route.everywhere)))
+        }
+        return rules
     }
 
     /// Workers reach everything but etcd; with a load balancer, other clients only come through it.

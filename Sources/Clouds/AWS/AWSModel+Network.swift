@@ -20,11 +20,15 @@ extension AWSModel {
     var network: [any AWSResource] {
         var all: [any AWSResource] = []
         if let name = ownGateway {
-            all.append(VPC(name: name, cidr: "\(cluster.networkCIDR)", tags: tags(name).adding(claim)))
+            var own = VPC(name: name, cidr: "\(cluster.networkCIDR)", tags: tags(name).adding(claim))
+            own.hasIPv6 = ipv6Block != nil
+            all.append(own)
             all.append(InternetGateway(name: name, vpc: name, tags: tags(name)))
         }
         let zones = Set(spec.subnets.map(\.zone)).sorted()
-        return all + spec.subnets.compactMap(subnet) + publicRoutes + zones.flatMap(privateRoutes)
+        let routing: [any AWSResource] = publicRoutes + zones.flatMap(privateRoutes)
+        all += spec.subnets.compactMap(subnet)
+        return all + routing + ipv6Network(for: routing.compactMap { $0 as? RouteTable })
     }
 
     func link(to subnet: SubnetSpec) -> Link<Subnet> {
@@ -44,14 +48,21 @@ extension AWSModel {
         )
     }
 
-    private func name(of subnet: SubnetSpec) -> String { "\(subnet.name).\(cluster.name)" }
+    func name(of subnet: SubnetSpec) -> String { "\(subnet.name).\(cluster.name)" }
 
     private func subnet(_ subnet: SubnetSpec) -> (any AWSResource)? {
         guard subnet.id == nil, let cidr = subnet.cidr else { return nil }
         // By these, controllers choose the subnets for the load balancers of Services.
         let role = "kubernetes.io/role/\(subnet.type == .private ? "internal-elb" : "elb")"
         let tags = tags(name(of: subnet)).adding([Subnet.typeTag: subnet.type.rawValue, role: "1"])
-        return Subnet(name: name(of: subnet), vpc: vpc, zone: subnet.zone, cidr: "\(cidr)", tags: tags)
+        return Subnet(
+            name: name(of: subnet),
+            vpc: vpc,
+            zone: subnet.zone,
+            cidr: "\(cidr)",
+            tags: tags,
+            slice: subnet.ipv6CIDR
+        )
     }
 
     private var publicRoutes: [any AWSResource] {

@@ -42,7 +42,9 @@ struct AWSSnapshot: CloudSnapshot {
         objects += try await scaling as [Target.Object]
         objects += try await balancing
         objects += await Ingress.all(of: groups, in: account) as [Target.Object]
-        objects += try await tables as [Target.Object]
+        let routing = try await tables
+        objects += routing as [Target.Object]
+        objects += try await Self.ipv6(of: networks, with: routing, in: account)
         objects += try await templates as [Target.Object]
         objects += try await roles as [Target.Object]
         objects += try await profiles as [Target.Object]
@@ -64,6 +66,19 @@ struct AWSSnapshot: CloudSnapshot {
         var objects: [Target.Object] = balancers
         objects += try await Listener.all(of: balancers.map(\.name), in: account) as [Target.Object]
         objects += try await records as [Target.Object]
+        return objects
+    }
+
+    /// Costs no call unless the cluster's own VPC has IPv6.
+    private static func ipv6(
+        of networks: [VPC],
+        with tables: [RouteTable],
+        in account: AWSAccount
+    ) async throws -> [Target.Object] {
+        var objects: [Target.Object] = await IPv6Block.all(of: networks, in: account) as [Target.Object]
+        guard !objects.isEmpty else { return [] }
+        objects += try await EgressOnlyGateway.all(in: account) as [Target.Object]
+        objects += await IPv6Route.all(of: tables, in: account) as [Target.Object]
         return objects
     }
 

@@ -86,6 +86,11 @@ extension InternetGateway: Linkable {
     static let cloudFormationType = "EC2::InternetGateway"
 }
 
+extension EgressOnlyGateway: Linkable {
+    static let terraformType = "aws_egress_only_internet_gateway"
+    static let cloudFormationType = "EC2::EgressOnlyInternetGateway"
+}
+
 extension NATGateway: Linkable {
     static let terraformType = "aws_nat_gateway"
     static let cloudFormationType = "EC2::NatGateway"

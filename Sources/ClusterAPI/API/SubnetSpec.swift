@@ -26,6 +26,8 @@ public struct SubnetSpec: Sendable, Equatable {
     public var egress: String?
     /// The ID of an existing subnet, which is never changed.
     public var id: String?
+    /// Its IPv6 network on AWS, where machines then have an address of each family; pods only have IPv4.
+    public var ipv6CIDR: IPv6Slice?
     /// What it is for.
     public var type = Kind.public
 
@@ -49,6 +51,7 @@ extension SubnetSpec: SpecObject {
         fields.field("cidr", &cidr)
         fields.field("egress", &egress)
         fields.field("id", &id)
+        fields.field("ipv6CIDR", &ipv6CIDR)
         fields.required("name", &name)
         fields.defaulted("type", &type)
         fields.required("zone", &zone)

@@ -18,7 +18,7 @@ extension Cluster {
             let path = top.key("subnets").index(number)
             stated += [
                 (path.key("egress"), subnet.egress != nil), (path.key("id"), subnet.id != nil),
-                (path.key("type"), subnet.type != .public),
+                (path.key("ipv6CIDR"), subnet.ipv6CIDR != nil), (path.key("type"), subnet.type != .public),
             ]
         }
         return stated.filter(\.1).map { SpecProblem($0.0, "is only supported on AWS", remedy: "remove it") }
@@ -50,6 +50,11 @@ extension ClusterCheck {
                 refuse("id", "an existing subnet needs an existing VPC", "set spec.networkID")
             } else if let id = subnet.id, full.subnets[..<number].contains(where: { $0.id == id }) {
                 refuse("id", "\(id) is used twice", "remove one of the subnets")
+            }
+            if subnet.ipv6CIDR != nil, full.networkID != nil {
+                refuse("ipv6CIDR", "is only for a VPC that the cluster creates", "remove it, or spec.networkID")
+            } else if let slice = subnet.ipv6CIDR, full.subnets[..<number].contains(where: { $0.ipv6CIDR == slice }) {
+                refuse("ipv6CIDR", "\(slice) is used twice", "give each subnet another number")
             }
             problems += Self.problems(ofID: subnet.id, "subnet", at: path.key("id"))
             problems += egressProblem(of: subnet, at: path.key("egress")).map { [$0] } ?? []

@@ -100,7 +100,7 @@ enum Exposure {
         cloudProvider clusterDNSDomain containerLogMaxSize containerRuntime controllers cpuCredits cpuManagerPolicy
         device disableAdmissionPlugins dnsZone domain egress enableAdmissionPlugins enforceNodeAllocatable evictionHard
         evictionMinimumReclaim evictionSoft evictionSoftGracePeriod externalPolicies featureGates filesystem httpTokens
-        id image instanceGroup instanceInterruptionBehavior instances ipvsExcludeCidrs ipvsScheduler kmsKeyId
+        id image instanceGroup instanceInterruptionBehavior instances ipv6CIDR ipvsExcludeCidrs ipvsScheduler kmsKeyId
         kubeReserved kubeReservedCgroup kubernetesApiAccess kubernetesVersion machineType masterInternalName
         masterPublicName masters maxPrice metricsBindAddress minResyncPeriod mode name networkCIDR networkID nodeLabels
         nodePortAccess nodes nonMasqueradeCIDR oidcGroupsClaim oidcGroupsPrefix oidcUsernameClaim oidcUsernamePrefix

@@ -43,6 +43,7 @@ struct LaunchTemplate: AWSObject {
     let keyPair: Link<KeyPair>?
     let securityGroups: Links<SecurityGroup>
     let hasPublicAddress: Bool
+    let hasIPv6Address: Bool
     let options: Options<Option>
     let userData: [UInt8]
     /// Also those of its machines' own disks.
@@ -56,10 +57,17 @@ struct LaunchTemplate: AWSObject {
             "image": .text(image), "instance-type": .text(instanceType), "disks": .map(disks.mapValues(\.attribute)),
             "profile": profile?.attribute ?? .text("none"), "key-pair": keyPair?.attribute ?? .text("none"),
             "security-groups": securityGroups.attribute, "public-address": .text("\(hasPublicAddress)"),
-            "options": options.attribute,
+            "options": allOptions,
             "user-data": .text("\(userData.count) bytes, SHA-256 \(userData.sha256.prefix(16))"),
             "tags": tags.attribute, "disk-tags": (diskTags ?? tags).attribute,
         ]
+    }
+
+    /// With the one that is a part of the network interface.
+    private var allOptions: AttributeValue {
+        guard hasIPv6Address, case .map(var values) = options.attribute else { return options.attribute }
+        values["Ipv6AddressCount"] = .text("1")
+        return .map(values)
     }
 
     /// The part of the data that calls and CloudFormation spell alike.
@@ -117,6 +125,7 @@ struct LaunchTemplate: AWSObject {
                     keyPair: link(to: key, isOwn: key.hasPrefix(account.names.keyPairPrefix)),
                     securityGroups: await account.links(to: interfaces.flatMap { $0.list("groupSet") }.map(\.text)),
                     hasPublicAddress: interfaces.first?["associatePublicIpAddress"] == "true",
+                    hasIPv6Address: interfaces.first?["ipv6AddressCount"] == "1",
                     options: Options(data),
                     userData: Array(Data(base64Encoded: data["userData"]) ?? Data()),
                     tags: Tags(found.tags),
@@ -135,10 +144,11 @@ struct LaunchTemplate: AWSObject {
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
-        let interface: JSONValue = [
+        var interface: JSONValue = [
             "DeviceIndex": 0, "AssociatePublicIpAddress": .bool(hasPublicAddress), "DeleteOnTermination": true,
             "SecurityGroupId": .array(try await securityGroups.ids(in: account)),
         ]
+        if hasIPv6Address { interface["Ipv6AddressCount"] = .int(1) }
         var data = commonData
         data["NetworkInterface"] = [interface]
         data["BlockDeviceMapping"] = diskMappings

@@ -35,6 +35,8 @@ struct RouteTable: AWSObject {
     var id = ""
     /// The IDs of the associations, by the name of the subnet, or by its ID if it is somebody else's.
     var associations: [String: String] = [:]
+    /// The routes that it was found with.
+    var routes: [AWSAnswer] = []
 
     var attributes: [String: AttributeValue] {
         [
@@ -61,7 +63,8 @@ struct RouteTable: AWSObject {
                     subnets: subnets,
                     tags: Tags(found.tags),
                     id: id,
-                    associations: associations
+                    associations: associations,
+                    routes: found.list("routeSet")
                 )
             )
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudClients
 import CloudObjects
+import ClusterAPI
 import Core
 
 /// The part of the network in one zone.
@@ -14,16 +15,39 @@ struct Subnet: AWSObject {
     let cidr: String
     let tags: Tags
     var id = ""
+    var slice: IPv6Slice?
+
+    /// Its slice, and the block that it is of; the IPv6 of somebody else's VPC is left alone.
+    var ipv6: (slice: IPv6Slice, block: String)? {
+        guard let slice, case .own(let block) = vpc else { return nil }
+        return (slice, block)
+    }
 
     var attributes: [String: AttributeValue] {
-        ["vpc": vpc.attribute, "zone": .text(zone), "cidr": .text(cidr), "tags": tags.attribute]
+        var all: [String: AttributeValue] = [
+            "vpc": vpc.attribute, "zone": .text(zone), "cidr": .text(cidr), "tags": tags.attribute,
+        ]
+        if let ipv6 {
+            all["ipv6-block"] = IPv6Block.reference(ipv6.block)
+            all["ipv6-cidr"] = .text(ipv6.slice.description)
+        }
+        return all
     }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
         var all: [Self] = []
         for (name, id, found) in try await account.tagged(kind, "subnetSet", "DescribeSubnets", id: "subnetId") {
             let (vpc, zone): (Link<VPC>, String) = (await account.link(to: found["vpcId"]), found["availabilityZone"])
-            all.append(Self(name: name, vpc: vpc, zone: zone, cidr: found["cidrBlock"], tags: Tags(found.tags), id: id))
+            var subnet = Self(
+                name: name,
+                vpc: vpc,
+                zone: zone,
+                cidr: found["cidrBlock"],
+                tags: Tags(found.tags),
+                id: id
+            )
+            subnet.slice = IPv6Block.association(of: found).map { IPv6Slice(of: $0["ipv6CidrBlock"]) }
+            all.append(subnet)
         }
         return all
     }
@@ -31,18 +55,38 @@ struct Subnet: AWSObject {
     func check(against found: Self) throws {
         try refuseChange(of: "zone in spec.subnets", from: found.zone, to: zone)
         try refuseChange(of: "cidr in spec.subnets", from: found.cidr, to: cidr)
+        // AWS takes no network from a subnet whose machines have addresses in it.
+        if let old = found.ipv6?.slice {
+            try refuseChange(of: "ipv6CIDR in spec.subnets", from: old.description, to: slice?.description ?? "none")
+        }
         guard let old = found.tags.values[Self.typeTag], let new = tags.values[Self.typeTag] else { return }
         try refuseChange(of: "type in spec.subnets", from: old, to: new)
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
-        if let found { return try await account.retag(found.id, from: found.tags, to: tags) }
+        let network = try await ipv6Network(in: account)
+        if let found {
+            try await account.retag(found.id, from: found.tags, to: tags)
+            guard found.slice == nil, let network else { return }
+            try await account.ec2(
+                "AssociateSubnetCidrBlock",
+                ["SubnetId": .string(found.id), "Ipv6CidrBlock": network]
+            )
+            return
+        }
         let vpc = try await vpc.id(in: account)
-        let parameters: JSONValue = ["VpcId": vpc, "AvailabilityZone": .string(zone), "CidrBlock": .string(cidr)]
+        var parameters: JSONValue = ["VpcId": vpc, "AvailabilityZone": .string(zone), "CidrBlock": .string(cidr)]
+        parameters["Ipv6CidrBlock"] = network
         try await account.create("subnet", "CreateSubnet", parameters, tags: tags)
     }
 
     func remove(in account: AWSAccount) async throws {
         try await account.ec2("DeleteSubnet", ["SubnetId": .string(id)])
+    }
+
+    private func ipv6Network(in account: AWSAccount) async throws -> JSONValue? {
+        guard let ipv6 else { return nil }
+        let block = try await account.id(of: IPv6Block.kind, ipv6.block)
+        return JSONValue.string(ipv6.slice.network(in: block.string ?? ""))
     }
 }

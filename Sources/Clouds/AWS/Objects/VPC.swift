@@ -11,12 +11,22 @@ struct VPC: AWSObject {
     let cidr: String
     let tags: Tags
     var id = ""
+    /// Whether an ``IPv6Block`` is declared, which Terraform takes as a part of the VPC.
+    var hasIPv6 = false
+    /// The block that it was found with.
+    var ipv6Association: AWSAnswer?
 
     var attributes: [String: AttributeValue] { ["cidr": .text(cidr), "tags": tags.attribute] }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
         try await account.tagged(kind, "vpcSet", "DescribeVpcs", id: "vpcId").map {
-            Self(name: $0.name, cidr: $0.found["cidrBlock"], tags: Tags($0.found.tags), id: $0.id)
+            Self(
+                name: $0.name,
+                cidr: $0.found["cidrBlock"],
+                tags: Tags($0.found.tags),
+                id: $0.id,
+                ipv6Association: IPv6Block.association(of: $0.found)
+            )
         }
     }
 

@@ -16,7 +16,11 @@ extension SecurityGroup: AWSResource {
             "type": "egress", "security_group_id": TF.reference("aws_security_group", name), "protocol": "-1",
             "from_port": 0, "to_port": 0, "cidr_blocks": HCL.text(RouteTable.everywhere).listed,
         ]
-        return [TF("aws_security_group", name, group), TF("aws_security_group_rule", "\(name)-egress", egress)]
+        let all = [TF("aws_security_group", name, group), TF("aws_security_group_rule", "\(name)-egress", egress)]
+        guard ipv6Block != nil else { return all }
+        var ipv6 = egress.filter { $0.key != "cidr_blocks" }
+        ipv6["ipv6_cidr_blocks"] = HCL.text(IPv6Route.everywhere).listed
+        return all + [TF("aws_security_group_rule", "\(name)-egress-ipv6", ipv6)]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
@@ -24,7 +28,8 @@ extension SecurityGroup: AWSResource {
             "GroupName": .string(name), "GroupDescription": .string(summary), "VpcId": vpc.cloudFormation,
             "Tags": tags.list(),
         ]
-        return [CF("EC2::SecurityGroup", name, properties)]
+        // In a VPC that has IPv6, a new group lets it out.
+        return [CF("EC2::SecurityGroup", name, after: IPv6Block.logicalIDs(of: ipv6Block), properties)]
     }
 }
 

@@ -17,9 +17,12 @@ enum HCL: ExpressibleByStringInterpolation, ExpressibleByIntegerLiteral, Express
     static func flag(_ flag: Bool) -> Self { Self(booleanLiteral: flag) }
     static func block(_ body: [String: HCL]) -> Self { .blocks([body]) }
 
-    static func list(_ values: [HCL]) -> Self {
+    static func list(_ values: [HCL]) -> Self { .expression("[\(joined(values))]") }
+    static func call(_ function: String, _ values: [HCL]) -> Self { .expression("\(function)(\(joined(values)))") }
+
+    private static func joined(_ values: [HCL]) -> String {
         let texts = values.compactMap { if case .expression(let text) = $0 { text } else { nil } }
-        return .expression("[\(texts.joined(separator: ", "))]")
+        return texts.joined(separator: ", ")
     }
 
     /// A list with one element.

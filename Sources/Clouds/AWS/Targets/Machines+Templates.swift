@@ -101,10 +101,11 @@ extension LaunchTemplate: AWSResource {
         let mappings = disks.sorted { $0.key < $1.key }.map { device, disk -> [String: HCL] in
             ["device_name": .text(device), "ebs": .block(disk.terraform)]
         }
-        let interface: [String: HCL] = [
+        var interface: [String: HCL] = [
             "device_index": 0, "associate_public_ip_address": .flag(hasPublicAddress), "delete_on_termination": true,
             "security_groups": securityGroups.terraform,
         ]
+        if hasIPv6Address { interface["ipv6_address_count"] = .number(1) }
         var body: [String: HCL] = [
             "name": .text(name), "image_id": .text(image), "instance_type": .text(instanceType),
             "tags": .map(tags.values), "block_device_mappings": .blocks(mappings),
@@ -121,10 +122,11 @@ extension LaunchTemplate: AWSResource {
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
-        let interface: JSONValue = [
+        var interface: JSONValue = [
             "DeviceIndex": 0, "AssociatePublicIpAddress": .bool(hasPublicAddress), "DeleteOnTermination": true,
             "Groups": securityGroups.cloudFormation,
         ]
+        if hasIPv6Address { interface["Ipv6AddressCount"] = .int(1) }
         var data = commonData
         data["NetworkInterfaces"] = [interface]
         data["BlockDeviceMappings"] = diskMappings

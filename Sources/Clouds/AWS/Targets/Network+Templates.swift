@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
+import ClusterAPI
 import Core
 
 private typealias TF = TerraformResource
@@ -7,7 +8,9 @@ private typealias CF = CloudFormationResource
 
 extension VPC: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
-        [TF("aws_vpc", name, ["cidr_block": .text(cidr), "tags": .map(tags.values)])]
+        var body: [String: HCL] = ["cidr_block": .text(cidr), "tags": .map(tags.values)]
+        if hasIPv6 { body["assign_generated_ipv6_cidr_block"] = .flag(true) }
+        return [TF("aws_vpc", name, body)]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
@@ -17,19 +20,21 @@ extension VPC: AWSResource {
 
 extension Subnet: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
-        let body: [String: HCL] = [
+        var body: [String: HCL] = [
             "vpc_id": vpc.terraform, "availability_zone": .text(zone), "cidr_block": .text(cidr),
             "tags": .map(tags.values),
         ]
+        if let ipv6 { body["ipv6_cidr_block"] = ipv6.slice.terraform(inVPC: ipv6.block) }
         return [TF("aws_subnet", name, body)]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
-        let properties: JSONValue = [
+        var properties: JSONValue = [
             "VpcId": vpc.cloudFormation, "AvailabilityZone": .string(zone), "CidrBlock": .string(cidr),
             "Tags": tags.list(),
         ]
-        return [CF("EC2::Subnet", name, properties)]
+        if let ipv6 { properties["Ipv6CidrBlock"] = ipv6.slice.cloudFormation(inVPC: ipv6.block) }
+        return [CF("EC2::Subnet", name, after: IPv6Block.logicalIDs(of: ipv6?.block), properties)]
     }
 }
 
