@@ -45,6 +45,23 @@ struct AWSNetworkTests {
         }
     }
 
+    @Test("a private hosted zone turns on the VPC's DNS host names, also later") func hostNames() async throws {
+        try await AWSBench.run { bench in
+            let (theirs, _, _) = try await bench.createNetwork()
+            _ = try await bench.createHostedZone("example.com", privateTo: theirs)
+            try await bench.succeed("create cluster --zones us-east-1a --dns private --dns-zone example.com")
+            try await bench.succeed("update cluster --yes")
+            let account = AWSAccount(client: bench.client, cluster: "demo.example.com")
+            let vpc = try #require(try await VPC.all(in: account).first)
+            #expect(try await vpc.readingHostNames(in: account).hasHostNames == true)
+            let change: JSONValue = ["VpcId": .string(vpc.id), "EnableDnsHostnames": ["Value": false]]
+            try await account.ec2("ModifyVpcAttribute", change)
+            #expect(try await bench.succeed("update cluster").contains("dns-host-names"))
+            try await bench.succeed("update cluster --yes")
+            #expect(try await bench.succeed("update cluster") == Self.unchanged)
+        }
+    }
+
     @Test("a private cluster in three zones is created, changed and deleted with exact plans") func life() async throws
     {
         try await AWSBench.run { bench in

@@ -17,11 +17,15 @@ extension AWSModel {
     /// The name of the internet gateway, if it is the cluster's own.
     var ownGateway: String? { spec.networkID == nil ? cluster.name : nil }
 
+    /// A private hosted zone only resolves in a VPC with DNS host names; nodes need none.
+    var needsHostNames: Bool { spec.topology?.dns?.type == .private }
+
     var network: [any AWSResource] {
         var all: [any AWSResource] = []
         if let name = ownGateway {
             var own = VPC(name: name, cidr: "\(cluster.networkCIDR)", tags: tags(name).adding(claim))
             own.hasIPv6 = ipv6Block != nil
+            if needsHostNames { own.hasHostNames = true }
             all.append(own)
             all.append(InternetGateway(name: name, vpc: name, tags: tags(name)))
         }

@@ -110,8 +110,12 @@ struct AWSSnapshot: CloudSnapshot {
         try await refuseOwnIDs(in: resources)
         let declared = resources.map { $0.erased } + [model.secret.erased]
         try await refuseTakenNames(of: declared)
+        var found = try managed(besides: declared)
+        if model.needsHostNames, let place = found.firstIndex(where: { $0 is VPC }), let vpc = found[place] as? VPC {
+            found[place] = try await vpc.readingHostNames(in: account).erased
+        }
         // Also for a template, since this refuses what must not be changed.
-        let direct = try target(declared: declared, found: managed(besides: declared), retaining: desired.retained)
+        let direct = try target(declared: declared, found: found, retaining: desired.retained)
         if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }
         guard let files = try cloud.target.files(for: resources, of: account) else { return (direct, nil) }
         return (try Target(declared: [model.secret], found: objects.filter { $0 is KeySecret }), files)

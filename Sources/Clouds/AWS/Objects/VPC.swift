@@ -15,8 +15,14 @@ struct VPC: AWSObject {
     var hasIPv6 = false
     /// The block that it was found with.
     var ipv6Association: AWSAnswer?
+    /// Whether private hosted zones resolve in it; `nil` if that does not matter, since it takes a call to find out.
+    var hasHostNames: Bool?
 
-    var attributes: [String: AttributeValue] { ["cidr": .text(cidr), "tags": tags.attribute] }
+    var attributes: [String: AttributeValue] {
+        var all: [String: AttributeValue] = ["cidr": .text(cidr), "tags": tags.attribute]
+        if let hasHostNames { all["dns-host-names"] = .text("\(hasHostNames)") }
+        return all
+    }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
         try await account.tagged(kind, "vpcSet", "DescribeVpcs", id: "vpcId").map {
@@ -30,11 +36,33 @@ struct VPC: AWSObject {
         }
     }
 
+    func current(in account: AWSAccount) async throws -> Self? {
+        let found = try await Self.all(in: account).first { $0.name == name }
+        guard hasHostNames != nil else { return found }
+        return try await found?.readingHostNames(in: account)
+    }
+
+    /// This found VPC with ``hasHostNames``.
+    func readingHostNames(in account: AWSAccount) async throws -> Self {
+        let query: JSONValue = ["VpcId": .string(id), "Attribute": "enableDnsHostnames"]
+        let answer = try await account.client.unlessAbsent { try await $0.call(.ec2, "DescribeVpcAttribute", query) }
+        var vpc = self
+        vpc.hasHostNames = answer?.part("enableDnsHostnames", "value").text == "true"
+        return vpc
+    }
+
     func check(against found: Self) throws { try refuseChange(of: "spec.networkCIDR", from: found.cidr, to: cidr) }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
-        if let found { return try await account.retag(found.id, from: found.tags, to: tags) }
-        try await account.create("vpc", "CreateVpc", ["CidrBlock": .string(cidr)], tags: tags)
+        var id = found?.id ?? ""
+        if let found {
+            try await account.retag(id, from: found.tags, to: tags)
+        } else {
+            let made = try await account.create("vpc", "CreateVpc", ["CidrBlock": .string(cidr)], tags: tags)
+            id = made["vpc", "vpcId"]
+        }
+        guard changed.contains("dns-host-names") else { return }
+        try await account.ec2("ModifyVpcAttribute", ["VpcId": .string(id), "EnableDnsHostnames": ["Value": true]])
     }
 
     func remove(in account: AWSAccount) async throws { try await account.ec2("DeleteVpc", ["VpcId": .string(id)]) }

@@ -10,11 +10,14 @@ extension VPC: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
         var body: [String: HCL] = ["cidr_block": .text(cidr), "tags": .map(tags.values)]
         if hasIPv6 { body["assign_generated_ipv6_cidr_block"] = .flag(true) }
+        body["enable_dns_hostnames"] = hasHostNames.map(HCL.flag)
         return [TF("aws_vpc", name, body)]
     }
 
     func cloudFormation(in region: String) -> [CloudFormationResource] {
-        [CF("EC2::VPC", name, ["CidrBlock": .string(cidr), "Tags": tags.list()])]
+        var properties: JSONValue = ["CidrBlock": .string(cidr), "Tags": tags.list()]
+        properties["EnableDnsHostnames"] = hasHostNames.map(JSONValue.bool)
+        return [CF("EC2::VPC", name, properties)]
     }
 }
 
