@@ -43,11 +43,6 @@ struct AWSDualStackTests {
             let spare = "  - {name: spare, zone: us-east-1a, type: Private, ipv6CIDR: \"/64#1\"}\n  topology:"
             try await Self.converge(bench, to: plain.replacing("  topology:", with: spare))
             #expect(try await Self.exits(bench) == ["eigw"])
-            let group = try await bench.succeed("get ig nodes -o yaml")
-            let mixed = group.replacing("  - us-east-1a\n", with: "  - us-east-1a\n  - spare\n")
-            try await bench.succeed("replace --force -f a.yaml", input: mixed)
-            #expect(await bench.run("update cluster").notes.contains("spare has an ipv6CIDR, but us-east-1a has none"))
-            try await bench.succeed("replace --force -f a.yaml", input: group)
 
             try await Self.converge(bench, to: plain)
             #expect(try await Self.exits(bench) == [])
@@ -64,6 +59,7 @@ struct AWSDualStackTests {
         let rows: [(option: String, reason: String)] = [
             ("--set spec.subnets[1].ipv6CIDR=/64#01", "spec.subnets[1].ipv6CIDR: /64#1 is used twice"),
             ("--network-id vpc-1 --network-cidr 10.0.0.0/16", "spec.subnets[0].ipv6CIDR: is only for a VPC that"),
+            ("--zones us-east-1a,us-east-1b", "spec.subnets: us-east-1b has no ipv6CIDR"),
             ("--set spec.nonMasqueradeCIDR=::/0", "spec.nonMasqueradeCIDR"),
         ]
         for row in rows {

@@ -23,13 +23,4 @@ extension AWSModel {
         if needsGateway { all.append(EgressOnlyGateway(name: block, vpc: block, tags: tags(block))) }
         return all
     }
-
-    /// Whether a group's machines get an IPv6 address, with which none can be launched in a subnet without IPv6.
-    func hasIPv6Addresses(_ group: InstanceGroup) throws -> Bool {
-        let subnets = spec.subnets(of: group)
-        guard let dual = subnets.first(where: { $0.ipv6CIDR != nil }) else { return false }
-        guard let plain = subnets.first(where: { $0.ipv6CIDR == nil }) else { return true }
-        let reason = "\(dual.name) has an ipv6CIDR, but \(plain.name) has none"
-        throw group.refusal("aws-unfit", "subnets", reason, hint: "give one to each of the group's subnets")
-    }
 }

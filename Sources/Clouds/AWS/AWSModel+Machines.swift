@@ -66,7 +66,7 @@ extension AWSModel {
                 placement.securityGroups.all + settings.texts("additionalSecurityGroups").map { .shared(id: $0) }
             ),
             hasPublicAddress: placement.isPublic && settings.flag("associatePublicIp") != false,
-            hasIPv6Address: try hasIPv6Addresses(group),
+            hasIPv6Address: spec.hasIPv6(group),
             options: Self.options(settings),
             userData: try userData(of: group),
             tags: tags

@@ -10,6 +10,9 @@ extension ClusterSpec {
         subnets.filter { group.spec.subnets.contains($0.name) }
     }
 
+    /// Whether the machines of a completed group get an IPv6 address.
+    package func hasIPv6(_ group: InstanceGroup) -> Bool { subnets(of: group).contains { $0.ipv6CIDR != nil } }
+
     /// The zones of a completed group, sorted.
     package func zones(of group: InstanceGroup) -> [String] { Set(subnets(of: group).map(\.zone)).sorted() }
 

@@ -23,6 +23,11 @@ extension GroupCheck {
         if Set(subnets.map { $0.type == .private }).count > 1 {
             problems.append(SpecProblem(path, "are both public and private", remedy: "use a group for each kind"))
         }
+        // A launch template that asks for an IPv6 address launches nothing in a subnet without IPv6.
+        if full.hasIPv6(completed), let plain = subnets.first(where: { $0.ipv6CIDR == nil }) {
+            let message = "\(plain.name) has no ipv6CIDR, unlike the others"
+            problems.append(SpecProblem(path, message, remedy: "give one to all of the group's subnets, or to none"))
+        }
         let (field, wanted) =
             role.role == .controlPlane ? ("masters", full.topology?.masters) : ("nodes", full.topology?.nodes)
         if !role.isBastion, let wanted,

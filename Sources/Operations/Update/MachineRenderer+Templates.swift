@@ -29,9 +29,7 @@ extension MachineRenderer {
             "nodeup": ["sha256": .string(nodeup?.sha256 ?? "")],
             "reader key": ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
         ]
-        if spec.subnets(of: group).contains(where: { $0.ipv6CIDR != nil }) {
-            parts["setting"]?["hasIPv6"] = .bool(true)
-        }
+        if spec.hasIPv6(group) { parts["setting"]?["hasIPv6"] = .bool(true) }
         for (field, value) in group.document["spec"]?.object ?? [:] where !Self.harmless.contains(field) {
             parts[Self.part(with: field)]?[field] = value
         }
