@@ -54,7 +54,9 @@ struct CurrentConfiguration: Sendable {
     /// The shared address to publish again; one that cannot be verified is only used if the cluster would choose the
     /// same.
     func apiAddress(for cluster: ResolvedCluster) -> String? {
-        apiAddress.flatMap { number != nil || $0 == cluster.networkCIDR.lastUsable?.description ? $0 : nil }
+        guard number == nil else { return apiAddress }
+        // On bare metal only the operator chooses it: the network's last address may be a router's.
+        return !cluster.isMetal && apiAddress == cluster.networkCIDR.lastUsable?.description ? apiAddress : nil
     }
 
     /// Whether a verified generation says that every machine has its own key.

@@ -89,9 +89,9 @@ struct ControlPlaneAccess {
                 hint: "watch the machines with kopslite watch cluster \(cluster.name)"
             )
         }
-        guard let address = await CurrentConfiguration(of: cluster.name, in: repository)?.apiAddress else {
-            return records
-        }
+        // Anybody may have written the remains of a generation that cannot be verified.
+        let current = await CurrentConfiguration(of: cluster.name, in: repository)
+        guard let current, current.number != nil, let address = current.apiAddress else { return records }
         shared.address = address
         return [shared] + records
     }
