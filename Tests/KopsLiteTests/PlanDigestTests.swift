@@ -95,4 +95,16 @@ import Testing
         let short = await Bench().run(line, "--yes --expect-plan abc")
         #expect(short.notes.contains("64 hex digits"))
     }
+
+    @Test("a rollback is called accepted only once the update has succeeded")
+    func acceptance() async throws {
+        let bench = try await edited()
+        let line = "\(Self.update) --yes --accept-rollback"
+        await bench.store.failAfter(writes: 0)
+        let failed = await bench.run(line)
+        #expect(failed.code == 1 && !failed.notes.contains("is accepted"), "\(failed.text)")
+        await bench.store.failAfter(writes: .max)
+        let applied = await bench.run(line)
+        #expect(applied.code == 0 && applied.notes.contains("is accepted"), "\(applied.text)")
+    }
 }

@@ -18,16 +18,21 @@ struct UpdateReport {
         return true
     }
 
+    private func printAcceptance() {
+        guard update.request.acceptsRollback else { return }
+        console.note("The store is accepted as it is: validate no longer warns of what it has lost until now.")
+    }
+
     /// Shows the changes, or applies them if confirmed.
     func run(_ plan: UpdatePlan, isConfirmed: Bool) async throws {
         for line in try await StoreAudit(of: update.cluster, in: update.repository).weaknesses() {
             console.note("warning: \(line)")
         }
-        if isConfirmed, update.request.acceptsRollback {
-            console.note("The store is accepted as it is: validate no longer warns of what it has lost until now.")
-        }
         guard !plan.isEmpty else {
-            if isConfirmed { try await update.confirmStore() }
+            if isConfirmed {
+                try await update.confirmStore()
+                printAcceptance()
+            }
             console.line(plan.text)
             // Even without changes, machines may need an operator to apply the last ones.
             guard let progress = try await FollowProgress(of: update.cluster, in: update.repository) else { return }
@@ -43,6 +48,7 @@ struct UpdateReport {
         }
         let console = console
         try await update.apply(plan) { console.line($0) }
+        printAcceptance()
         let name = update.cluster.name
         console.line()
         let progress = try await FollowProgress(of: update.cluster, in: update.repository)
