@@ -107,4 +107,15 @@ import Testing
         let applied = await bench.run(line)
         #expect(applied.code == 0 && applied.notes.contains("is accepted"), "\(applied.text)")
     }
+
+    @Test("is in a command that works", arguments: ["-- demo.example.com", "demo.example.com --yes=false"])
+    func spelling(words: String) async throws {
+        let bench = try await edited()
+        let printed = try await bench.succeed("update cluster \(words)")
+        let advice = try #require(printed.components(separatedBy: "this plan: kopslite ").last)
+        let command = advice.trimmingCharacters(in: .newlines)
+        #expect(!command.contains("--yes=false"))
+        let applied = try await bench.succeed(command)
+        #expect(applied.contains("publish generation 2"))
+    }
 }
