@@ -7,7 +7,7 @@ import Foundation
 @testable import ClusterAPI
 @testable import Operations
 
-/// Everything that machines, the cloud, downloads and upgrades get from a cluster's specs, found without any server.
+/// Everything that machines and the cloud get from a cluster's specs, found without any server.
 struct ClusterOutput {
     private let resolved: ResolvedCluster
 
@@ -27,11 +27,9 @@ struct ClusterOutput {
             lock: AssetLock(assets: [])
         ).objects()
         var lines = objects.map { "\($0.key) \(String(decoding: $0.value, as: UTF8.self))" }.sorted()
-        lines += resolved.groups.map { "\($0.spec.rollingUpdate as Any) \(resolved.cluster.spec.rollingUpdate as Any)" }
-        lines += [String(describing: resolved.cluster.spec.assets), resolved.cluster.spec.channel]
         if resolved.cluster.isAWS { return try lines + awsResources() }
         lines.append("\(resolved.networkCIDR)")
-        return resolved.isMetal ? lines : lines + localObjects()
+        return lines + (resolved.isMetal ? resolved.incompleteGroups : localObjects())
     }
 
     private func localObjects() -> [String] {

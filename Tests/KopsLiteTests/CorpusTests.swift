@@ -26,6 +26,9 @@ struct CorpusTests {
         for file in Self.files {
             let text = try String(contentsOfFile: file, encoding: .utf8)
             for document in try YamlDocument.all(in: text, file: file) {
+                // `get` never prints the files that `create` refuses, so this is their only way through the printer.
+                let printed = try YamlDocument.all(in: YamlText.document(document.value), file: file)
+                #expect(printed.map(\.value) == [document.value], "\(file)")
                 do throws(SpecError) {
                     let shown = try APIObject(document: document.value).document
                     #expect(Self.plain(shown) == Self.plain(document.value), "\(file)")

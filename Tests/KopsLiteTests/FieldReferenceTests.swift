@@ -125,5 +125,5 @@ extension SpecProblem {
     }
 
     /// Whether it is about a field, its elements, or an object around it.
-    fileprivate func covers(_ field: [String]) -> Bool { steps.count > 1 && (field + ["[]"]).starts(with: steps) }
+    func covers(_ field: [String]) -> Bool { steps.count > 1 && (field + ["[]"]).starts(with: steps) }
 }

@@ -6,7 +6,8 @@ import Testing
 
 @testable import ClusterAPI
 
-/// Sets every field of kops' API in a valid cluster of each cloud: each one either has an effect or is refused by name.
+/// Sets every field of kops' API in a valid cluster of each cloud: each one changes an output or is refused as
+/// unsupported, except for those that ``SurfaceExamples`` names.
 struct SurfaceTests {
     static let cluster = document(
         "Cluster",
@@ -48,36 +49,6 @@ struct SurfaceTests {
         "sysctlParameters": [["vm.max_map_count=262144"]], "taints": [["a=b:NoSchedule"]],
         "upstreamNameservers": [["10.0.0.1"]], "version": ["3.5.9"], "volumeSize": [5], "zones": [["local-a"], ["b"]],
     ]
-    /// Values that AWS has to accept, because the refusal of a malformed one says nothing about the field.
-    private static let awsValues: [String: JSONValue] = [
-        "additionalPolicies": ["node": #"[{"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}]"#],
-        "additionalSecurityGroups": ["sg-0123456789abcdef0"], "api.loadBalancer.type": "Internal",
-        "api.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"], "cpuCredits": "unlimited",
-        "etcdClusters.[].etcdMembers.[].kmsKeyId": "arn:aws:kms:us-east-1:123456789012:key/a",
-        "etcdClusters.[].etcdMembers.[].volumeIops": 4000, "etcdClusters.[].etcdMembers.[].volumeThroughput": 200,
-        "etcdClusters.[].etcdMembers.[].volumeType": "gp2",
-        "externalLoadBalancers.[].targetGroupArn": "arn:aws:elasticloadbalancing:us-east-1:123456789012:targetgroup/a",
-        "externalPolicies": ["node": ["arn:aws:iam::123456789012:policy/a"]],
-        "iam.permissionsBoundary": "arn:aws:iam::123456789012:policy/a",
-        "iam.profile": "arn:aws:iam::123456789012:instance-profile/a", "image": "ami-0123456789abcdef0",
-        "instanceMetadata.httpTokens": "optional", "kubernetesApiAccess": ["192.0.2.0/24"],
-        "maxInstanceLifetime": "48h", "maxPrice": "0.1", "minSize": 0, "networkID": "vpc-0123456789abcdef0",
-        "nodePortAccess": ["192.0.2.0/24"], "rootVolumeEncryptionKey": "arn:aws:kms:us-east-1:123456789012:key/a",
-        "rootVolumeIops": 4000, "rootVolumeSize": 50, "rootVolumeThroughput": 200, "rootVolumeType": "gp2",
-        "sshAccess": ["192.0.2.0/24"], "subnets.[].cidr": "10.64.0.128/26", "subnets.[].zone": "us-east-1b",
-        "subnets.[].ipv6CIDR": "/64#1", "suspendProcesses": ["AZRebalance"], "tenancy": "dedicated",
-    ]
-
-    /// The fields that are accepted although they change no output when set alone.
-    private static func exemptions(in cloud: CloudCatalog) -> Set<String> {
-        // These have no value but `{}`, which chooses the default.
-        let defaults: Set = ["api.dns", "authorization.rbac", "networking.kubenet"]
-        guard cloud != .aws else { return defaults }
-        // Groups refer to a subnet by its name, and on bare metal by a zone that operators name themselves.
-        let names = cloud == .metal ? ["subnets.[].name", "subnets.[].zone"] : ["subnets.[].name"]
-        // Without autoscaling, `maxSize` only limits `minSize` and how many hosts may be enrolled.
-        return defaults.union(names + ["maxSize"])
-    }
 
     struct Field {
         let path: [String]
@@ -89,16 +60,24 @@ struct SurfaceTests {
     @Test("fields of a cluster", arguments: CloudCatalog.supported.map(\.name))
     func clusterFields(cloud name: String) throws {
         let cloud = try #require(CloudCatalog.named(name))
-        try check(Self.fields(of: "cluster", below: ["spec"]), of: Self.base(in: cloud), in: cloud) {
-            try ClusterOutput($0, Self.groups).lines()
+        let bastion = Self.document("InstanceGroup", name: "bastions", spec: ["role": "Bastion"])
+        try check(Self.fields(of: "cluster", below: ["spec"]), of: Self.base(in: cloud), in: cloud) { cluster in
+            let hasBastion = cluster["spec"]?["topology"]?["bastion"]?.object != nil
+            return try ClusterOutput(cluster, hasBastion ? Self.groups + [bastion] : Self.groups).lines()
         }
     }
 
     @Test("fields of an instance group", arguments: CloudCatalog.supported.map(\.name))
     func groupFields(cloud name: String) throws {
         let cloud = try #require(CloudCatalog.named(name))
+        let subnets: JSONValue = [
+            ["name": "a", "zone": .string(cloud.zones[0])],
+            ["name": "b", "zone": SurfaceExamples(cloud: cloud).otherZone],
+        ]
+        let cluster = Self.setting(["spec", "subnets"], to: subnets, in: Self.base(in: cloud))
+        let controlPlane = Self.setting(["spec", "subnets"], to: ["a"], in: Self.groups[0])
         try check(Self.fields(of: "instanceGroup", below: ["spec"]), of: Self.groups[1], in: cloud) {
-            try ClusterOutput(Self.base(in: cloud), [Self.groups[0], $0]).lines()
+            try ClusterOutput(cluster, [controlPlane, $0]).lines()
         }
     }
 
@@ -150,18 +129,19 @@ struct SurfaceTests {
         in cloud: CloudCatalog,
         _ render: (JSONValue) throws -> [String]
     ) throws {
-        let (before, exempt) = (try render(document), Self.exemptions(in: cloud))
-        let accepted: [String: JSONValue] = cloud == .aws ? Self.awsValues : [:]
+        let (plain, examples) = (try render(document), SurfaceExamples(cloud: cloud))
         #expect(fields.count > 180)
-        for field in Self.sample(of: fields) where !exempt.contains(field.name) {
-            let valid = accepted[field.name]
-            let values: [JSONValue] = valid.map { [$0] } ?? field.values
-            let isFelt = values.contains { value in
+        for field in Self.sample(of: fields) {
+            let prepared = examples.preparing(document, for: field)
+            let before = try prepared == document ? plain : render(prepared)
+            let isFelt = examples.values(of: field).contains { value in
                 do {
-                    return try render(Self.setting(field.path, to: value, in: document)) != before
+                    let after = try render(Self.setting(field.path, to: value, in: prepared))
+                    return after != before || examples.invisible.contains(field.name)
                 } catch {
-                    let isRight = valid == nil && Self.names(field, "\(error)")
-                    #expect(isRight, "\(field.name) = \(value) is refused wrongly or without its name: \(error)")
+                    let isFixed = examples.fixed.contains(field.name) && Self.names(field, "\(error)")
+                    let isRight = isFixed || Self.isUnsupported(field, error)
+                    #expect(isRight, "\(field.name) = \(value) needs a valid example on \(cloud.name): \(error)")
                     return true
                 }
             }
@@ -169,10 +149,24 @@ struct SurfaceTests {
         }
     }
 
+    /// Whether the field itself is refused; the refusal of a malformed value says nothing about it.
+    private static func isUnsupported(_ field: Field, _ error: any Error) -> Bool {
+        let phrases = [
+            "is not supported", "is not a supported setting", "is only supported on", "has no effect on bare metal",
+            "bare metal has nothing", "bare-metal machines are not launched", "the local cloud cannot restrict",
+            "the metal cloud cannot restrict",
+        ]
+        let problems: [SpecProblem] = (error as? InvalidCluster)?.errors.flatMap(\.problems) ?? []
+        return problems.contains { problem in
+            problem.covers(field.path) && phrases.contains { problem.message.hasPrefix($0) }
+        }
+    }
+
     /// Whether a message names a field, or an object that contains it.
     private static func names(_ field: Field, _ message: String) -> Bool {
         let path = field.path.joined(separator: ".").replacing(".[]", with: "[0]")
         let names = path.indices.filter { ".[".contains(path[$0]) }.map { path[..<$0] }.dropFirst() + [path[...]]
+        if message.contains("\(path) ") { return true }
         return names.contains { message.contains("\($0): ") || message.contains("\($0)[0]: ") }
     }
 

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+
+/// Well-formed values for ``SurfaceTests``, what they need beside them, and the fields that it cannot prove.
+struct SurfaceExamples {
+    let cloud: CloudCatalog
+
+    /// Fields that can only state what is so anyway, or what the rest of the cluster decides; other values are refused.
+    var fixed: Set<String> {
+        let all: Set<String> = [
+            "api.loadBalancer.class", "api.loadBalancer.crossZoneLoadBalancing", "api.loadBalancer.useForInternalApi",
+            "configBase", "etcdClusters.[].backups.backupStore", "etcdClusters.[].enableEtcdTLS",
+            "etcdClusters.[].enableTLSAuth", "etcdClusters.[].etcdMembers.[].instanceGroup", "etcdClusters.[].name",
+            "etcdClusters.[].provider", "iam.legacy", "keyStore", "kubeDNS.provider", "manager", "role",
+            "rollingUpdate.drainAndTerminate", "secretStore", "topology.masters", "topology.nodes",
+        ]
+        return cloud == .aws ? all : all.union(["subnets.[].cidr"])
+    }
+
+    /// Fields that are accepted although ``ClusterOutput`` shows no change.
+    var invisible: Set<String> {
+        // These have no value but `{}`, which chooses the default.
+        var names: Set<String> = ["api.dns", "authorization.rbac", "networking.kubenet"]
+        // These steer commands that need servers, so the tests of those commands have to show their effect.
+        names.formUnion(["assets.fileRepository", "assets.mirrors", "channel"])
+        names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])
+        // A hosted zone is looked up in the account.
+        if cloud == .aws { return names.union(["dnsZone", "topology.bastion.bastionPublicName"]) }
+        // Groups refer to a subnet by its name. Without autoscaling, `maxSize` only limits `minSize` and enrollment.
+        names.formUnion(["subnets.[].name", "maxSize"])
+        // Enrolled machines are where they are, and a local image is looked up on the host.
+        return names.union(cloud == .metal ? ["subnets.[].zone", "subnets", "zones"] : ["image"])
+    }
+
+    var otherZone: JSONValue { .string(cloud == .aws ? "us-east-1b" : cloud.zones[1]) }
+
+    func values(of field: SurfaceTests.Field) -> [JSONValue] {
+        switch field.name {
+        case "cloudProvider": return [.string(cloud == .metal ? "local" : "metal")]
+        case "image": return [.string(cloud == .aws ? "ami-0123456789abcdef0" : "bookworm")]
+        case "subnets.[].zone": return [otherZone]
+        case "zones": return [.array([otherZone])]
+        default: break
+        }
+        if let value = Self.byName[field.name] { return [value] }
+        if field.path.count == 3, field.path[1].lowercased().contains("kube"), let value = Self.flags[field.path[2]] {
+            return [value]
+        }
+        return field.values
+    }
+
+    /// The document with what a field needs beside it, so that only the field itself makes the difference.
+    func preparing(_ document: JSONValue, for field: SurfaceTests.Field) -> JSONValue {
+        var needs = Self.needs
+        if cloud == .aws { needs.merge(Self.needsOnAWS) { first, _ in first } }
+        if cloud == .metal { needs["cloudProvider"] = ["subnets.[].zone": "local-a"] }
+        var result = document
+        for (prefix, settings) in needs where field.name.hasPrefix(prefix) {
+            for (name, value) in settings {
+                let path: [String] = ["spec"] + name.split(separator: ".").map { String($0) }
+                result = SurfaceTests.setting(path, to: value, in: result)
+            }
+        }
+        return result
+    }
+
+    private static let flags: [String: JSONValue] = [
+        "allowedUnsafeSysctls": ["net.core.somaxconn"], "auditLogFormat": "json", "auditLogPath": "/var/log/a",
+        "auditPolicyFile": "/srv/a.yaml", "authorizationMode": "Webhook", "cpuManagerPolicy": "none",
+        "disableAdmissionPlugins": ["AlwaysPullImages"], "enableAdmissionPlugins": ["PodNodeSelector"],
+        "enforceNodeAllocatable": "pods", "evictionSoft": "pid.available<1", "imageGCHighThresholdPercent": 90,
+        "ipvsExcludeCidrs": ["10.0.0.0/8"], "ipvsScheduler": "lc", "kubeReservedCgroup": "/a", "nodeCIDRMaskSize": 25,
+        "oidcIssuerURL": "https://b.example.com", "oidcRequiredClaim": ["a=b"], "proxyMode": "ipvs", "resolvConf": "/a",
+        "systemReservedCgroup": "/a", "tlsCipherSuites": ["TLS_AES_128_GCM_SHA256"], "tlsMinVersion": "VersionTLS13",
+        "topologyManagerPolicy": "none",
+    ]
+
+    private static let byName: [String: JSONValue] = [
+        "additionalPolicies": ["node": #"[{"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}]"#],
+        "additionalSecurityGroups": ["sg-0123456789abcdef0"], "api.loadBalancer.type": "Internal",
+        "api.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"], "cpuCredits": "unlimited",
+        "etcdClusters.[].etcdMembers.[].kmsKeyId": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "etcdClusters.[].etcdMembers.[].volumeIops": 4000, "etcdClusters.[].etcdMembers.[].volumeThroughput": 200,
+        "etcdClusters.[].etcdMembers.[].volumeType": "gp2",
+        "externalLoadBalancers.[].targetGroupArn": "arn:aws:elasticloadbalancing:us-east-1:123456789012:targetgroup/a",
+        "externalPolicies": ["node": ["arn:aws:iam::123456789012:policy/a"]],
+        "iam.permissionsBoundary": "arn:aws:iam::123456789012:policy/a",
+        "iam.profile": "arn:aws:iam::123456789012:instance-profile/a",
+        "instanceMetadata.httpTokens": "optional", "kubernetesApiAccess": ["192.0.2.0/24"],
+        "maxInstanceLifetime": "48h", "maxPrice": "0.1", "minSize": 0, "networkID": "vpc-0123456789abcdef0",
+        "nodePortAccess": ["192.0.2.0/24"], "rootVolumeEncryptionKey": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "rootVolumeIops": 4000, "rootVolumeSize": 50, "rootVolumeThroughput": 200, "rootVolumeType": "gp2",
+        "sshAccess": ["192.0.2.0/24"], "subnets.[].cidr": "10.64.0.128/26",
+        "subnets.[].ipv6CIDR": "/64#1", "suspendProcesses": ["AZRebalance"], "tenancy": "dedicated",
+        "dnsZone": "example.com", "etcdClusters.[].cpuRequest": "300m", "instanceInterruptionBehavior": "terminate",
+        "mixedInstancesPolicy.onDemandAllocationStrategy": "lowest-price",
+        "mixedInstancesPolicy.spotAllocationStrategy": "capacity-optimized", "subnets": ["b"],
+        "subnets.[].egress": "External", "subnets.[].id": "subnet-0123456789abcdef0", "subnets.[].type": "Private",
+        "topology.bastion.bastionPublicName": "bastion.example.com",
+        "topology.bastion.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"],
+        "topology.bastion.loadBalancer.type": "Internal", "topology.dns.type": "Private",
+        "topology.masters": "private", "topology.nodes": "private", "volumes.[].device": "/dev/xvde",
+        "volumes.[].iops": 4000, "volumes.[].key": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "volumes.[].throughput": 200, "volumes.[].type": "gp2",
+    ]
+
+    /// By the start of a field's name.
+    private static let needs: [String: [String: JSONValue]] = [
+        "kubeAPIServer.auditPolicyFile": ["fileAssets": [["name": "a", "path": "/srv/a.yaml", "content": "x"]]],
+        "kubeAPIServer.oidc": [
+            "kubeAPIServer.oidcIssuerURL": "https://a.example.com", "kubeAPIServer.oidcClientID": "a",
+        ],
+        "kubelet.evictionSoft": ["kubelet.evictionSoftGracePeriod": "pid.available=2s"],
+        "masterKubelet.evictionSoft": ["masterKubelet.evictionSoftGracePeriod": "pid.available=2s"],
+    ]
+
+    private static let needsOnAWS: [String: [String: JSONValue]] = [
+        "api.loadBalancer.": ["api.loadBalancer.type": "Public"], "dnsZone": ["api.loadBalancer.type": "Public"],
+        "instanceInterruptionBehavior": ["maxPrice": "0.1"], "mixedInstancesPolicy.": ["mixedInstancesPolicy": [:]],
+        "subnets.[].egress": ["subnets": subnets(first: "Private")],
+        "subnets.[].id": ["networkID": "vpc-0123456789abcdef0"],
+        "subnets.[].type": ["subnets": subnets(first: "Public")],
+        "topology.bastion.": ["topology.bastion.loadBalancer.type": "Public"],
+        "topology.bastion.bastionPublicName": ["api.loadBalancer.type": "Public", "dnsZone": "example.com"],
+        "topology.dns.type": ["api.loadBalancer.type": "Public", "dnsZone": "example.com"],
+        "volumes.": ["volumes": [["device": "/dev/xvdd", "size": 20]]],
+    ]
+
+    private static func subnets(first type: JSONValue) -> JSONValue {
+        [
+            ["name": "a", "zone": "us-east-1a", "type": type],
+            ["name": "u", "zone": "us-east-1a", "type": "Utility", "cidr": "10.64.0.0/27"],
+        ]
+    }
+}
