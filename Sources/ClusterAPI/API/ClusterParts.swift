@@ -69,8 +69,8 @@ public struct KubeDNSSpec: Sendable, Equatable {
 extension KubeDNSSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("domain", &domain)
-        // Either name deploys the same CoreDNS add-on.
-        fields.fixed("provider", "CoreDNS", "KubeDNS")
+        // There is no add-on for kube-dns.
+        fields.fixed("provider", "CoreDNS")
         fields.field("replicas", &replicas)
         fields.field("serverIP", &serverIP)
         fields.field("upstreamNameservers", &upstreamNameservers)
