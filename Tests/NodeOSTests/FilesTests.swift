@@ -82,6 +82,25 @@ import Testing
         }
     }
 
+    /// Whoever starts a program just as it is replaced would get "Text file busy".
+    @Test func aProgramIsClosedForWritingBeforeItGetsItsName() async throws {
+        try await withTemporaryDirectory { directory in
+            var firstEvents: [UInt32] = []
+            // A process that another test is starting may hold the file for a moment, but not every time.
+            for _ in 1...20 where !firstEvents.contains(UInt32(IN_CLOSE_WRITE)) {
+                let watch = inotify_init1(Int32(IN_CLOEXEC))
+                defer { close(watch) }
+                try #require(inotify_add_watch(watch, directory.string, UInt32(IN_CLOSE_WRITE | IN_MOVED_TO)) >= 0)
+                try await LiveNode().write([], to: directory.appending("a"), attributes: FileAttributes(mode: 0o755))
+                // An event begins with the watch and the mask; see inotify(7).
+                var words = [UInt32](repeating: 0, count: 256)
+                try #require(read(watch, &words, 1024) > 0)
+                firstEvents.append(words[1])
+            }
+            #expect(firstEvents.last == UInt32(IN_CLOSE_WRITE))
+        }
+    }
+
     /// etcd's program is checked every few seconds.
     @Test func aLargeFileIsReadAgainOnlyAfterAChange() async throws {
         try await withTemporaryDirectory { directory in

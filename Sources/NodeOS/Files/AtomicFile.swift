@@ -48,7 +48,7 @@ struct AtomicFile: ~Copyable {
                 throw .system(number, "cannot create a temporary file for", path, in: directory)
             }
             var status = stat()
-            guard flock(descriptor, LOCK_EX) == 0, fstat(descriptor, &status) == 0 else {
+            guard flock(descriptor, LOCK_SH) == 0, fstat(descriptor, &status) == 0 else {
                 let number = errno
                 unlinkat(directory, name, 0)
                 close(descriptor)
@@ -84,8 +84,15 @@ struct AtomicFile: ~Copyable {
     consuming func commit(_ attributes: FileAttributes, keeping kept: ExtendedAttributes?) throws(Failure) {
         guard let name else { return try overwrite(attributes, kept) }
         do throws(Failure) {
+            // Opened first, since the mode may forbid reading.
+            let reader = try (attributes.mode ?? 0) & 0o111 == 0 ? -1 : lockedReader(of: name)
+            defer { if reader >= 0 { close(reader) } }
             try dress(descriptor, attributes, kept)
             if fsync(descriptor) != 0 { throw .system(errno, "cannot fsync", path) }
+            // Nobody can run a program that is open for writing (ETXTBSY), so the reader takes the writer's place.
+            if reader >= 0, dup2(reader, descriptor) < 0 || fcntl(descriptor, F_SETFD, FD_CLOEXEC) != 0 {
+                throw .system(errno, "cannot close", path)
+            }
             if renameat(directory, name, directory, target) != 0 {
                 guard errno == EBUSY else { throw .system(errno, "cannot move a temporary file to", path) }
                 try overwrite(attributes, kept)
@@ -96,6 +103,15 @@ struct AtomicFile: ~Copyable {
             throw error
         }
         if fsync(directory) != 0 { throw .system(errno, "cannot fsync the directory of", path) }
+    }
+
+    /// A second descriptor of the temporary file, which keeps it from being swept once the first one is closed.
+    private func lockedReader(of name: String) throws(Failure) -> Int32 {
+        let reader = openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
+        if reader >= 0, flock(reader, LOCK_SH) == 0 { return reader }
+        let number = errno
+        if reader >= 0 { close(reader) }
+        throw .system(number, "cannot lock a temporary file for", path)
     }
 
     consuming func discard() { if let name { unlinkat(directory, name, 0) } }
