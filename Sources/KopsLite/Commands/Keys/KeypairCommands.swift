@@ -126,7 +126,7 @@ struct TrustKeypairCommand: ContextCommand {
 struct DistrustCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "distrust",
-        abstract: "Revoke a keypair.",
+        abstract: "Revoke a key pair.",
         subcommands: [DistrustKeypairCommand.self]
     )
 }
@@ -134,7 +134,7 @@ struct DistrustCommand: ParsableCommand {
 struct DistrustKeypairCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "keypair",
-        abstract: "Revoke a keypair: certificates and tokens it has signed are no longer accepted."
+        abstract: "Revoke a key pair: certificates and tokens it has signed are no longer accepted."
     )
 
     @OptionGroup var options: KeypairOptions
