@@ -29,14 +29,16 @@ struct AWSDualStackTests {
             let templates = try await LaunchTemplate.all(in: account)
             #expect(templates.map(\.hasIPv6Address) == [true, true])
 
-            try await bench.succeed("replace --force -f a.yaml", input: plain)
+            try await bench.succeed("set cluster spec.subnets[0].ipv6CIDR=/64#1b")
             #expect(await bench.run("update cluster").notes.contains("ipv6CIDR in spec.subnets cannot be changed"))
+            try await Self.converge(bench, to: plain)
+            #expect(try await LaunchTemplate.all(in: account).map(\.hasIPv6Address) == [false, false])
             try await bench.succeed("delete cluster --yes")
             #expect(try await bench.left() == [])
         }
     }
 
-    @Test("IPv6 goes with the last subnet that has it") func losing() async throws {
+    @Test("IPv6 that the spec lacks may be an operator's, so it stays as long as the VPC") func losing() async throws {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             let plain = try await bench.succeed("get cluster -o yaml")
@@ -45,11 +47,11 @@ struct AWSDualStackTests {
             #expect(try await Self.exits(bench) == ["eigw"])
 
             try await Self.converge(bench, to: plain)
-            #expect(try await Self.exits(bench) == [])
-            let left = try await bench.left()
-            #expect(!left.contains { $0.hasPrefix("eigw-") })
+            #expect(try await Self.exits(bench) == ["eigw"])
             let blocks = try await IPv6Block.all(in: AWSAccount(client: bench.client, cluster: "demo.example.com"))
-            #expect(blocks.isEmpty)
+            #expect(blocks.count == 1)
+            try await bench.succeed("delete cluster --yes")
+            #expect(try await bench.left() == [])
         }
     }
 

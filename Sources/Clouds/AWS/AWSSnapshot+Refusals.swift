@@ -4,7 +4,7 @@ import ClusterAPI
 import Core
 
 extension AWSSnapshot {
-    /// What an update may change or delete: never the VPC, or a volume that has left the spec.
+    /// What an update may change or delete: never the VPC, or a volume or IPv6 that has left the spec.
     func managed(besides declared: [Target.Object]) throws -> [Target.Object] {
         let references = Set(declared.map { $0.reference })
         let surplus = objects.filter { !references.contains($0.reference) }
@@ -31,7 +31,9 @@ extension AWSSnapshot {
             let hint = "a subnet cannot be renamed; remove it in one update, and add the new one in the next"
             throw SharedResources.refusal("subnets", "\(subnet.name) is missing, but still has \(cidr)", hint)
         }
-        return objects.filter { !($0 is EBSVolume) || references.contains($0.reference) }
+        // No tag tells the cluster's IPv6 block and routes from an operator's, and Amazon gives no block back.
+        let kept: Set<String> = [EBSVolume.kind, IPv6Block.kind, IPv6Route.kind, EgressOnlyGateway.kind]
+        return objects.filter { !kept.contains($0.reference.kind) || references.contains($0.reference) }
     }
 
     /// What the spec names by its ID counts as somebody else's, so the cluster's own would be deleted as surplus.

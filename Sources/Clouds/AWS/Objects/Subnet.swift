@@ -56,8 +56,8 @@ struct Subnet: AWSObject {
         try refuseChange(of: "zone in spec.subnets", from: found.zone, to: zone)
         try refuseChange(of: "cidr in spec.subnets", from: found.cidr, to: cidr)
         // AWS takes no network from a subnet whose machines have addresses in it.
-        if let old = found.ipv6?.slice {
-            try refuseChange(of: "ipv6CIDR in spec.subnets", from: old.description, to: slice?.description ?? "none")
+        if let old = found.ipv6?.slice, let slice {
+            try refuseChange(of: "ipv6CIDR in spec.subnets", from: old.description, to: slice.description)
         }
         guard let old = found.tags.values[Self.typeTag], let new = tags.values[Self.typeTag] else { return }
         try refuseChange(of: "type in spec.subnets", from: old, to: new)
