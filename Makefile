@@ -7,19 +7,33 @@ SCHEDULES ?= 100000
 # Debug information takes long to compile; for a debugger, set DEBUG_INFO=-g.
 DEBUG_INFO ?= -gnone
 STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
-RELEASE := -c release --static-swift-stdlib -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
-	-Xcc -ffunction-sections -Xcc -fdata-sections -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s $(STRICT)
+# Both builds link the Swift runtime statically, so that machines can run their programs.
+STATIC := --static-swift-stdlib --disable-index-store -Xswiftc -use-ld=lld $(STRICT)
+# The one build of `make demo` and `make test`. The tests are linked dynamically, but name libraries that only exist as archives.
+SWIFT_RESOURCES := $(shell swiftc -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
+export SWIFT_SHARED_MODULES := $(SWIFT_RESOURCES)/linux
+DEBUG := $(STATIC) -Xlinker -L$(SWIFT_RESOURCES)_static/linux
+RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
+	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s
+PREFIX ?= /usr/local
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
-.PHONY: build release deb apt-repo test test-packages test-build test-servers unit component swift-tests e2e rules soak check fuzz sim bench fmt demo demo-down assets prerequisites clean
+SOAK := soak-swift soak-rules soak-packages soak-e2e soak-docker soak-long
+
+.PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak $(SOAK) \
+	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
-	swift build $(STRICT)
+	@packaging/compile "kopslite, nodeup and protokube" $(DEBUG)
 
 release: prerequisites
-	@echo "building kopslite, nodeup and protokube (release; minutes the first time)"
-	swift build $(RELEASE)
+	@packaging/compile "kopslite, nodeup and protokube, optimised" $(RELEASE)
 	@packaging/publish .build/release $(KOPSLITE_CACHE)/assets
+
+# It publishes nothing to the cache, so that a prefix of one's own needs no root.
+install: prerequisites
+	@packaging/compile "kopslite, nodeup and protokube, optimised" $(RELEASE)
+	@packaging/install .build/release "$(DESTDIR)$(PREFIX)"
 
 deb: release
 	@rm -rf .build/dist
@@ -33,13 +47,22 @@ apt-repo: deb
 assets: prerequisites
 	@packaging/assets/build
 
-# Downloads and long stretches of the builds use one core at most, so they run side by side. The tests then have the machine.
+all-assets: prerequisites
+	@packaging/assets/build --all
+
+# Downloads and long stretches of the build use one core at most, so they run side by side. The tests then have the machine.
 test: prerequisites
-	@$(MAKE) --no-print-directory --jobs 2 check test-build test-servers assets
-	@$(MAKE) --no-print-directory swift-tests rules test-packages e2e
+	@packaging/timed "build, checks and assets" $(MAKE) --no-print-directory --jobs 2 test-build check test-servers assets test-scripts
+	@packaging/timed "Swift tests" Tests/swift-test
+	@KOPSLITE_BUILD=debug packaging/timed "end to end" Tests/e2e/run
 
 test-build: prerequisites
-	swift build --build-tests $(STRICT)
+	@packaging/compile "the programs and their tests" --build-tests $(DEBUG)
+
+test-scripts: test-build
+	@Tests/packaging/units
+	@Tests/packaging/user-data
+	@Tests/packaging/demo-release .build/debug/kopslite
 
 test-servers: prerequisites
 	@packaging/test-servers > /dev/null
@@ -57,19 +80,35 @@ swift-tests: test-servers test-build
 test-packages: release
 	@Tests/packaging/run
 
-e2e: release assets
-	@Tests/e2e/run
+e2e: build assets
+	@KOPSLITE_BUILD=debug Tests/e2e/run
 
 # A sample of `make sim`.
 rules: release
 	.build/release/SimulateEtcd --mutations --schedules 2000
 	.build/release/SimulateEtcd --schedules 1000
 
-# Every test in full, and a cluster's two years in an hour, with somebody writing all the while.
-soak: release assets
-	TEST_THOROUGH=1 $(MAKE) swift-tests test-packages
+# Every test in full, with the optimised programs. Each part can be run alone.
+soak: $(SOAK)
+
+soak-swift soak-packages soak-e2e soak-docker: export TEST_THOROUGH = 1
+soak-e2e soak-docker soak-long: export KOPSLITE_BUILD = release
+
+soak-swift: assets swift-tests
+
+soak-rules: rules
+
+soak-packages: test-packages
 	@Tests/packaging/reproducible
-	@TEST_THOROUGH=1 Tests/e2e/run
+
+soak-e2e: release all-assets
+	@Tests/e2e/run
+
+soak-docker: release all-assets
+	@Tests/e2e/run --docker
+
+# A cluster's two years in an hour, with somebody writing all the while, and a machine with a kernel of its own.
+soak-long: release all-assets
 	@Tests/e2e/run --soak
 
 check: prerequisites
@@ -98,8 +137,8 @@ fmt:
 	swift format --in-place --recursive Sources Tests Package.swift
 
 # make hands on what its command line says, such as STATE=s3 and CONTROL_PLANE=3.
-demo: release
-	@examples/demo
+demo: build
+	@KOPSLITE_BUILD=debug examples/demo
 
 demo-down: prerequisites
 	@examples/demo-down

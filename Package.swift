@@ -7,6 +7,11 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
 ]
 
+// `make` links the Swift runtime statically, so that the programs that it tests also run on machines. The compiler then
+// looks among the static modules alone, which lack Testing.
+let testingSearchPath: [SwiftSetting] =
+    Context.environment["SWIFT_SHARED_MODULES"].map { [.unsafeFlags(["-I", $0])] } ?? []
+
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let asn1: Target.Dependency = .product(name: "SwiftASN1", package: "swift-asn1")
 let collections: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
@@ -23,16 +28,7 @@ func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Re
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
-    .executableTarget(
-        name: name,
-        dependencies: dependencies,
-        resources: resources,
-        swiftSettings: strict,
-        // Makes the programs smaller; packaging/README.md says how.
-        linkerSettings: [
-            .unsafeFlags(["-ld-path=\(Context.packageDirectory)/packaging/linker"], .when(configuration: .release))
-        ]
-    )
+    .executableTarget(name: name, dependencies: dependencies, resources: resources, swiftSettings: strict)
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
@@ -40,7 +36,7 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], resources: [Reso
         name: name + "Tests",
         dependencies: [.byName(name: name), "NodeTesting"] + dependencies,
         resources: resources,
-        swiftSettings: strict
+        swiftSettings: strict + testingSearchPath
     )
 }
 
