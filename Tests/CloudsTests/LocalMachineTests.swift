@@ -171,8 +171,8 @@ private struct Bench: Sendable {
         let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
         let repository = FilePath(cache).appending("assets")
         var missing = ["systemd-nspawn", "ip", "losetup", "iptables"].filter { !Command.isInstalled($0) }
-        if !repository.pushing("rootfs/bookworm.tar").exists {
-            missing.append("\(repository)/rootfs/bookworm.tar")
+        if !repository.pushing("rootfs/trixie.tar").exists {
+            missing.append("\(repository)/rootfs/trixie.tar")
         }
         if !LocalHostReader.isRoot { missing.append("root") }
         guard missing.isEmpty else {
@@ -239,7 +239,7 @@ private struct Bench: Sendable {
     func machine(_ name: String, _ role: InstanceRole) -> DesiredMachine {
         var machine = DesiredMachine(name: name, instanceGroup: "g", role: role, zone: "a", userData: script)
         // A minimal Debian 13 has no mkfs.ext4.
-        machine.image = "bookworm"
+        machine.image = "trixie"
         return machine
     }
 

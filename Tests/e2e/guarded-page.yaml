@@ -38,7 +38,7 @@ spec:
   selector: {app: guarded}
   ports: [{port: 80, targetPort: 8080, nodePort: 30080}]
 ---
-apiVersion: policy/v1beta1
+apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: guarded}
 spec:
