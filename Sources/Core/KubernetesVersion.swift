@@ -16,10 +16,10 @@ public struct KubernetesVersion: Sendable, Hashable, Comparable, CustomStringCon
     /// The only kinds of pre-releases that Kubernetes publishes, in the order of semantic versioning.
     private static let stages = ["alpha", "beta", "rc"]
 
-    /// The default release of `create cluster`.
-    public static let standard = Self(major: 1, minor: 20, patch: 2)
+    /// The default release of `create cluster`, which is also the newest of the channel `stable`.
+    public static let standard = Self(major: 1, minor: 37, patch: 3)
     /// The supported minor releases.
-    public static let supportedMinors = 20...36
+    public static let supportedMinors = 20...37
     /// The first minor release without dockershim, which requires containerd.
     public static let firstMinorWithoutDocker = 24
 

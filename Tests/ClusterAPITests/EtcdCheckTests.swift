@@ -133,7 +133,7 @@ struct EtcdCheckTests {
         ),
         Case(
             etcd: [Sample.changed(etcd("main"), ["version"], to: "3.3.9")],
-            line: "spec.etcdClusters[0].version: etcd 3.3.9 is not supported; use release 3.4 or later, such as 3.4.23"
+            line: "spec.etcdClusters[0].version: etcd 3.3.9 is not supported; use release 3.4 or later, such as 3.5.26"
         ),
     ]
 

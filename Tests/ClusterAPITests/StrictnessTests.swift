@@ -40,17 +40,17 @@ struct StrictnessTests {
         Case(
             path: ["spec", "kubernetesVersion"],
             value: .double(1.2),
-            problem: "spec.kubernetesVersion: \"1.2\" is not a Kubernetes release such as 1.20.2"
+            problem: "spec.kubernetesVersion: \"1.2\" is not a Kubernetes release such as 1.37.3"
         ),
         Case(
             path: ["spec", "kubernetesVersion"],
             value: "1.20",
-            problem: "spec.kubernetesVersion: \"1.20\" is not a Kubernetes release such as 1.20.2"
+            problem: "spec.kubernetesVersion: \"1.20\" is not a Kubernetes release such as 1.37.3"
         ),
         Case(
             path: ["spec", "kubernetesVersion"],
             value: "v1.36.0-rc1",
-            problem: "spec.kubernetesVersion: \"v1.36.0-rc1\" is not a Kubernetes release such as 1.20.2"
+            problem: "spec.kubernetesVersion: \"v1.36.0-rc1\" is not a Kubernetes release such as 1.37.3"
         ),
         Case(
             path: ["spec", "networkCIDR"],

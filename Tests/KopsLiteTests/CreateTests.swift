@@ -62,7 +62,7 @@ struct CreateTests {
         try await bench.succeed("create cluster demo.example.com --image bookworm --yes")
         #expect(await bench.cloud.nodeup == [1])
         let declared = try await bench.succeed("get all demo.example.com -o yaml")
-        for line in ["kubernetesVersion: 1.34.3", "version: 3.5.26", "image: bookworm"] {
+        for line in ["kubernetesVersion: 1.37.3", "version: 3.5.26", "image: bookworm"] {
             #expect(declared.contains(line), "\(declared)")
         }
     }

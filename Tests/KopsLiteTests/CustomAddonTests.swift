@@ -111,7 +111,7 @@ import Testing
         var source = AddonSpec()
         source.manifest = url
         let reader = AddonReader(world: bench)
-        return try values(in: await reader.objects(of: [source], for: .standard))
+        return try values(in: await reader.objects(of: [source], for: KubernetesVersion(major: 1, minor: 20, patch: 2)))
     }
 
     @Test func aBucketKeepsItsOptionsForManifests() async throws {

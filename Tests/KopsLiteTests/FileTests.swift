@@ -91,7 +91,7 @@ struct FileTests {
             replace: "kubernetesVersion: 1.20.2",
             by: "kubernetesVersion: 1.20",
             line: "demo.yaml:8: Cluster demo.example.com: spec.kubernetesVersion: \"1.20\" is not "
-                + "a Kubernetes release such as 1.20.2"
+                + "a Kubernetes release such as 1.37.3"
         ),
         Case(
             replace: "kind: Cluster",

@@ -42,7 +42,7 @@ private func silent(_: String) {}
         #expect(!sources.isEmpty && sources.allSatisfy { $0.hasSuffix("/v1.36.0-rc.1/bin/linux/amd64/kubelet") })
         await scene.refused("\(upgrade) --to 1.36.0-beta.2", saying: "is older than 1.36.0-rc.1")
         await scene.refused("\(upgrade) --to 1.36.0-rc", saying: "is not a release")
-        try await scene.bench.succeed("\(upgrade) --yes")
+        try await scene.bench.succeed("\(upgrade) --kubernetes-version 1.36 --yes")
         #expect(try await scene.declared().kubernetes == Channel.stable.release(ofMinor: 36))
     }
 

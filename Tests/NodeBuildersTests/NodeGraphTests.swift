@@ -52,7 +52,7 @@ private typealias Graph = NodeTaskGraph
         #expect(texts[0] == texts[1])
     }
 
-    @Test(arguments: 24...36, InstanceRole.allCases)
+    @Test(arguments: 24...37, InstanceRole.allCases)
     func dockerIsRefusedWithoutDockershim(minor: Int, role: InstanceRole) {
         let inputs = Samples.inputs("1.\(minor).0", role, .docker)
         #expect(code { try NodeGraph.tasks(for: inputs) } == "runtime-unsupported")

@@ -126,5 +126,5 @@ extension IPv4CIDR: SpecText {
 }
 
 extension KubernetesVersion: SpecText {
-    static var shape: String { "a Kubernetes release such as 1.20.2" }
+    static var shape: String { "a Kubernetes release such as \(KubernetesVersion.standard)" }
 }

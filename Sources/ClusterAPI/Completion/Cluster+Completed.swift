@@ -2,7 +2,7 @@
 public import Core
 
 extension Cluster {
-    /// The default etcd release.
+    /// The etcd release of a spec that names none, as long as its Kubernetes accepts it.
     public static let standardEtcdVersion = "3.4.23"
     /// The default size of etcd volumes in GiB.
     ///
@@ -61,7 +61,7 @@ extension ClusterSpec {
             etcdClusters = [EtcdClusterSpec(name: "main", members: members)]
         }
         for cluster in etcdClusters.indices {
-            etcdClusters[cluster].version = etcdClusters[cluster].version ?? Cluster.standardEtcdVersion
+            etcdClusters[cluster].version = etcdClusters[cluster].version ?? kubernetesVersion.impliedEtcd
             for member in etcdClusters[cluster].etcdMembers.indices {
                 let size = etcdClusters[cluster].etcdMembers[member].volumeSize
                 etcdClusters[cluster].etcdMembers[member].volumeSize = size ?? volumeSize
@@ -113,4 +113,12 @@ extension KubernetesVersion {
     ///
     /// - Source: kops: Docker up to 1.23, the last release with dockershim.
     public var standardRuntime: ContainerRuntime { minor < Self.firstMinorWithoutDocker ? .docker : .containerd }
+
+    /// The etcd release of a spec that names none.
+    ///
+    /// Running clusters depend on these values, so they must not follow a newer recommendation.
+    package var impliedEtcd: String {
+        VersionPolicy.of(minor: minor).accepts(etcd: Cluster.standardEtcdVersion)
+            ? Cluster.standardEtcdVersion : "3.5.26"
+    }
 }

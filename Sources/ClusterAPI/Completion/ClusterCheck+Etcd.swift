@@ -90,11 +90,11 @@ extension ClusterCheck {
                 SpecProblem(
                     path,
                     "etcd \(version) is not supported",
-                    remedy: "use release 3.4 or later, such as \(Cluster.standardEtcdVersion)"
+                    remedy: "use release 3.4 or later, such as \(VersionPolicy.recommendedEtcd)"
                 )
             ]
         }
-        let version = etcd.version ?? Cluster.standardEtcdVersion
+        let version = etcd.version ?? cluster.spec.kubernetesVersion.impliedEtcd
         guard let other = main?.version, other != version else { return [] }
         return [
             SpecProblem(

@@ -15,6 +15,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public let networkCIDR: IPv4CIDR
     /// The etcd cluster `main`.
     public let etcd: EtcdClusterSpec
+    /// Whether the spec names no etcd release, so that it follows from the Kubernetes release.
+    package let isEtcdImplied: Bool
     /// The machines of a bare-metal cluster, which its specs do not name.
     public var hosts: [EnrolledHost] = []
     /// The machines that a cloud has given an address, which tells whether a worker or its
@@ -56,6 +58,7 @@ public struct ResolvedCluster: Sendable, Equatable {
         bastions = all.filter(\.spec.role.isBastion)
         self.networkCIDR = networkCIDR
         self.etcd = etcd
+        isEtcdImplied = cluster.spec.etcdClusters.allSatisfy { $0.version == nil }
         self.network = network
         if full.isMetal {
             self.network.apiAddress = full.metadata.annotations[Cluster.apiAddressAnnotation]

@@ -31,8 +31,8 @@ struct CreateClusterCommand: ContextCommand {
     var controlPlaneCount: Int?
     @Option(
         help: """
-            The Kubernetes release; defaults to a current one, and on the local cloud with --file-repository to \
-            \(KubernetesVersion.standard.description).
+            The Kubernetes release; defaults to \(KubernetesVersion.standard.description), or to the newest in the \
+            assets.lock.json of a file:// repository.
             """
     )
     var kubernetesVersion: String?
@@ -123,14 +123,11 @@ struct CreateClusterCommand: ContextCommand {
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
         }
         var template = ClusterTemplate(name: name, cloud: catalog)
-        // A local cluster's own repository is most often that of `make assets`, which has one old release.
-        let isOfficial = catalog != .local || fileRepository == nil
-        if isOfficial { template.useOfficialReleases(from: mirror) }
-        let kubernetesVersion = kubernetesVersion ?? template.kubernetesVersion.description
-        guard let version = KubernetesVersion(kubernetesVersion) else {
+        let version = kubernetesVersion.flatMap { KubernetesVersion($0) }
+        if let kubernetesVersion, version == nil {
             throw CommandFailure(
                 "--kubernetes-version: \"\(kubernetesVersion)\" is not a release",
-                remedy: "use one such as 1.20.2"
+                remedy: "use one such as \(KubernetesVersion.standard)"
             )
         }
         guard let podNetwork = NetworkingSpec(name: networking) else {
@@ -148,12 +145,10 @@ struct CreateClusterCommand: ContextCommand {
         template.zones = try zones(of: catalog)
         template.nodeCount = try checkedNodeCount()
         template.controlPlaneCount = try checkedControlPlaneCount()
-        template.kubernetesVersion = version
         template.containerRuntime = try runtime()
         template.bootstrapper = try chosenBootstrapper()
         template.networking = podNetwork
-        template.fileRepository = fileRepository ?? template.fileRepository
-        template.etcdVersion = etcdVersion ?? (isOfficial ? VersionPolicy.etcd(forNew: version.minor) : nil)
+        template.choose(kubernetes: version, etcd: etcdVersion, repository: fileRepository, mirror: mirror)
         template.preloadImages = preloadImages
         try machines.apply(to: &template.machines)
         template.chosenNetwork = try chosenNetwork()

@@ -29,9 +29,9 @@ struct UpgradeClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(help: "The channel that recommends releases: stable, none, a URL or a file; it replaces spec.channel.")
     var channel: String?
-    @Option(help: "The release to declare instead of the channel's, such as 1.34.3.")
+    @Option(help: "The release to declare instead of the channel's, such as 1.37.3.")
     var kubernetesVersion: String?
-    @Option(help: "Upgrade step by step to a release such as 1.36 or 1.36.5, rolling out each step.")
+    @Option(help: "Upgrade step by step to a release such as 1.37 or 1.37.3, rolling out each step.")
     var to: String?
     @Flag(help: "Stop emulating the previous minor release, which rules out a rollback to it.")
     var finish = false

@@ -4,7 +4,7 @@ public import Core
 
 /// A Kubernetes release, and everything that differs between minor versions: no other code compares versions.
 ///
-/// - Source: the release notes `CHANGELOG-1.20.md` to `CHANGELOG-1.36.md`, and the images that kubeadm lists for each
+/// - Source: the release notes `CHANGELOG-1.20.md` to `CHANGELOG-1.37.md`, and the images that kubeadm lists for each
 ///   minor.
 public struct KubernetesRelease: Sendable, Equatable {
     /// The version, such as `1.20.2`.
@@ -36,6 +36,7 @@ public struct KubernetesRelease: Sendable, Equatable {
         34: Companions(pause: "3.10.1", coreDNS: "coredns/coredns:v1.12.1"),
         35: Companions(pause: "3.10.1", coreDNS: "coredns/coredns:v1.13.1"),
         36: Companions(pause: "3.10.2", coreDNS: "coredns/coredns:v1.14.2"),
+        37: Companions(pause: "3.10.2", coreDNS: "coredns/coredns:v1.14.6"),
     ]
     private let companion: Companions
 
@@ -49,7 +50,7 @@ public struct KubernetesRelease: Sendable, Equatable {
                 .permanent,
                 code: "kubernetes-version-invalid",
                 "'\(text)' is not a Kubernetes version of the form 1.MINOR.PATCH",
-                hint: "set kubernetesVersion to a release such as 1.20.2"
+                hint: "set kubernetesVersion to a release such as \(KubernetesVersion.standard)"
             )
         }
         let minors = KubernetesVersion.supportedMinors

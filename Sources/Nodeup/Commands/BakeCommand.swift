@@ -20,13 +20,13 @@ struct BakeCommand: AsyncParsableCommand {
         discussion: "Leaves a signed receipt, which each copy verifies before it joins a cluster."
     )
 
-    @Option(help: "The Kubernetes release, such as 1.34.1.")
+    @Option(help: "The Kubernetes release, such as 1.37.3.")
     var kubernetesVersion: String
     @Option(help: "The URL of a mirror of the release site; defaults to $KOPSLITE_RELEASES, then to that site.")
     var fileRepository: String?
     @Option(help: "docker or containerd; defaults to what a cluster of this release uses.")
     var containerRuntime: String?
-    @Option(help: "The etcd release; defaults to what a new cluster of this release uses.")
+    @Option(help: "The etcd release; defaults to what a new cluster of this release and repository uses.")
     var etcdVersion: String?
     @Option(help: "An image from the file repository to import as well; may be repeated.")
     var preloadImage: [String] = []
@@ -65,13 +65,14 @@ struct BakeCommand: AsyncParsableCommand {
     private func image(_ http: any HTTPClient) async throws -> MachineImage {
         let release = try KubernetesRelease(kubernetesVersion)
         let role: InstanceRole = workerOnly ? .node : .controlPlane
-        let etcd = etcdVersion.flatMap { EtcdVersion($0) }?.description ?? VersionPolicy.etcd(forNew: release.minor)
+        let site = fileRepository ?? getenv("KOPSLITE_RELEASES").map { String(cString: $0) }
+        let usual = VersionPolicy.etcd(forNew: release.minor)
+        let etcd = etcdVersion ?? ListedReleases(in: site).etcd(for: release.version, preferring: usual)
         let catalogue = AssetCatalogue(
             release: release,
             controlPlane: release,
             etcdVersion: etcd ?? AssetCatalogue.etcdVersion
         )
-        let site = fileRepository ?? getenv("KOPSLITE_RELEASES").map { String(cString: $0) }
         let resolver = try await AssetResolver(base: site ?? AssetCatalogue.releaseSite, mirrors: [], http: http)
         // The agents belong to the cluster, which names their digests.
         var entries = try await resolver.resolve(catalogue.requests(for: role).filter { $0.origin != .installation })

@@ -41,10 +41,20 @@ package struct ClusterTemplate {
         zones = cloud.zones
     }
 
-    /// Chooses current official releases from the release site or a mirror of it.
-    package mutating func useOfficialReleases(from mirror: String?) {
-        fileRepository = mirror ?? AssetCatalogue.releaseSite
-        kubernetesVersion = KubernetesVersion(major: 1, minor: 34, patch: 3)
+    /// Chooses the file repository, and the releases that the operator has left open.
+    ///
+    /// - Parameters:
+    ///   - kubernetes: The release that the operator has named.
+    ///   - etcd: The etcd release that the operator has named.
+    ///   - repository: The cluster's own file repository.
+    ///   - mirror: The operator's replacement for the release site.
+    package mutating func choose(kubernetes: KubernetesVersion?, etcd: String?, repository: String?, mirror: String?) {
+        fileRepository = repository ?? mirror ?? AssetCatalogue.releaseSite
+        let listed = ListedReleases(in: fileRepository)
+        kubernetesVersion = kubernetes ?? listed.kubernetes
+        // A local cluster's own repository may have been built with the oldest etcd, and be out of reach of any other.
+        let usual = cloud == .local && repository != nil ? nil : VersionPolicy.etcd(forNew: kubernetesVersion.minor)
+        etcdVersion = etcd ?? listed.etcd(for: kubernetesVersion, preferring: usual)
     }
 
     package var cluster: Cluster {

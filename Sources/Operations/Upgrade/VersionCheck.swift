@@ -23,7 +23,7 @@ struct VersionCheck {
         guard let current = await CurrentConfiguration(of: cluster.name, in: repository),
             let old = ClusterVersions(current)
         else {
-            try refuseOldEtcd()
+            try refuseOldEtcd(new.etcd)
             return []
         }
         if new.served.minor != old.served.minor {
@@ -32,10 +32,12 @@ struct VersionCheck {
             let running = try await RunningVersions(of: cluster, in: repository, world: world)
             if !allowsDowngrade { try refuseDowngrade(from: old.served, running, undo: undo) }
             try refuseLaggards(running, hasRisen: new.served > old.served)
-        } else if new.kubernetes.minor == old.kubernetes.minor {
-            return []
         }
-        if new.kubernetes.minor > old.kubernetes.minor { try refuseOldEtcd() }
+        if new.kubernetes.minor > old.kubernetes.minor {
+            try refuseOldEtcd(cluster.isEtcdImplied ? old.etcd : new.etcd)
+        }
+        try refuseUnaskedEtcd(after: old.etcd)
+        if new.served.minor == old.served.minor, new.kubernetes.minor == old.kubernetes.minor { return [] }
         let step = UpgradeStep(old: old, new: new)
         return [PlanEntry(.modify, "versions", notes: [step.summary] + step.advice(for: cluster.name))]
     }
@@ -44,11 +46,20 @@ struct VersionCheck {
         new.served.minor > VersionPolicy.apiServers(for: component, minor: version.minor).upperBound
     }
 
-    private func refuseOldEtcd() throws {
-        guard !new.policy.accepts(etcd: new.etcd) else { return }
+    /// There is no way back from a new etcd release, so one that merely follows from Kubernetes' is not enough.
+    private func refuseUnaskedEtcd(after old: String) throws {
+        guard cluster.isEtcdImplied, new.etcd != old, new.etcd != Cluster.standardEtcdVersion else { return }
+        throw CommandFailure(
+            "\(cluster.name) has etcd \(old), but a spec that names no etcd release stands for \(new.etcd)",
+            remedy: "set version: \(old) in each of spec.etcdClusters to keep it, or \(new.etcd) to change it"
+        )
+    }
+
+    private func refuseOldEtcd(_ etcd: String) throws {
+        guard !new.policy.accepts(etcd: etcd) else { return }
         throw CommandFailure(
             "Kubernetes \(new.kubernetes) needs etcd \(new.policy.oldestEtcd) or later, but \(cluster.name) has"
-                + " \(new.etcd)",
+                + " \(etcd)",
             remedy: "set version: \(VersionPolicy.recommendedEtcd) in each of spec.etcdClusters"
         )
     }

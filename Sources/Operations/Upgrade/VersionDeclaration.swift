@@ -12,7 +12,12 @@ struct VersionDeclaration {
     private let repository: ClusterRepository
     private static let clusterSpec = "spec/cluster.json"
 
-    var versions: ClusterVersions { ClusterVersions(cluster) }
+    /// The declared versions; a spec that names no etcd release asks for no other than the published one.
+    var versions: ClusterVersions {
+        var declared = ClusterVersions(cluster)
+        if cluster.isEtcdImplied, let published { declared.etcd = published.etcd }
+        return declared
+    }
 
     init(of name: String, in repository: ClusterRepository) async throws {
         let repository = try await repository.pinned(name)
@@ -61,7 +66,7 @@ struct VersionDeclaration {
         if new.runtime != (written.spec.containerRuntime?.runtime ?? new.kubernetes.standardRuntime) {
             spec["containerRuntime"] = .string(new.runtime.rawValue)
         }
-        if new.etcd != old.etcd {
+        if new.etcd != old.etcd || (cluster.isEtcdImplied && new.etcd != new.kubernetes.impliedEtcd) {
             // A spec may leave out its etcd clusters altogether.
             let source = written.spec.etcdClusters.isEmpty ? cluster.cluster.document : document
             var etcdClusters = source["spec"]?["etcdClusters"]?.array ?? []
