@@ -9,6 +9,8 @@ public struct CloudCatalog: Sendable, Equatable {
     public let zones: [String]
     /// The default network for machines; `nil` if the operator has to name it.
     public let networkCIDR: IPv4CIDR?
+    /// The image that is written into the specs of new groups; `nil` if they name none.
+    package var imageOfNewGroups: String?
 
     /// Runs machines as containers on this host.
     public static let local = Self(
@@ -24,7 +26,12 @@ public struct CloudCatalog: Sendable, Equatable {
     public static let metal = Self(name: "metal", zones: ["a", "b", "c"], networkCIDR: nil)
 
     /// Amazon Web Services, where autoscaling groups launch the machines.
-    public static let aws = Self(name: "aws", zones: ["us-east-1a"], networkCIDR: IPv4CIDR("172.20.0.0/16"))
+    public static let aws = Self(
+        name: "aws",
+        zones: ["us-east-1a"],
+        networkCIDR: IPv4CIDR("172.20.0.0/16"),
+        imageOfNewGroups: "136693071363/debian-13-amd64-*"
+    )
 
     /// Whether the cloud may have a zone; on bare metal, operators name their own.
     public func hasZone(_ zone: String) -> Bool {

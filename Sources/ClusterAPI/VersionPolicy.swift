@@ -32,6 +32,25 @@ public struct VersionPolicy: Sendable {
     /// The etcd release that a new cluster declares; `nil` if it leaves the choice to the default, as old releases do.
     public static func etcd(forNew minor: Int) -> String? { minor < 22 ? nil : recommendedEtcd }
 
+    /// The oldest containerd for a minor release, such as `1.7.0`.
+    ///
+    /// - Source: the oldest release in each row of the table in containerd's `RELEASES.md`.
+    /// - Differs: that table wants 1.7.28 for 1.35, and 2.2 for 1.36. Any 1.7 passes here, since kubelet keeps working
+    ///   with it until 1.38 (KEP-4033), and distributions mend their release without raising its number.
+    package static func oldestContainerd(forMinor minor: Int) -> String {
+        switch minor {
+        case ..<26: "1.4.0"
+        case 26...28: "1.6.15"
+        case 29: "1.6.27"
+        case 30: "1.6.28"
+        case 31: "1.6.34"
+        case 32, 33: "1.6.36"
+        case 34: "1.6.39"
+        case 35...37: "1.7.0"
+        default: "2.0.0"
+        }
+    }
+
     /// The rules for a minor release, such as 20.
     public static func of(minor: Int) -> Self { table.last { $0.since <= minor } ?? table[0] }
 

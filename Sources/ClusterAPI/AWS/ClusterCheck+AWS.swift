@@ -42,6 +42,8 @@ extension Cluster {
 
 extension InstanceGroupSpec {
     /// The newest Debian 12, from the account of Debian's cloud team.
+    ///
+    /// Another value would replace the machines of every group that names no image.
     private static let standardAWSImage = "136693071363/debian-12-amd64-*"
 
     mutating func completeForAWS() {

@@ -59,7 +59,7 @@ struct CreateClusterCommand: ContextCommand {
     @Option(
         help: """
             The machines' image. On the local cloud: trixie (Debian 13, the default), bookworm, or the absolute path \
-            of a root file system. On AWS: an ID or OWNER/NAME; defaults to Debian 12.
+            of a root file system. On AWS: an ID or OWNER/NAME; defaults to Debian 13.
             """
     )
     var image: String?

@@ -105,6 +105,7 @@ struct UpgradeClusterCommand: ContextCommand {
         _ console: Console,
         reconcile: (ResolvedCluster) async throws -> Void
     ) async throws {
+        for line in walk.warnings { console.note("warning: \(line)") }
         if walk.steps.isEmpty {
             console.note("No upgrade required")
             if !yes { console.note("With --yes, the spec gets the published versions, and the cluster is reconciled.") }

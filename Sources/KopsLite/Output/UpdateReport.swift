@@ -28,6 +28,7 @@ struct UpdateReport {
         for line in try await StoreAudit(of: update.cluster, in: update.repository).weaknesses() {
             console.note("warning: \(line)")
         }
+        for line in RuntimeAge.warnings(for: update.cluster) { console.note("warning: \(line)") }
         guard !plan.isEmpty else {
             if isConfirmed {
                 try await update.confirmStore()

@@ -137,7 +137,7 @@ package struct ClusterTemplate {
     private func group(_ group: String, _ written: SpecRole, size: Int, subnets: [String]) -> InstanceGroup {
         let role = written.role
         var spec = InstanceGroupSpec(role: role, size: size, subnets: subnets)
-        (spec.role, spec.image) = (written, image)
+        (spec.role, spec.image) = (written, image ?? cloud.imageOfNewGroups)
         guard !written.isBastion else { return InstanceGroup(name: group, cluster: name, spec: spec) }
         // Adding a host should not take an edit of its group.
         if cloud == .metal, role == .node { spec.maxSize = 1000 }

@@ -10,6 +10,8 @@ package struct UpgradeWalk {
     package let steps: [UpgradeStep]
     /// How to leave the state in which the walk ends, if the upgrade is then unfinished.
     package let advice: [String]
+    /// What the machines lack for the release at which the walk ends.
+    package let warnings: [String]
     fileprivate let upgrade: ClusterUpgrade
 
     /// Takes the steps; if it fails, planning and running it again goes on from there.
@@ -81,6 +83,7 @@ extension ClusterUpgrade {
         }
         let path = try await path(to: release, finishing: finishing)
         for step in path.steps { try await verified(step.new) }
-        return UpgradeWalk(steps: path.steps, advice: path.end.choices(for: name), upgrade: self)
+        let warnings = RuntimeAge.warnings(for: declaration.cluster, with: path.end)
+        return UpgradeWalk(steps: path.steps, advice: path.end.choices(for: name), warnings: warnings, upgrade: self)
     }
 }
