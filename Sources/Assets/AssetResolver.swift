@@ -16,13 +16,17 @@ package struct AssetResolver {
     let http: any HTTPClient
     /// The repository's lock file; empty if it has none.
     private var locked: [LockEntry] = []
+    /// Whether the server has answered with 403, as S3 also does for a file that it lacks.
+    private(set) var isForbidden = false
 
     /// Reads the repository's lock file.
     ///
     /// - Throws: ``Failure`` `lock-damaged`, `repository-unavailable`.
     package init(base: String, mirrors: [String], http: any HTTPClient) async throws {
         (self.base, self.mirrors, self.http) = (Self.bare(base), mirrors.map(Self.bare), http)
-        locked = try await lockEntries()
+        let response = try await get(AssetLock.objectName)
+        isForbidden = response.status == 403
+        if response.status == 200 { locked = try lockEntries(in: response.body) }
     }
 
     /// A URL without its trailing slash.
@@ -64,10 +68,8 @@ package struct AssetResolver {
     /// Finds a file by its path; `nil` if the repository lacks it.
     func resolve(_ request: Request) async throws -> AssetLock.Entry? {
         let found = locked.first { $0.path == request.path }
-        let sha256 =
-            if let found { found.sha256 } else {
-                try await Self.digest(of: request.path, at: "\(base)/\(request.path).sha256", http: http)
-            }
+        var sha256 = found?.sha256
+        if sha256 == nil { sha256 = Self.digest(of: request.path, in: try await get("\(request.path).sha256")) }
         return sha256.map { entry(request.name, request.path, sha256: $0, size: found?.size, image: request.image) }
     }
 
@@ -112,8 +114,12 @@ package struct AssetResolver {
 
     /// A file's digest from a list, or from a single line; `nil` if there is none.
     package static func digest(of path: String, at url: String, http: any HTTPClient) async throws -> String? {
-        let bytes = try await read(url, http: http) ?? []
-        let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
+        digest(of: path, in: try await read(url, http: http))
+    }
+
+    private static func digest(of path: String, in response: HTTPResponse) -> String? {
+        guard response.status == 200 else { return nil }
+        let lines = String(decoding: response.body, as: UTF8.self).split(whereSeparator: \.isNewline)
         let name = path.split(separator: "/").last ?? ""
         let line = lines.count == 1 ? lines.first : lines.first { $0.hasSuffix(name) }
         let digest = line?.prefix(while: \.isHexDigit).lowercased()
@@ -127,9 +133,8 @@ package struct AssetResolver {
         }
     }
 
-    private func lockEntries() async throws -> [LockEntry] {
+    private func lockEntries(in bytes: [UInt8]) throws -> [LockEntry] {
         struct Lock: Decodable { var assets: [LockEntry] }
-        guard let bytes = try await Self.read("\(base)/\(AssetLock.objectName)", http: http) else { return [] }
         do {
             // A path becomes part of a URL and of a file name.
             return try JSONDecoder().decode(Lock.self, from: Data(bytes)).assets.filter { Self.isPlain($0.path) }
@@ -144,20 +149,44 @@ package struct AssetResolver {
         }
     }
 
-    /// A small file; `nil` if it does not exist.
-    private static func read(_ url: String, http: any HTTPClient) async throws -> [UInt8]? {
+    /// Reads a small file of the repository, and names the repository if the server cannot be reached.
+    private func get(_ path: String) async throws -> HTTPResponse {
+        do {
+            return try await Self.read("\(base)/\(path)", http: http)
+        } catch let error as FetchError {
+            let advice = error.hint ?? "check the network"
+            throw Failure(
+                error.isTransient ? .transient : .permanent,
+                code: "repository-unavailable",
+                "cannot read the file repository \(FetchError.shown(base))",
+                hint: "\(advice); then try again, or name a mirror in spec.assets.fileRepository or --file-repository",
+                cause: error
+            )
+        }
+    }
+
+    /// A small file, with the status 200; with 404 or 403 if it does not exist.
+    private static func read(_ url: String, http: any HTTPClient) async throws -> HTTPResponse {
         if let file = URL(string: url), file.isFileURL {
-            return FileManager.default.contents(atPath: file.path).map { [UInt8]($0) }
+            guard let data = FileManager.default.contents(atPath: file.path) else { return HTTPResponse(status: 404) }
+            return HTTPResponse(status: 200, body: [UInt8](data))
         }
         let response = try await http.send(HTTPRequest(url: url, decompresses: true))
         switch response.status {
-        case 200: return response.body
-        case 404, 403: return nil
+        case 200, 404, 403: return response
+        case 401, 407:
+            throw Failure(
+                .permanent,
+                code: "repository-refused",
+                "access to \(FetchError.shown(url)) is refused with HTTP status \(response.status)",
+                hint:
+                    "allow access to it, or name another repository in spec.assets.fileRepository or --file-repository"
+            )
         default:
             throw Failure(
                 .transient,
                 code: "repository-unavailable",
-                "\(url) returned HTTP status \(response.status)",
+                "\(FetchError.shown(url)) returned HTTP status \(response.status)",
                 hint: "try again, or use another --file-repository"
             )
         }
