@@ -75,7 +75,9 @@ struct AWSTests {
             "additionalUserData: [{name: a.sh, type: text/x-shellscript, content: \(String(repeating: "x", count: 9000))}]"
         let original = try await bench.succeed("get ig nodes -o yaml")
         for field in ["machineType: t3.enormous", "machineType: t4g.medium", "image: ami-0123456789abcdef0", large] {
-            try #require(await bench.edit("ig nodes", "role: Node", "role: Node\n  \(field)").code == 0)
+            let image = "image: 136693071363/debian-13-amd64-*"
+            let new = field.hasPrefix("image") ? field : "\(image)\n  \(field)"
+            try #require(await bench.edit("ig nodes", image, new).code == 0)
             let refused = await bench.run("update cluster --yes")
             #expect(
                 refused.notes.contains("InstanceGroup nodes: spec.\(field.prefix { $0 != ":" }): "),
