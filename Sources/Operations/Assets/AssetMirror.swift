@@ -49,7 +49,14 @@ extension AssetLock.Entry {
     func contents(cache: FilePath, in world: any World) async throws -> [UInt8] {
         if asset.isInStore { return try installed(in: world) }
         let file = RemoteFile(name: name, sha256: sha256, sources: sources, size: size)
-        let path = try await AssetFetcher(cache: cache, http: world.http).fetch([file])[sha256]
+        let path: FilePath?
+        do {
+            path = try await AssetFetcher(cache: cache, http: world.http).fetch([file])[sha256]
+        } catch let error as FetchError {
+            let again: String? = error.isTransient ? "run the command again" : nil
+            let remedies: [String] = [error.hint, again].compactMap { $0 }
+            throw CommandFailure(error.message, remedy: remedies.isEmpty ? nil : remedies.joined(separator: "; "))
+        }
         guard let path, let bytes = FileManager.default.contents(atPath: path.string) else {
             throw CommandFailure(
                 "\(name) was downloaded, but is missing from \(cache)",
