@@ -81,19 +81,6 @@ struct MachinePreflight {
         )
     }
 
-    /// Swap that is only in fstab would stop kubelet after the next reboot.
-    private func swap() async -> Finding? {
-        let active = await node.table("/proc/swaps").dropFirst().map { $0[0] }
-        let planned = await node.table("/etc/fstab").filter {
-            $0.count > 3 && !$0[0].hasPrefix("#") && $0[2] == "swap" && !$0[3].split(separator: ",").contains("noauto")
-        }
-        return (active.isEmpty ? planned.map { $0[0] } : active).finding(
-            code: "swap-enabled",
-            "kubelet does not start with swap",
-            hint: "run swapoff -a, and remove swap from /etc/fstab"
-        )
-    }
-
     private func kernelModules() async throws -> Finding? {
         var missing: [String] = []
         for name in ["br_netfilter", "bridge", "nf_conntrack", "overlay", "veth"]
