@@ -52,6 +52,15 @@ import Testing
         try found.filter { $0.code != "other-kubernetes" }.require(ignoring: codes) { _ in }
     }
 
+    @Test("another architecture is named and cannot be ignored, also under emulation")
+    func architecture() async throws {
+        let native = try await findings([:], ["uname -m": "aarch64\n"])
+        let emulated = try await findings(["/proc/sys/kernel/arch": "aarch64\n"], ["uname -m": "x86_64\n"])
+        for found in [native, emulated] {
+            #expect(found.first?.severity == .fatal && found.first?.message.contains("arm64") == true)
+        }
+    }
+
     @Test("only Docker's own packages are in the way", arguments: ["containerd.io", "docker-ce", "containerd"])
     func rivals(package: String) async throws {
         var machine = FakeMachine()

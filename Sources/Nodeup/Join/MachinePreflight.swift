@@ -14,11 +14,25 @@ struct MachinePreflight {
 
     func findings() async throws -> [Finding] {
         let facts = try await NodeFactsProbe.observe(node)
-        var found = try await [distribution(), systemd(), memory(), disk(), controlGroups(facts.cgroupVersion)]
+        var found = try await [architecture(), distribution(), systemd(), memory(), disk()]
+        found.append(await controlGroups(facts.cgroupVersion))
         // In a container, these are its host's business.
         if !facts.isContainer { found += try await [swap(), kernelModules(), clock()] }
         found += try await [ports(), oldKubernetes(), runtime(), rivalPackages(), firewall()]
         return found.compactMap(\.self)
+    }
+
+    /// nodeup may be built for another processor, or be emulated, in which case `uname` names the emulated one.
+    private func architecture() async -> Finding? {
+        var words = await node.table("/proc/sys/kernel/arch")
+        if words.isEmpty { words = await runner.output("uname", "-m")?.table ?? [] }
+        guard let name = words.first?.first, name != "x86_64" else { return nil }
+        return Finding(
+            .fatal,
+            code: "architecture-unsupported",
+            "this machine is \(name == "aarch64" ? "arm64 (aarch64)" : name), and a cluster's programs are for amd64",
+            hint: "use an amd64 machine"
+        )
     }
 
     private func distribution() async -> Finding? {

@@ -12,6 +12,7 @@ extension Enrollment {
     /// A machine without nodeup gets the one of the current generation. `ignored` are codes of preflight findings.
     public func join(ignoring ignored: [String] = [], progress: (String) -> Void) async throws {
         let generation = try await generation()
+        try await requireAMD64()
         var named = self
         let hostName = try await run(["uname", "-n"]).prefix { $0 != "." }.lowercased()
         named.machine = machine ?? known?.name ?? hostName
@@ -37,11 +38,29 @@ extension Enrollment {
             .deleteMachine(document.boot.instance, of: cluster.name)
     }
 
+    private func requireAMD64() async throws {
+        // A login script may print something first.
+        guard let name = try await run(["uname", "-m"]).split(separator: "\n").last, name != "x86_64" else { return }
+        let shown = name == "aarch64" ? "arm64 (aarch64)" : String(name)
+        throw CommandFailure(
+            "\(login.address) is \(shown), and a cluster's programs are for amd64; nothing has been changed",
+            remedy: "enroll an amd64 machine"
+        )
+    }
+
     private func provideNodeup(of generation: Generation, progress: (String) -> Void) async throws {
         if try await world.shell.execute(["sh", "-c", "command -v nodeup"], at: login, input: []).status != 0 {
             let path = "/usr/local/bin/nodeup"
+            let program = try await nodeup(of: generation)
+            // elf(5): e_machine follows 18 bytes, and is 62 for amd64.
+            if program.starts(with: "\u{7F}ELF".utf8), program.count > 18, program[18] != 62 {
+                throw CommandFailure(
+                    "the nodeup of generation \(generation.number) is not built for amd64",
+                    remedy: "run kopslite update cluster \(cluster.name) --yes on an amd64 machine"
+                )
+            }
             progress("copying nodeup to \(login.address):\(path)")
-            try await run(["dd", "status=none", "of=\(path).part"], input: nodeup(of: generation))
+            try await run(["dd", "status=none", "of=\(path).part"], input: program)
             try await run(["chmod", "0755", "\(path).part"])
             try await run(["mv", "\(path).part", path])
         }
