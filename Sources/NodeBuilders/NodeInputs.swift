@@ -78,6 +78,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     public var conntrackWritable: Bool
     /// The file with the name servers for pods, if `/etc/resolv.conf` names a stub that they cannot reach.
     public var resolverFile: String?
+    /// The name servers for pods, if no file of the machine is fit for them.
+    package var podResolver: PodResolver?
     /// Whether root has a kubeconfig file of its own, which is then left alone; `nil` means no.
     public var hasOwnKubeconfig: Bool?
     /// Whether the `docker` command is a package of its own, as from Debian 13 on; `nil` means no.

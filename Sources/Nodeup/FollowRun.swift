@@ -39,7 +39,13 @@ struct FollowRun: Sendable {
         let inputs = try await SealedInputs.required(on: node, by: "follow", for: "there is no cluster to follow")
         let lookup = try await look(inputs)
         let last = try? JSONDecoder().decode(Attempt.self, from: Data(try await node.read(Self.memory)))
-        let status = try? AgentStatus(parsing: try await node.read(StatusReporter.journal))
+        var status = try? AgentStatus(parsing: try await node.read(StatusReporter.journal))
+        // Another run would only repeat this warning, until the machine's name servers change.
+        if status?.failure?.code == PodResolver.code,
+            await ResolverProbe(node: node).observe().resolver == inputs.facts.podResolver
+        {
+            status?.failure = nil
+        }
         let isReported = try await node.status(of: StatusPublisher.owed) == nil
         guard Self.isDue(lookup, status: status, isReported: isReported, last: last, at: now()),
             try await !isTrying(lookup, last)

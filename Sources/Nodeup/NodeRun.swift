@@ -125,7 +125,7 @@ struct NodeRun {
             await reporter.end(
                 .converged,
                 report.changedCount == 0 ? "nothing to do" : "done",
-                failure: outcome.obstacle ?? warning
+                failure: outcome.obstacle ?? warning ?? outcome.inputs.facts.podResolver?.warning(in: config)
             )
         }
         return report

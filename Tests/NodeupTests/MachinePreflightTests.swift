@@ -97,6 +97,7 @@ import Testing
         var machine = FakeMachine()
         #expect(try await NodeFactsProbe.observe(FakeNode(machine)).resolverFile == nil)
         machine.put("nameserver 127.0.0.53\n", at: "/etc/resolv.conf")
+        machine.put("nameserver 10.0.0.1\n", at: "/run/systemd/resolve/resolv.conf")
         #expect(try await NodeFactsProbe.observe(FakeNode(machine)).resolverFile == "/run/systemd/resolve/resolv.conf")
     }
 }

@@ -3,7 +3,7 @@ import ClusterAPI
 import Convergence
 import NodeTasks
 
-/// The CNI plugins, and the service that configures them unless a pod or the operator does.
+/// The CNI plugins, and the service that configures them unless a pod or the operator does; and the pods' name servers.
 struct CNIBuilder: NodeBuilder {
     /// The plugins, and the directory of their configuration.
     static func plugins(_ context: NodeContext) throws -> [any NodeTask] {
@@ -15,14 +15,18 @@ struct CNIBuilder: NodeBuilder {
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let plugins = try Self.plugins(context)
-        guard context.config.hasNetworkService else { return plugins }
+        var resolver: [any NodeTask] = []
+        if let text = context.facts.podResolver?.text(for: context.inputs) {
+            resolver = [Declare.file(PodResolver.path, text: text)]
+        }
+        guard context.config.hasNetworkService else { return resolver + plugins }
         let service = Declare.service(
             "nodeup-network.service",
             definition: String(decoding: PackageResources.nodeup_network_service, as: UTF8.self),
             after: plugins.map(\.id) + [.package("iproute2"), .package("iptables")],
             restartOn: []
         )
-        return plugins + [service]
+        return resolver + plugins + [service]
     }
 }
 

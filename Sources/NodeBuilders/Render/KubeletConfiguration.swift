@@ -23,6 +23,7 @@ struct KubeletConfiguration: Sendable {
         if release.configuresFailCgroupV1, context.facts.cgroupVersion == 1 { document["failCgroupV1"] = false }
         if release.hasSeccompDefault { document["seccompDefault"] = true }
         if let file = context.facts.resolverFile { document["resolvConf"] = .string(file) }
+        if context.facts.podResolver != nil { document["resolvConf"] = .string(PodResolver.path.string) }
         if context.facts.isContainer {
             // Swap and disks belong to the host, so their free space says nothing about this machine.
             document["failSwapOn"] = false

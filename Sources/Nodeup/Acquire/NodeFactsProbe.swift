@@ -13,10 +13,7 @@ enum NodeFactsProbe {
             isContainer: try await node.status(of: "/run/systemd/container") != nil,
             conntrackWritable: try await isWritable("/proc/sys/net/netfilter/nf_conntrack_max", on: node)
         )
-        // With systemd-resolved's stub, the cluster's DNS would forward queries to itself.
-        if await node.table("/etc/resolv.conf").contains(["nameserver", "127.0.0.53"]) {
-            facts.resolverFile = "/run/systemd/resolve/resolv.conf"
-        }
+        (facts.resolverFile, facts.podResolver) = await ResolverProbe(node: node).observe()
         if try await node.status(of: NodePaths.rootKubeconfig)?.kind == .regular { facts.hasOwnKubeconfig = true }
         if await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
         return facts
