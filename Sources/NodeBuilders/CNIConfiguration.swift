@@ -8,6 +8,8 @@ package import SystemPackage
 /// - Source: the CNI plugins `bridge`, `host-local` and `portmap`, v1.1.1.
 package enum CNIConfiguration {
     package static let bridge = "cni0"
+    /// host-local's leases: a file for each address, which starts with the ID of the pod's sandbox.
+    package static let leases: FilePath = "/var/lib/cni/networks/kopslite"
     package static let path = NodePaths.cniConfiguration.appending("10-kopslite.conflist")
 
     /// The file for a node whose pods have these addresses.

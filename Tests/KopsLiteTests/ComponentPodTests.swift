@@ -32,6 +32,12 @@ struct ComponentPodTests {
         #expect(change.reason == "its configuration changes")
     }
 
+    @Test func thePodsMTUIsNoFlagOfKubelet() throws {
+        let (plain, changed) = (try config([:]), try config(["kubelet": ["networkPluginMTU": 1400]]))
+        #expect(plain.podMTU == nil && changed.podMTU == 1400)
+        #expect(MachineChange(from: plain, to: changed).reason == "its configuration changes")
+    }
+
     @Test func kubeProxyCanBeLeftToTheOperatorsPodNetwork() throws {
         func addons(_ proxy: JSONValue, with networking: JSONValue = ["cni": [:]]) -> String {
             do {

@@ -105,7 +105,8 @@ struct FieldReferenceTests {
             return "| `\(name)` | \(kind) | `--\(entry.flag)` |"
         }
         let ofPod = table.podFields.keys.sorted().map { "`\($0)`" }.joined(separator: ", ")
-        let pod: [String] = ofPod.isEmpty ? [] : ["", "For [its pod](../components.md): \(ofPod)."]
+        let subject = component == .kubelet ? "[the pod network](../bare-metal.md)" : "[its pod](../components.md)"
+        let pod: [String] = ofPod.isEmpty ? [] : ["", "For \(subject): \(ofPod)."]
         let refused = Dictionary(grouping: table.decided.sorted(by: <), by: \.value).map { remedy, fields in
             "- \(fields.map { "`\($0.key)`" }.joined(separator: ", ")): \(remedy)"
         }

@@ -76,7 +76,7 @@ struct SurfaceExamples {
         "ipvsExcludeCidrs": ["10.0.0.0/8"], "ipvsScheduler": "lc", "kubeReservedCgroup": "/a", "nodeCIDRMaskSize": 25,
         "oidcIssuerURL": "https://b.example.com", "oidcRequiredClaim": ["a=b"], "proxyMode": "ipvs", "resolvConf": "/a",
         "systemReservedCgroup": "/a", "tlsCipherSuites": ["TLS_AES_128_GCM_SHA256"], "tlsMinVersion": "VersionTLS13",
-        "topologyManagerPolicy": "none", "cpuLimit": "2", "cpuRequest": "300m",
+        "topologyManagerPolicy": "none", "cpuLimit": "2", "cpuRequest": "300m", "networkPluginMTU": 1400,
     ]
 
     private static let byName: [String: JSONValue] = [

@@ -71,6 +71,7 @@ extension FlagTable {
         ],
         list: ["allowedUnsafeSysctls": "allowed-unsafe-sysctls"],
         map: ["kubeReserved": "kube-reserved", "systemReserved": "system-reserved"],
+        pod: ["networkPluginMTU": .int],
         decided: [
             "nodeLabels": "set nodeLabels in the instance group", "taints": "set taints in the instance group",
             "clusterDNS": "set spec.kubeDNS.serverIP", "clusterDomain": "set spec.clusterDNSDomain",

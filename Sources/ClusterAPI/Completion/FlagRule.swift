@@ -61,6 +61,7 @@ struct FlagRule: Sendable {
         "concurrentHorizontalPodAustoscalerSyncs": number(from: 1), "concurrentJobSyncs": number(from: 1),
         "auditWebhookBatchBufferSize": number(from: 1), "auditWebhookBatchMaxSize": number(from: 1),
         "auditWebhookBatchThrottleBurst": number(from: 1), "auditWebhookBatchThrottleQps": rate,
+        "networkPluginMTU": number(from: 576, to: 65535),
         "containerLogMaxFiles": number(from: 2), "nodeCIDRMaskSize": number(from: 1, to: 32),
         "imageGCHighThresholdPercent": number(from: 0, to: 100), "imageGCLowThresholdPercent": number(from: 0, to: 100),
         "readOnlyPort": number(from: 0, to: 65535), "serviceNodePortRange": portRange, "metricsBindAddress": address,

@@ -18,9 +18,11 @@ struct NetworkCommand: AsyncParsableCommand {
     func run() async throws {
         let node = LiveNode()
         var (http, said) = (CurlClient(), "")
+        var pace = NetworkPace()
         while true {
             let inputs = try await SealedInputs.required(on: node, by: "network", for: "there are no pods to connect")
-            var (line, count) = ("", 0)
+            var line = ""
+            var routes: PodRoutes?
             do {
                 if inputs.config.isAWS {
                     try HostsCopy(path: NodePaths.hostsCopy).write(try await node.read("/etc/hosts"))
@@ -28,8 +30,8 @@ struct NetworkCommand: AsyncParsableCommand {
                 if inputs.config.network.hasExternalCNI == true {
                     line = "the pod network is the operator's, so only kube-proxy's hosts file is kept up"
                 } else {
-                    count = try await converge(inputs, on: node, http)
-                    line = "routes lead to the pods of \(count) other nodes"
+                    routes = try await converge(inputs, on: node, http)
+                    line = "routes lead to the pods of \(routes?.others.count ?? 0) other nodes"
                 }
             } catch {
                 line = ErrorReport(error).text(usage: nil)
@@ -38,12 +40,12 @@ struct NetworkCommand: AsyncParsableCommand {
             }
             if line != said { Console.print(line) }
             said = line
-            // Every node lists all nodes, so a larger cluster does that less often.
-            try await ContinuousClock().sleep(for: .seconds(min(5 + count / 2, 60)))
+            let isExternal = inputs.config.network.hasExternalCNI == true
+            try await ContinuousClock().sleep(for: isExternal ? .seconds(5) : pace.pause(after: routes))
         }
     }
 
-    private func converge(_ inputs: NodeInputs, on node: LiveNode, _ http: CurlClient) async throws -> Int {
+    private func converge(_ inputs: NodeInputs, on node: LiveNode, _ http: CurlClient) async throws -> PodRoutes {
         let network = inputs.config.network
         guard let pods = IPv4CIDR(network.podCIDR) else {
             throw Failure(.permanent, code: "config-damaged", "\(network.podCIDR) is not a network")
@@ -54,7 +56,10 @@ struct NetworkCommand: AsyncParsableCommand {
         }
         let nodes = try await LiveNodeRegistry(inputs: inputs, node: node, http: http).nodes()
         let routes = PodRoutes(nodes, of: inputs.boot.instance, in: pods)
+        podNetwork.linkMTU = await LinkMTU.of(inputs.boot.address, on: node)
+        podNetwork.declaredMTU = inputs.config.podMTU
+        podNetwork.runtime = inputs.config.containerRuntime
         try await podNetwork.converge(routes)
-        return routes.others.count
+        return routes
     }
 }

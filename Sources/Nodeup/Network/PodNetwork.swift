@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import NodeBuilders
 import NodeOS
@@ -18,31 +19,56 @@ struct PodNetwork {
     let pods: IPv4CIDR
     /// `nil` if all nodes are on the same link.
     var tunnel: PodTunnel?
+    /// The MTU of the machine's link to other nodes, if it is known; a tunnel finds its own.
+    var linkMTU: Int?
+    /// The pods' MTU according to the spec.
+    var declaredMTU: Int?
+    var runtime = ContainerRuntime.containerd
 
     /// Sets up whatever is missing; a node that cannot be reached does not hold up the others.
     func converge(_ routes: PodRoutes) async throws {
         guard let own = routes.own else {
             throw Failure(.waiting, code: "pod-cidr-missing", "this node has no spec.podCIDR yet")
         }
-        try await rule("nat", ["POSTROUTING", "-s", "\(own)", "!", "-d", "\(pods)"], "MASQUERADE")
+        try await masquerade(own)
         for side in ["-s", "-d"] { try await rule("filter", ["FORWARD", side, "\(pods)"], "ACCEPT") }
-        let mtu = try await tunnel?.converge(own: own, among: pods)
+        let possible = try await tunnel?.converge(own: own, among: pods) ?? linkMTU
         if tunnel != nil {
             // The answer to any other address would return outside the tunnel.
             try await rule("nat", ["POSTROUTING", "!", "-s", "\(pods)", "-o", PodTunnel.link], "MASQUERADE")
         }
+        let bridge = await PodBridge(observedBy: runner)
+        // A bridge silently drops what is too large for a pod, so new pods get no more than those that are running.
+        let mtu = declaredMTU ?? possible.map { min($0, bridge.mtuInUse ?? $0) }
         try await CNIConfiguration.file(for: own, mtu: mtu).converge(on: node)
+        try await bridge.leaveRanges(besides: own, runtime: runtime, on: node)
         try await route(routes.others)
     }
 
-    private func rule(_ table: String, _ match: [String], _ target: String) async throws {
-        func command(_ verb: String) -> Command {
-            Command(
-                "iptables",
-                ["--wait=5", "-t", table, verb] + match + ["-m", "comment", "--comment", Self.comment, "-j", target]
-            )
+    /// Masquerades this node's range instead of any that it had before, which may belong to another node.
+    private func masquerade(_ own: IPv4CIDR) async throws {
+        func command(_ verb: String, _ range: String) -> Command {
+            iptables(verb, "nat", ["POSTROUTING", "-s", range, "!", "-d", "\(pods)"], "MASQUERADE")
         }
-        if try await runner.result(of: command("--check")).code != 0 { try await runner.run(command("--append")) }
+        if try await runner.result(of: command("--check", "\(own)")).code == 0 { return }
+        let rules = await runner.output("iptables", "--wait=5", "-t", "nat", "-S", "POSTROUTING") ?? ""
+        for words in rules.table where words.starts(with: ["-A", "POSTROUTING", "-s"]) && words.count > 3 {
+            // This matches only a rule with our comment.
+            _ = try await runner.result(of: command("--delete", words[3]))
+        }
+        try await runner.run(command("--append", "\(own)"))
+    }
+
+    private func rule(_ table: String, _ match: [String], _ target: String) async throws {
+        if try await runner.result(of: iptables("--check", table, match, target)).code == 0 { return }
+        try await runner.run(iptables("--append", table, match, target))
+    }
+
+    private func iptables(_ verb: String, _ table: String, _ match: [String], _ target: String) -> Command {
+        Command(
+            "iptables",
+            ["--wait=5", "-t", table, verb] + match + ["-m", "comment", "--comment", Self.comment, "-j", target]
+        )
     }
 
     private func route(_ others: [IPv4CIDR: IPv4Address]) async throws {

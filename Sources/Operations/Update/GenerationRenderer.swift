@@ -59,6 +59,7 @@ struct GenerationRenderer {
         if !files.isEmpty { config.files = files }
         config.containerd = cluster.containerd(for: group)
         config.imageKeys = group.imageKeys
+        config.podMTU = cluster.podMTU(for: group)
         if cluster.bootstrapper != .nodeup { config.bootstrapper = cluster.bootstrapper }
         config.hasMachineKeys = keys.hasMachineKeys
         config.secretDigests = keys.secretDigests[role]

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import NodeBuilders
+import NodeOS
+import SystemPackage
+
+/// The bridge of this machine's pods as the CNI plugin has left it, which creates it with the first pod.
+struct PodBridge {
+    /// Its IPv4 addresses, each with the length of its prefix.
+    private var addresses: [String] = []
+    /// `nil` while no pod is attached.
+    private(set) var mtuInUse: Int?
+    private let runner: any CommandRunner
+
+    init(observedBy runner: any CommandRunner) async {
+        self.runner = runner
+        let text = await runner.output("ip", "-json", "-4", "address") ?? ""
+        let links = (try? JSONValue(parsing: Array(text.utf8)))?.array ?? []
+        guard let link = links.first(where: { $0["ifname"]?.string == CNIConfiguration.bridge }) else { return }
+        if link["operstate"]?.string == "UP", case .int(let mtu)? = link["mtu"] { mtuInUse = mtu }
+        for entry in link["addr_info"]?.array ?? [] {
+            guard let address = entry["local"]?.string, case .int(let prefix)? = entry["prefixlen"] else { continue }
+            addresses.append("\(address)/\(prefix)")
+        }
+    }
+
+    /// Gives up a range that the node had before it registered again; the plugin adds no pod while its address remains.
+    ///
+    /// Nothing reaches the pods in that range, so their sandboxes are ended. kubelet then releases their leases and
+    /// starts them again. The address goes last, since it marks the work as unfinished.
+    func leaveRanges(besides own: IPv4CIDR, runtime: ContainerRuntime, on node: any NodeReader) async throws {
+        let stale = addresses.filter { IPv4CIDR(loose: $0) != own }
+        let ranges = stale.compactMap { IPv4CIDR(loose: $0) }
+        guard !ranges.isEmpty else { return }
+        for name in try await node.list(CNIConfiguration.leases) {
+            guard let address = IPv4Address(name.legible), !own.contains(address),
+                ranges.contains(where: { $0.contains(address) }),
+                let sandbox = await node.table(CNIConfiguration.leases.appending(name)).first?.first
+            else { continue }
+            // A lease may have outlived its sandbox.
+            if runtime == .docker {
+                _ = await runner.output("docker", "kill", sandbox)
+            } else {
+                _ = await runner.output("ctr", "--namespace=k8s.io", "tasks", "kill", "--signal=SIGKILL", sandbox)
+            }
+        }
+        for address in stale {
+            try await runner.run(Command("ip", ["address", "delete", address, "dev", CNIConfiguration.bridge]))
+        }
+    }
+}
