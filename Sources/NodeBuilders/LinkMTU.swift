@@ -17,8 +17,8 @@ package enum LinkMTU {
             else { continue }
             if best.map({ mask > $0.mask }) ?? true { best = (words[0], mask) }
         }
-        guard let best else { return nil }
-        return Int(await text(of: "/sys/class/net/\(best.link)/mtu", on: node).prefix(while: \.isNumber))
+        guard let link = best?.link else { return nil }
+        return Int(await text(of: "/sys/class/net/\(link)/mtu", on: node).prefix(while: \.isNumber))
     }
 
     private static func text(of path: String, on node: any NodeReader) async -> String {

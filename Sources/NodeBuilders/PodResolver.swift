@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 package import Core
 import SystemPackage
 
