@@ -65,6 +65,6 @@ extension MachinePreflight {
 
     /// A mask below `/run` does not count, since it ends with the boot.
     private func isMasked(_ unit: String) async -> Bool {
-        (try? await node.target(of: FilePath("/etc/systemd/system/\(unit)")))?.legible == "/dev/null"
+        (try? await node.target(of: FilePath("/etc/systemd/system/\(unit)"))) == ByteString("/dev/null")
     }
 }
