@@ -4,9 +4,11 @@ public import SystemPackage
 
 /// An HTTP client based on libcurl, which runs all transfers on a single thread.
 ///
-/// Connections are reused, and HTTP/2 is used if available. Proxies are taken from the environment (`https_proxy`,
-/// `no_proxy`, curl(1)). `GET` and `HEAD` follow up to ten redirects, but never from https to http, nor with a client
-/// certificate. Cancelling the task cancels the transfer.
+/// Connections are reused, and HTTP/2 is used if available. `GET` and `HEAD` follow up to ten redirects, but never from
+/// https to http, nor with a client certificate. Cancelling the task cancels the transfer.
+///
+/// The proxy is that of the machine's cluster, or else the environment's (`https_proxy`, `no_proxy`, curl(1)). None is
+/// used for this machine, for a metadata service, or for a request that ``HTTPRequest/isDirect``.
 public final class CurlClient: HTTPClient {
     private let driver = CurlDriver()
 

@@ -70,6 +70,8 @@ public struct HTTPRequest: Sendable {
     public var timeouts: Timeouts
     /// The address to connect to instead of resolving the URL's host, such as `10.3.0.2`; the name is still verified.
     public var address: String?
+    /// Whether it never goes to a proxy; that also holds for any request with an ``address`` or a client certificate.
+    public var isDirect = false
 
     /// Creates a request from its parts.
     public init(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CCurl
+import Core
 
 /// A running request; only used on the client's thread.
 final class Transfer {
@@ -77,6 +78,7 @@ final class Transfer {
         try configureTimeouts(request.timeouts)
         try configureTLS(request.identity)
         try configureAddress(request.address)
+        try configureProxy(request)
         try configureAnswer()
     }
 
@@ -148,7 +150,7 @@ final class Transfer {
         try set(CURLOPT_SSLKEY_BLOB, privateKey, "client key")
     }
 
-    /// The URL's host name is still sent and verified; proxies are not used.
+    /// The URL's host name is still sent and verified.
     private func configureAddress(_ address: String?) throws(FetchError) {
         guard let address else { return }
         let isBareIPv6 = address.filter { $0 == ":" }.count > 1 && !address.hasPrefix("[")
@@ -158,7 +160,13 @@ final class Transfer {
             ccurl_set_pointer(easy, CURLOPT_CONNECT_TO, try list(["::" + target + (hasPort ? "" : ":")])),
             "address"
         )
-        try check(ccurl_set_string(easy, CURLOPT_NOPROXY, "*"), "proxy")
+    }
+
+    private func configureProxy(_ request: HTTPRequest) throws(FetchError) {
+        let inherited = ProxyRoute.inheritedExcludes
+        let route = ProxyRoute(of: request, through: EgressProxy.current, inheritedExcludes: inherited)
+        if let proxy = route.proxy { try check(ccurl_set_string(easy, CURLOPT_PROXY, proxy), "proxy") }
+        if let excludes = route.excludes { try check(ccurl_set_string(easy, CURLOPT_NOPROXY, excludes), "proxy") }
     }
 
     private func set(_ option: CURLoption, _ text: String, _ what: String) throws(FetchError) {

@@ -66,6 +66,8 @@ import Testing
                 ETCD_INITIAL_CLUSTER=a=https://a.internal:2380,b=https://b.internal:2380
                 ETCD_INITIAL_CLUSTER_STATE=existing
                 ETCD_INITIAL_CLUSTER_TOKEN=0123-1
+                NO_PROXY=*
+                no_proxy=*
 
                 """
         )

@@ -55,7 +55,7 @@ public struct EtcdGateway: EtcdAPI {
         bodyLimit: Int = 64 << 20,
         timeouts: Timeouts? = nil
     ) async throws -> HTTPResponse {
-        let request = HTTPRequest(
+        var request = HTTPRequest(
             method: method,
             url: endpoint + path,
             headers: body.isEmpty ? [] : [("Content-Type", "application/json")],
@@ -65,6 +65,7 @@ public struct EtcdGateway: EtcdAPI {
             identity: identity,
             timeouts: timeouts ?? self.timeouts
         )
+        request.isDirect = true
         do {
             return try await http.send(request)
         } catch let error as FetchError where error.code == Self.tooLarge {

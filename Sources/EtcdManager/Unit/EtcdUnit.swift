@@ -142,8 +142,10 @@ public struct EtcdUnit: Sendable, Equatable {
     }
 
     /// The content of the environment file.
+    ///
+    /// It also keeps members from calling each other through a proxy that systemd gives to all services.
     public func environment(_ start: EtcdStart) -> String {
-        Self.environment(start).map { "\($0.name)=\($0.value)\n" }.joined()
+        Self.environment(start).map { "\($0.name)=\($0.value)\n" }.joined() + "NO_PROXY=*\nno_proxy=*\n"
     }
 
     /// The content of the unit file.

@@ -119,7 +119,7 @@ struct Kubeadm {
     private static func text(_ phase: String, _ settings: [String]) -> String {
         UnitText.render([
             ("Unit", ["Description=kubeadm: \(phase)"]),
-            ("Service", settings + ["UMask=0077", "LimitCORE=0", "NoNewPrivileges=true"]),
+            ("Service", settings + ["UMask=0077", "LimitCORE=0", "NoNewPrivileges=true", UnitText.withoutProxy]),
         ])
     }
 

@@ -2,6 +2,10 @@
 
 /// Formats unit files (systemd.unit(5)).
 enum UnitText {
+    /// Keeps a service that only calls its cluster from the proxy that systemd may give to all services.
+    static let withoutProxy =
+        "UnsetEnvironment=HTTP_PROXY HTTPS_PROXY NO_PROXY ALL_PROXY http_proxy https_proxy no_proxy all_proxy"
+
     /// Renders the sections and their lines in the given order.
     static func render(_ sections: [(name: String, lines: [String])]) -> String {
         sections.map { "[\($0.name)]\n" + $0.lines.map { $0 + "\n" }.joined() }.joined(separator: "\n")

@@ -135,8 +135,10 @@ struct EtcdCommands {
     func command(_ program: FilePath, _ arguments: [String]) -> Command {
         // etcdctl exits by itself at the limit, with a reason.
         let timeout = limit + .seconds(10)
-        guard let directory else { return Command(program.string, arguments, timeout: timeout) }
-        return Command("env", ["--chdir=\(directory)", program.string] + arguments, timeout: timeout)
+        let direct = EgressProxy.bypass
+        guard let directory else { return Command(program.string, arguments, environment: direct, timeout: timeout) }
+        let words = ["--chdir=\(directory)", program.string] + arguments
+        return Command("env", words, environment: direct, timeout: timeout)
     }
 
     private func decode<Answer: Decodable>(_ text: String, _ command: String) throws -> Answer {
