@@ -6,6 +6,7 @@ public enum NodeGraph {
     /// Ordered by urgency: of the tasks that can run, the engine starts the first, so slow tasks and those that others
     /// wait for come first.
     private static let builders: [any NodeBuilder] = [
+        ProxyBuilder(),
         KernelBuilder(), HostsBuilder(), RuntimeBuilder(), ImagesBuilder(), KubeletBuilder(), CNIBuilder(),
         APIServerBuilder(), EtcdBuilder(), AdminBuilder(), ProtokubeBuilder(), ControllerManagerBuilder(),
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), PackagesBuilder(), DriftBuilder(),
@@ -22,7 +23,8 @@ public enum NodeGraph {
     ///   `taint-invalid`.
     public static func tasks(for inputs: NodeInputs) throws -> [any NodeTask] {
         let context = try NodeContext(inputs)
-        return try builders.flatMap { try $0.tasks(for: context) }
+        let all: [any NodeTask] = try builders.flatMap { try $0.tasks(for: context) }
+        return ProxyBuilder.ordering(all, in: context)
     }
 
     /// The certificate tasks of a machine, which can be renewed without changing anything else.

@@ -22,7 +22,7 @@ struct NodeRun {
     /// Where a file takes effect just by being there, so that a revert has to remove it.
     private static let tidied: [FilePath] = [
         "/etc/systemd/system", "/etc/sysctl.d", NodePaths.cniConfiguration, NodePaths.manifests,
-        NodePaths.registryHosts,
+        NodePaths.registryHosts, NodePaths.aptProxy,
     ]
 
     /// The name under which a cluster's tasks are recorded.
@@ -43,7 +43,7 @@ struct NodeRun {
 
     /// Converges the machine, and reports to the store from the start.
     func converge(_ request: ListRun.Request, options: ConvergeOptions) async throws -> ConvergeReport {
-        let node = LiveNode()
+        let node = LiveNode(runner: ProxiedRunner())
         let boot = try await boot(on: node)
         let store = try boot.writableStore()
         let warmStart = WarmStart(of: boot, on: node)
@@ -100,6 +100,16 @@ struct NodeRun {
             let note = try await ImageCheck(node: node).admit(to: outcome.inputs.config)
             if let note { Console.error("nodeup: \(note)") }
         }
+        let refusal = await MachineProxy.change(
+            from: EgressProxy.current,
+            to: outcome.inputs.config.egressProxy,
+            use: { EgressProxy.current = $0 },
+            readStore: { _ = try await store.read(ClusterLayout(clusterName: boot.clusterName).head()) }
+        )
+        if let refusal {
+            guard let sealed, sealed.boot == boot else { throw refusal }
+            outcome = .init(inputs: sealed, obstacle: refusal)
+        }
         try await seal.write(outcome.inputs)
         if let obstacle = outcome.obstacle {
             Console.error(ErrorReport(obstacle).text(usage: nil))
@@ -153,7 +163,8 @@ struct NodeRun {
     }
 
     private func boot(on node: LiveNode) async throws -> BootConfig {
-        try await BootConfig(
+        EgressProxy.current = await MachineProxy.read(on: node, boot: configFile)
+        return try await BootConfig(
             from: configFile,
             on: node,
             otherwise: "without a cluster, use `nodeup apply --tasks FILE`"

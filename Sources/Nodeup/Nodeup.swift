@@ -22,6 +22,7 @@ struct Nodeup: AsyncParsableCommand {
     static func main() async {
         // The caller's umask must not change the declared modes.
         umask(0o022)
+        EgressProxy.current = await MachineProxy.read(on: LiveNode())
         do {
             var command = try parse(commandLine: Array(CommandLine.arguments.dropFirst()))
             if var command = command as? any AsyncParsableCommand {

@@ -39,5 +39,6 @@ extension BootConfig {
         minimumGeneration = boot.minimumGeneration
         awsRegion = identity.awsRegion
         hasWarmPool = boot.hasWarmPool
+        egressProxy = boot.egressProxy
     }
 }

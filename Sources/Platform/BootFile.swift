@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
+public import Core
 import NodeOS
 
 /// The contents of `boot.json`, which a machine completes with its identity to get its `BootConfig`.
@@ -22,6 +23,8 @@ public struct BootFile: Codable, Sendable, Equatable {
     var address: String?
     /// Whether the machine may have been launched into a warm pool; `nil` means no.
     public var hasWarmPool: Bool?
+    /// The proxy that the machine uses until it has read a generation; `nil` if there is none.
+    public var egressProxy: EgressProxy?
 
     /// Creates the file that all machines of a group share.
     public init(

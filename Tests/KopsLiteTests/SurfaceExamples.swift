@@ -84,6 +84,7 @@ struct SurfaceExamples {
         "additionalPolicies": ["node": #"[{"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}]"#],
         "additionalSecurityGroups": ["sg-0123456789abcdef0"], "api.loadBalancer.type": "Internal",
         "api.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"], "cpuCredits": "unlimited",
+        "egressProxy.excludes": "example.org", "egressProxy.httpProxy.host": "proxy.example.org",
         "containerd.logLevel": "warn", "containerd.registryMirrors": ["docker.io": ["https://mirror.example.com"]],
         "etcdClusters.[].etcdMembers.[].kmsKeyId": "arn:aws:kms:us-east-1:123456789012:key/a",
         "etcdClusters.[].etcdMembers.[].volumeIops": 4000, "etcdClusters.[].etcdMembers.[].volumeThroughput": 200,
@@ -123,6 +124,7 @@ struct SurfaceExamples {
 
     /// By the start of a field's name.
     private static let needs: [String: [String: JSONValue]] = [
+        "egressProxy.": ["egressProxy.httpProxy.host": "10.0.0.3"],
         "kubeAPIServer.additionalServiceAccountIssuers": ["kubernetesVersion": "1.22.17"],
         "kubeAPIServer.auditPolicyFile": ["fileAssets": [["name": "a", "path": "/srv/a.yaml", "content": "x"]]],
         "kubeAPIServer.auditWebhookConfigFile": ["fileAssets": [["name": "a", "path": "/srv/a.yaml", "content": "x"]]],

@@ -37,6 +37,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var controlPlaneKubelet: [String: FlagValue] = [:]
     /// The name or ID of the hosted zone of Route 53 that gets the names of the load balancers.
     public var dnsZone: String?
+    /// The HTTP proxy through which machines reach everything outside of the cluster.
+    public var egressProxy: EgressProxySpec?
     /// Whether Kubernetes Secrets are encrypted in etcd.
     public var encryptionConfig: Bool?
     /// The etcd clusters: `main`, and `events` if events are stored separately.
@@ -116,6 +118,7 @@ extension ClusterSpec: SpecObject {
         fields.field("containerd", &containerd)
         walkComponents(&fields)
         fields.field("dnsZone", &dnsZone)
+        fields.field("egressProxy", &egressProxy)
         fields.field("encryptionConfig", &encryptionConfig)
         fields.field("etcdClusters", &etcdClusters)
         fields.field("fileAssets", &fileAssets)
@@ -141,7 +144,6 @@ extension ClusterSpec: SpecObject {
         fields.field("topology", &topology)
         fields.refuse("hooks", remedy: "install software with packages, or include it in the machines' image")
         fields.refuse("docker", remedy: "remove it, the runtime is configured automatically")
-        fields.refuse("egressProxy", remedy: "serve all files from assets.fileRepository instead")
     }
 
     private mutating func walkComponents(_ fields: inout FieldWalker) {

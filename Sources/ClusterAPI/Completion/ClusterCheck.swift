@@ -60,6 +60,7 @@ public struct ClusterCheck: Sendable {
             accessProblems(), fileProblems(), etcdProblems(), metalProblems(), awsProblems(), emulationProblems(),
             full.rollingUpdate?.problems() ?? [], flagProblems(), awsSettingProblems(), cluster.bootstrapperProblems,
             addonProblems(), issuerProblems(), ContainerdCheck.problems(of: cluster.spec.containerd, in: cluster.spec),
+            egressProxyProblems(),
         ]
         return all.flatMap { $0 }
     }

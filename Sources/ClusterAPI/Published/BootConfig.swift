@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+public import Core
 
 /// What a machine knows before it reads the store; user-data writes it to `/etc/kopslite/boot.json`.
 ///
@@ -22,6 +23,8 @@ public struct BootConfig: Codable, Sendable, Equatable {
     public var awsRegion: String?
     /// Whether the machine may have been launched into a warm pool; `nil` means no.
     public var hasWarmPool: Bool?
+    /// The proxy that the machine uses until it has read a generation; `nil` if there is none.
+    public var egressProxy: EgressProxy?
 
     /// Where user-data writes the file.
     public static let path = "/etc/kopslite/boot.json"

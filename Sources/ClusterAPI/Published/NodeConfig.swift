@@ -26,6 +26,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var bootstrapper: Bootstrapper?
     /// The cluster's network.
     public var network: NetworkConfig
+    /// The proxy for everything outside of the cluster; `nil` if there is none.
+    public var egressProxy: EgressProxy?
     /// The CA certificates in PEM, by keyset name, such as `kubernetes-ca`.
     public var certificateAuthorities: [String: String]
     /// The identifier of the key pair that signs, by keyset name, for the keysets of the role.

@@ -106,6 +106,7 @@ struct ToolboxBootConfig: ContextCommand {
             address: address,
             trust: try await repository.currentKeyring(of: name).trust
         )
+        boot.egressProxy = cluster.egressProxy
         boot.minimumGeneration = try await repository.generations(of: name).head()?.head.generation
         try ObjectPrinter(console: context.console).value(boot, format: .json)
     }

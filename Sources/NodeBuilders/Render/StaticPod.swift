@@ -23,6 +23,8 @@ struct StaticPod: Sendable {
     var probes: Probes
     /// The termination grace period in seconds; `nil` for Kubernetes' default, 30.
     var grace: Int?
+    /// The proxy for a component that calls servers outside of the cluster.
+    var proxy: EgressProxy?
 
     /// A file or directory of the machine, mounted at the same path.
     struct Mount: Sendable {
@@ -56,7 +58,8 @@ struct StaticPod: Sendable {
 
     /// What kubeadm's configuration cannot say, as a strategic merge patch.
     private var patch: JSONValue {
-        let fields: [String] = ["name", "image", "securityContext"] + (resources.isDeclared ? ["resources"] : [])
+        let fields: [String] =
+            ["name", "image", "env", "securityContext"] + (resources.isDeclared ? ["resources"] : [])
         let container = container.object?.filter { fields.contains($0.key) }
         var patch = manifest
         patch["spec"]?["containers"] = [.object(container ?? [:])]
@@ -119,6 +122,12 @@ struct StaticPod: Sendable {
             "startupProbe": probe(probes.live, period: 2, failures: 120),
         ]
         if let ready = probes.ready { container["readinessProbe"] = probe(ready, period: 1, failures: 3) }
+        if let proxy {
+            let variables = proxy.variables.map { variable -> JSONValue in
+                ["name": .string(variable.name), "value": .string(variable.value)]
+            }
+            container["env"] = .array(variables)
+        }
         return container
     }
 

@@ -27,6 +27,7 @@ struct JoinCommand: AsyncParsableCommand {
         try Nodeup.requireRoot()
         let document = try JoinDocument(verifying: read(), now: Date())
         let (node, runner, boot) = (LiveNode(), SubprocessRunner(), document.boot)
+        EgressProxy.current = boot.egressProxy
         let run = JoinRun(document: document, store: try store(of: document), node: node, runner: runner, now: Date())
         try await run.check().require(ignoring: ignored.codes, show: Console.print)
         if dryRun { return Console.print("This machine can join \(boot.clusterName) as \(boot.instance).") }

@@ -60,6 +60,7 @@ extension MachineChange {
     private static func rereading(from old: NodeConfig, to new: NodeConfig) -> String? {
         if KubeletLabels(old.nodeLabels).own != KubeletLabels(new.nodeLabels).own { return "kubelet's labels change" }
         if old.containerdSettings != new.containerdSettings { return "containerd's configuration changes" }
+        if old.egressProxy != new.egressProxy { return "its proxy changes" }
         if old.taints != new.taints { return "kubelet's taints change" }
         if (old.controlPlane?.encryptsSecrets == true) != (new.controlPlane?.encryptsSecrets == true) {
             return "the encryption of Secrets changes"

@@ -58,6 +58,7 @@ struct GenerationRenderer {
         let files = cluster.files(for: group)
         if !files.isEmpty { config.files = files }
         config.containerd = cluster.containerd(for: group)
+        config.egressProxy = cluster.egressProxy
         config.imageKeys = group.imageKeys
         if cluster.bootstrapper != .nodeup { config.bootstrapper = cluster.bootstrapper }
         config.hasMachineKeys = keys.hasMachineKeys

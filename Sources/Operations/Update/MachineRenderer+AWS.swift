@@ -24,7 +24,8 @@ extension MachineRenderer {
                 minimumGeneration: generation,
                 nodeup: nodeup.asset,
                 platform: .aws,
-                hasWarmPool: WarmPool(of: group.spec, in: cluster.cluster.spec) != nil
+                hasWarmPool: WarmPool(of: group.spec, in: cluster.cluster.spec) != nil,
+                proxy: cluster.egressProxy
             )
             userData[group.metadata.name] = UserData.combining(
                 try fetching(nodeup.asset, before: script),

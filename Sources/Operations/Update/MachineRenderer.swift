@@ -50,7 +50,8 @@ struct MachineRenderer {
             instanceGroup: machine.group,
             trust: keyring?.trust ?? [],
             minimumGeneration: generation,
-            nodeup: nodeup.asset
+            nodeup: nodeup.asset,
+            proxy: cluster.egressProxy
         )
         let group = cluster.groups.first { $0.metadata.name == machine.group }?.spec
         var desired = DesiredMachine(

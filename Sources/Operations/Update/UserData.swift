@@ -39,7 +39,8 @@ enum UserData {
         minimumGeneration: Int? = nil,
         nodeup: Asset,
         platform: BootFile.PlatformName = .local,
-        hasWarmPool: Bool = false
+        hasWarmPool: Bool = false,
+        proxy: EgressProxy? = nil
     ) throws -> String {
         var boot = BootFile(
             store: store,
@@ -50,6 +51,7 @@ enum UserData {
             minimumGeneration: minimumGeneration
         )
         if hasWarmPool { boot.hasWarmPool = true }
+        boot.egressProxy = proxy
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let values = [
@@ -57,7 +59,7 @@ enum UserData {
             "INSTALL_NODEUP": installing(nodeup),
             "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
         ]
-        let script = filling(PackageResources.user_data_sh, with: values)
+        let script = exporting(proxy, in: filling(PackageResources.user_data_sh, with: values))
         return hasWarmPool ? resumable(script) : script
     }
 

@@ -115,7 +115,8 @@ struct APIServerBuilder: NodeBuilder {
             startedWith: readOnce.fingerprint,
             capabilities: ["NET_BIND_SERVICE"],
             probes: StaticPod.Probes(port: context.network.apiPort, live: "/livez", ready: "/readyz"),
-            grace: context.release.apiServerStop.limit
+            grace: context.release.apiServerStop.limit,
+            proxy: context.config.egressProxy
         )
     }
 

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import FoundationEssentials
+import NodeBuilders
+import NodeOS
+import SystemPackage
+
+/// The proxy through which nodeup reaches the store and its downloads.
+enum MachineProxy {
+    private struct Boot: Decodable {
+        var egressProxy: EgressProxy?
+    }
+
+    /// That of the generation which the machine follows, or before the first one that of its boot configuration.
+    static func read(on node: any NodeReader, boot: FilePath = FilePath(BootConfig.path)) async -> EgressProxy? {
+        if let sealed = try? await SealedInputs.read(from: node) { return sealed.config.egressProxy }
+        guard let bytes = try? await node.read(boot) else { return nil }
+        return (try? JSONDecoder().decode(Boot.self, from: Data(bytes)))?.egressProxy
+    }
+
+    /// Changes to another proxy, but only if the store can be read through it: otherwise no correction would arrive.
+    ///
+    /// - Returns: Why the old one stays; `nil` if the new one is in use.
+    static func change(
+        from old: EgressProxy?,
+        to new: EgressProxy?,
+        use: (EgressProxy?) -> Void,
+        readStore: () async throws -> Void
+    ) async -> Failure? {
+        guard new != old else { return nil }
+        use(new)
+        do {
+            try await readStore()
+            return nil
+        } catch {
+            use(old)
+            let way = new.map { "through the proxy \($0.url)" } ?? "without a proxy"
+            return Failure(
+                .transient,
+                code: "proxy-unusable",
+                "this machine keeps its settings, because it cannot read the state store \(way)",
+                hint: "correct spec.egressProxy and update the cluster, or let the proxy admit this machine",
+                cause: error
+            )
+        }
+    }
+}
