@@ -135,6 +135,7 @@ struct KubeletBuilder: NodeBuilder {
                     "LimitCORE=0",
                     "CPUAccounting=yes",
                     "MemoryAccounting=yes",
+                    UnitText.withoutProxy,
                 ]
             ),
             ("Install", ["WantedBy=multi-user.target"]),

@@ -4,7 +4,7 @@ import Foundation
 
 /// A signed repository with the package nodeup, as `make apt-repo` makes it.
 public struct AptRepository: Sendable {
-    private let url: String
+    let url: String
     private let key: [UInt8]
     /// apt tells the two formats of a key by the name of its file.
     private let isArmored: Bool

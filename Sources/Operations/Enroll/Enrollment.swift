@@ -94,6 +94,7 @@ public struct Enrollment: Sendable {
             trust: keyring.trust
         )
         boot.minimumGeneration = generation.number
+        boot.egressProxy = try await NodeConfig("nodes/\(host.group).json", in: generation).egressProxy
         let files = MachineCredentials(environment: world.environment)
         let access = withCredentials ? try credentials ?? files.bytes(for: machine) : nil
         // nodeup reads documents of up to 1 MiB.

@@ -41,8 +41,9 @@ public struct JoinUserData: Sendable {
             "JOIN_DOCUMENT": String(decoding: signed, as: UTF8.self).trimmingCharacters(in: .newlines),
             "INSTANCE_ID": "kopslite-\(signed.sha256.prefix(16))", "MACHINE": document.boot.instance,
         ]
-        let script = UserData.filling(PackageResources.join_sh, with: values)
-        text = apt?.cloudConfig(running: script) ?? script
+        let proxy = document.boot.egressProxy
+        let script = UserData.exporting(proxy, in: UserData.filling(PackageResources.join_sh, with: values))
+        text = apt.map { UserData.proxying($0.cloudConfig(running: script), through: proxy, from: $0.url) } ?? script
         metaData = UserData.filling(PackageResources.meta_data_yaml, with: values)
         if nodeup.sources.isEmpty, apt == nil {
             warnings.append("no file repository has nodeup, so the machine's image must; or pass --apt-repository")
