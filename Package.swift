@@ -196,9 +196,9 @@ let package = Package(
         tests(
             "KopsLite",
             [
-                "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager", "HTTP",
-                "KubeAPI", "NodeBuilders", "NodeOS", "Protokube",
-                "Nodeup", "ObjectStores", "Operations", "PKI", "StateStore", argumentParser, subprocess, system,
+                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager",
+                "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "Nodeup", "ObjectStores", "Operations", "PKI", "Protokube",
+                "StateStore", argumentParser, subprocess, system,
             ],
             resources: [.copy("Golden")]
         ),

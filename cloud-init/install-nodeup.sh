@@ -1,3 +1,4 @@
+[ "$(uname -m)" = x86_64 ] || { echo "kopslite: this machine is $(uname -m), and a cluster's programs are for amd64" >&2; exit 1; }
 nodeup=/usr/local/bin/nodeup
 matches() { echo "{{NODEUP_SHA256}}  $1" | sha256sum --check --status 2>/dev/null; }
 

@@ -95,6 +95,7 @@ struct FileReaders: Sendable, Equatable {
         (NodePaths.registryHosts, FileReaders(again: [.runtime])),
         (NodePaths.etcd, FileReaders(again: [.protokube])),
         (NodePaths.kubeadm, FileReaders(again: [.onDemand])),
+        (PodResolver.path, FileReaders(again: [.kubelet])),
         // Read at boot; nodeup applies their settings immediately.
         ("/etc/modules-load.d", FileReaders(again: [.onDemand])),
         ("/etc/sysctl.d", FileReaders(again: [.onDemand])),

@@ -27,7 +27,8 @@ struct FirstNodeStep: Step {
             try await isFirst(inputs.boot.instance)
         else { return }
         // First, because kubelet asks the runtime for its network once as soon as it sees the CIDR, and then every 5 s.
-        try await CNIConfiguration.file(for: podCIDR).converge(on: pods.node)
+        let link = await LinkMTU.of(inputs.boot.address, on: pods.node)
+        try await CNIConfiguration.file(for: podCIDR, mtu: inputs.config.podMTU ?? link).converge(on: pods.node)
         do {
             let spec: JSONValue = ["podCIDR": .string("\(podCIDR)"), "podCIDRs": [.string("\(podCIDR)")]]
             try await api.change(node: inputs.boot.instance, by: ["spec": spec])
