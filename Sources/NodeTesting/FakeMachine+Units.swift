@@ -137,6 +137,15 @@ extension FakeMachine {
         }
     }
 
+    /// Enables a unit once there is a link to it, whoever created it.
+    mutating func noteCreation(of link: FilePath) {
+        let folder = ByteString(link.parent)
+        guard folder.hasSuffix(".wants") || folder.hasSuffix(".requires"), let name = link.lastComponent?.string,
+            links(to: name).contains(link)
+        else { return }
+        units[name, default: Unit()].isEnabled = true
+    }
+
     /// Disables a unit once the last link to it is gone, whoever removed it.
     mutating func noteRemoval(of link: FilePath) {
         let folder = ByteString(link.parent)

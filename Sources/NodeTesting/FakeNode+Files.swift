@@ -89,6 +89,7 @@ extension FakeNode {
                 throw Failure(.permanent, code: "is-directory", "cannot create the link \(path): it is a directory")
             }
             machine.files[real] = FakeMachine.Entry(.symlink, target: ByteString(target), mode: 0o777)
+            machine.noteCreation(of: real)
         }
     }
 

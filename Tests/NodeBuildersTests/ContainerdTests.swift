@@ -77,8 +77,23 @@ import Testing
             text(of: "/etc/containerd/config.toml", in: tasks).contains("config_path = \"/etc/containerd/certs.d\"")
         )
         let service = try #require(tasks.first { $0.id == .service("containerd.service") } as? ServiceTask)
-        #expect(service.restartOn == [TaskID.file("/etc/containerd/config.toml")])
+        let limits = RuntimeBuilder.limits(of: "containerd.service")
+        #expect(service.restartOn == [TaskID.file("/etc/containerd/config.toml"), TaskID.file(limits)])
         #expect(service.after.contains(TaskID.file("/etc/containerd/certs.d/docker.io/hosts.toml")))
+    }
+
+    @Test(arguments: ContainerRuntime.allCases)
+    func theLimitOnFilesPrecedesThePackage(runtime: ContainerRuntime) throws {
+        let tasks = try NodeGraph.tasks(for: Samples.inputs("1.23.0", .controlPlane, runtime))
+        let graph = try NodeTaskGraph(tasks)
+        let before = graph.dependencies(of: .package(runtime == .docker ? "docker.io" : "containerd"))
+        for unit in ["containerd.service", "\(runtime.rawValue).service"] {
+            let path = RuntimeBuilder.limits(of: unit)
+            #expect(text(of: path, in: tasks) == "[Service]\nLimitNOFILE=1048576\n")
+            #expect(before.contains(TaskID.file(path)))
+        }
+        // Packages that become ready together share a transaction.
+        #expect(graph.dependencies(of: .package("e2fsprogs")) == before)
     }
 
     @Test func anOverrideIsTheWholeFile() throws {

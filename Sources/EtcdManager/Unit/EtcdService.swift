@@ -97,7 +97,9 @@ public struct EtcdService: Sendable {
         try await node.changeUnit(unit.name, .stop)
     }
 
-    private func task() throws -> ServiceTask { ServiceTask(unit.name, definition: try unit.text(), enabled: false) }
+    private func task() throws -> ServiceTask {
+        ServiceTask(unit.name, definition: try unit.text(), enabled: false).sparingReloads()
+    }
 
     /// The unit's state; if systemd is starting it, perhaps again after a crash, it counts as running.
     private func state(of task: ServiceTask) async throws -> ServiceTask.Found? {

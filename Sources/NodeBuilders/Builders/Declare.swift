@@ -85,7 +85,8 @@ enum Declare {
         definition: String? = nil,
         dropIns: [String: String] = [:],
         after: [TaskID],
-        restartOn: [TaskID]
+        restartOn: [TaskID],
+        preparedBy preparations: [TaskID] = []
     ) -> any NodeTask {
         ServiceTask(
             name,
@@ -94,11 +95,11 @@ enum Declare {
             restartOn: restartOn,
             id: .service(name),
             after: after
-        )
+        ).sparingReloads(preparedBy: preparations)
     }
 
     static func triggeredService(_ name: String, definition: String, after: [TaskID]) -> any NodeTask {
-        ServiceTask(name, definition: definition, triggered: true, id: .service(name), after: after)
+        ServiceTask(name, definition: definition, triggered: true, id: .service(name), after: after).sparingReloads()
     }
 
     static func timed(

@@ -11,7 +11,7 @@ struct DriftBuilder: NodeBuilder {
     static let timer = "nodeup-drift.timer"
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
-        // Each new unit makes systemd reload all of them, so wait for the service that a new node needs last.
+        // It is not urgent, so it waits for the service that a new node needs last.
         Declare.timed(
             Self.service,
             definition: Self.unit(for: context.boot),

@@ -20,7 +20,7 @@ struct PackagesBuilder: NodeBuilder {
         return names.map { name in
             Declare.package(
                 name,
-                after: name == "e2fsprogs" ? [RuntimeBuilder.configuration(context)] : runtime.map { .package($0) }
+                after: name == "e2fsprogs" ? RuntimeBuilder.preparations(context) : runtime.map { .package($0) }
             )
         }
     }

@@ -14,9 +14,19 @@ struct RuntimeBuilder: NodeBuilder {
         }
     }
 
-    /// The ID of the task for the runtime's configuration, which precedes its package.
-    static func configuration(_ context: NodeContext) -> TaskID {
-        .file(context.config.containerRuntime == .docker ? dockerConfiguration : containerdConfiguration)
+    /// The IDs of the tasks for the runtime's configuration and limits, which precede its package.
+    static func preparations(_ context: NodeContext) -> [TaskID] {
+        let configuration = context.config.containerRuntime == .docker ? dockerConfiguration : containerdConfiguration
+        let paths: [FilePath] = [configuration] + units(context.runtimeService).map { limits(of: $0) }
+        return paths.map { TaskID.file($0) }
+    }
+
+    /// The units whose limits containers may inherit; those of docker are children of containerd too.
+    private static func units(_ service: String) -> [String] { Set([service, "containerd.service"]).sorted() }
+
+    /// The drop-in with a service's limits; its name lets an operator's own drop-ins override it.
+    static func limits(of service: String) -> FilePath {
+        FilePath("/etc/systemd/system/\(service).d/10-kopslite-limits.conf")
     }
 
     /// The packages of the runtime and of its command, which imports images.
@@ -25,6 +35,9 @@ struct RuntimeBuilder: NodeBuilder {
         return ["docker.io"] + (context.facts.hasDockerCLIPackage == true ? ["docker-cli"] : [])
     }
 
+    /// Containers inherit this limit. Without it they get 1,024 files with containerd 2, and with the `infinity` of
+    /// earlier units a billion on recent systems, which programs that size a table by the limit do not survive.
+    private static let limitsText = UnitText.render([("Service", ["LimitNOFILE=1048576"])])
     private static let dockerConfiguration: FilePath = "/etc/docker/daemon.json"
     private static let containerdConfiguration: FilePath = "/etc/containerd/config.toml"
 
@@ -86,10 +99,16 @@ struct RuntimeBuilder: NodeBuilder {
         configuration: any NodeTask,
         mirrors: [any NodeTask] = []
     ) -> [any NodeTask] {
-        let files: [any NodeTask] = [configuration] + mirrors
+        let limits: [any NodeTask] = Self.units(service).map {
+            Declare.file(Self.limits(of: $0), text: Self.limitsText)
+        }
+        let first: [any NodeTask] = [configuration] + limits
+        let preparations: [TaskID] = first.map(\.id)
+        let files: [any NodeTask] = first + mirrors
         let after: [TaskID] = packages.map(TaskID.package) + mirrors.map(\.id)
-        return files + packages.map { Declare.package($0, after: [configuration.id]) } + [
-            Declare.service(service, after: after, restartOn: StartupFiles(by: .runtime, among: files).ids)
-        ]
+        let installs: [any NodeTask] = packages.map { Declare.package($0, after: preparations) }
+        let restartOn = StartupFiles(by: .runtime, among: files).ids
+        let unit = Declare.service(service, after: after, restartOn: restartOn, preparedBy: preparations)
+        return files + installs + [unit]
     }
 }

@@ -35,6 +35,8 @@ struct FileReaders: Sendable, Equatable {
         var table: [FilePath: FileReaders] = [
             "/etc/containerd/config.toml": FileReaders(once: [.runtime]),
             "/etc/docker/daemon.json": FileReaders(once: [.runtime]),
+            RuntimeBuilder.limits(of: "containerd.service"): FileReaders(once: [.runtime]),
+            RuntimeBuilder.limits(of: "docker.service"): FileReaders(once: [.runtime]),
             "/etc/hosts": FileReaders(again: [.onDemand]),
             "/root/.docker/config.json": FileReaders(again: [.kubelet]),
             "/root/.kube/config": FileReaders(again: [.onDemand]),

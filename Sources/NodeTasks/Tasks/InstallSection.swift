@@ -23,6 +23,10 @@ struct InstallSection: Sendable, Equatable {
     var folders: [String] { names("WantedBy").map { "\($0).wants" } + names("RequiredBy").map { "\($0).requires" } }
     /// The directories in which there may be a link to this unit.
     var allFolders: [String] { folders + names("UpheldBy").map { "\($0).upholds" } }
+    /// Whether the links in ``folders`` are all that it asks for, and there are some.
+    var hasOnlyFolders: Bool {
+        !folders.isEmpty && !hasSpecifiers && ["UpheldBy", "Alias", "Also"].allSatisfy { section[$0].isEmpty }
+    }
 
     /// The state that systemd will report if nothing enables the unit.
     var state: UnitFileState { hasRules ? .disabled : also.isEmpty ? .static : .indirect }

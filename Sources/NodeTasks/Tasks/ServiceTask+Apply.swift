@@ -15,11 +15,13 @@ extension ServiceTask {
             if running { try await marker.set(because: id, on: node) }
             try await recordPendingRestarts(on: node)
             try await node.reloadUnits()
+        case .load: try await load(on: node)
         case .reloadRemoved:
             try await UnitMarker.run(of: name).clear(on: node)
             try await recordPendingRestarts(on: node)
             try await node.reloadUnits()
         case .enable(let enabled, _):
+            if enabled, try await enableByLinks(on: node) { return }
             try await recordPendingRestarts(on: node)
             try await setEnabled(enabled, on: node)
         case .release(let links, let reloads):
@@ -50,7 +52,7 @@ extension ServiceTask {
 
     /// Records a pending restart for every unit that runs with an outdated file, which systemd forgets when it reloads
     /// its units.
-    private func recordPendingRestarts(on node: any NodeWriter) async throws {
+    func recordPendingRestarts(on node: any NodeWriter) async throws {
         for unit in try await node.outdatedUnits() where unit != name {
             try await UnitMarker.restart(of: unit).set(because: id, on: node)
         }

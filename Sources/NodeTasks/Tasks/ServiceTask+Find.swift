@@ -99,7 +99,7 @@ extension ServiceTask {
         return try await node.list(directory).allSatisfy { own.contains($0) }
     }
 
-    private func hasDirectory(besides own: FilePath?, on node: any NodeReader) async throws -> Bool {
+    func hasDirectory(besides own: FilePath?, on node: any NodeReader) async throws -> Bool {
         for path in directories where path != own {
             if try await node.status(of: path) != nil { return true }
         }
@@ -157,12 +157,7 @@ extension ServiceTask {
         let states: [UnitFileState] = [.enabled, .enabledRuntime, .missing]
         guard ensure == .present, enabled != false, let text, states.contains(where: { $0.rawValue == unit.file })
         else { return UnitLinks() }
-        // Those of the administrator count as well, and may replace what the definition says.
-        var texts = dropIns
-        for file in try await node.list(directory) where file.hasSuffix(".conf") && texts[file.description] == nil {
-            texts[file.description] = try await node.text(of: directory.appending(file))
-        }
-        let others = texts.sorted { $0.key < $1.key }.map(\.value)
+        let others = try await allDropIns(on: node)
         let present = try await definition == nil ? text : node.text(of: path) ?? ""
         return try await UnitLinks(
             of: name,
@@ -171,6 +166,15 @@ extension ServiceTask {
             sparing: declaredLinks,
             on: node
         )
+    }
+
+    /// The texts of its drop-ins in order, with those of the administrator, which may replace what the definition says.
+    func allDropIns(on node: any NodeReader) async throws -> [String] {
+        var texts = dropIns
+        for file in try await node.list(directory) where file.hasSuffix(".conf") && texts[file.description] == nil {
+            texts[file.description] = try await node.text(of: directory.appending(file))
+        }
+        return texts.sorted { $0.key < $1.key }.map(\.value)
     }
 
     private func install(_ unit: UnitStatus, on node: any NodeReader) async throws -> InstallSection {
@@ -184,4 +188,6 @@ extension ServiceTask {
 extension UnitStatus {
     /// Whether it is neither running nor starting or stopping.
     var isStopped: Bool { ["inactive", "failed"].contains(active) }
+    /// Whether systemd has neither a file for it, nor a process, nor anything to read again.
+    var isUnknown: Bool { load == "not-found" && isStopped && !needsReload }
 }

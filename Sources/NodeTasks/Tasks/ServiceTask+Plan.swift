@@ -20,7 +20,9 @@ extension ServiceTask {
         let isDoubtful = running && found?.isRestartPending == true && found?.hasOtherDropIns == true
         let isUnread = !files.isEmpty || found?.unit.needsReload == true || isDoubtful
         let changes = runningSteps(found, isOutdated: isUnread, state)
-        let reload: [Step] = isUnread ? [.reload(isShown: files.isEmpty && changes.isEmpty)] : []
+        let isNew = sparesReloads && !files.isEmpty && (found?.unit ?? .absent).isUnknown
+        let reading: Step = isNew ? .load : .reload(isShown: files.isEmpty && changes.isEmpty)
+        let reload: [Step] = isUnread ? [reading] : []
         let enabling = enabling(found, state, remedy)
         // Disabling a unit may remove the alias by which it is addressed, so it is stopped first.
         return release(found, reloads: !isUnread) + files + reload

@@ -10,6 +10,8 @@ extension ServiceTask {
         case dropIn(String, FilePath, from: ContentSummary?)
         /// Makes systemd reload its units; shown in a plan only if there is no other step.
         case reload(isShown: Bool)
+        /// Makes sure that systemd knows a new unit; never shown in a plan.
+        case load
         case enable(Bool, from: String)
         /// Removes links that enable the unit although its unit file does not ask for them.
         case release([FilePath], reloads: Bool)
@@ -33,7 +35,7 @@ extension ServiceTask {
             switch self {
             case .define(let text, let path, let from): Self.contents("definition", path, from, text)
             case .dropIn(let text, let path, let from): Self.contents("drop-in \(Self.name(path))", path, from, text)
-            case .reload: Change("loaded", from: .text("outdated"), to: .text("current"))
+            case .reload, .load: Change("loaded", from: .text("outdated"), to: .text("current"))
             case .enable(let enabled, let from):
                 Change("enabled", from: from.isEmpty ? nil : .text(from), to: .text(enabled ? "enabled" : "disabled"))
             case .release(let links, _):
@@ -53,7 +55,7 @@ extension ServiceTask {
 
         /// All lines in a plan.
         public var changes: [Change] {
-            if case .reload(isShown: false) = self { [] } else { [change] }
+            self == .reload(isShown: false) || self == .load ? [] : [change]
         }
 
         private static func contents(

@@ -80,6 +80,10 @@ public struct ServiceTask: DeclaredTask {
     var isStartedByOther = false
     /// Whether a unit of the same list starts it on demand, so that it may run even if `running` is false.
     var isOnDemand = false
+    /// Whether it makes systemd reload only if there is no other way.
+    var sparesReloads = false
+    /// The tasks that precede the package with its unit file, so that the first start already sees their changes.
+    var preparations: [TaskID] = []
 
     /// Declares a unit; one that is triggered by another unit is never started, stopped or enabled.
     public init(
@@ -183,6 +187,7 @@ public struct ServiceTask: DeclaredTask {
     /// Records the pending restart.
     public func recordChange(of task: TaskID, on node: any NodeWriter) async throws {
         guard ensure == .present, running else { return }
+        if preparations.contains(task), try await node.unit(named: name).isUnknown { return }
         try await marker.set(because: task, on: node)
     }
 
