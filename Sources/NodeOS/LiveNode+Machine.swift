@@ -145,6 +145,12 @@ extension LiveNode {
         try await ImageStore(runtime, runner: runner).remove(identifier)
     }
 
+    /// See ``NodeWriter/pinImage(_:in:)``.
+    public func pinImage(_ identifier: String, in runtime: String) async throws {
+        try requireMachine("pinning an image in \(runtime)")
+        try await ImageStore(runtime, runner: runner).pin(identifier)
+    }
+
     /// See ``NodeReader/bootID()``.
     public func bootID() async throws -> String {
         try requireMachine("reading the boot ID")

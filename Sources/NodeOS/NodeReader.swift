@@ -102,6 +102,13 @@ public protocol NodeWriter: NodeReader {
     func importImage(_ archive: FilePath, into runtime: String) async throws -> [String]
     /// Removes an image from a runtime.
     func removeImage(_ identifier: String, from runtime: String) async throws
+    /// Keeps kubelet from removing an image as unused, where the runtime has a way to say so.
+    func pinImage(_ identifier: String, in runtime: String) async throws
+}
+
+extension NodeWriter {
+    /// Does nothing.
+    public func pinImage(_ identifier: String, in runtime: String) async throws {}
 }
 
 /// A path's status according to stat(2).

@@ -207,6 +207,10 @@ extension CrashableNode {
     public func importImage(_ archive: FilePath, into runtime: String) async throws -> [String] {
         try await writing { try await $0.importImage(archive, into: runtime) }
     }
+    /// See ``NodeWriter/pinImage(_:in:)``.
+    public func pinImage(_ identifier: String, in runtime: String) async throws {
+        try await writing { try await $0.pinImage(identifier, in: runtime) }
+    }
     /// See ``NodeWriter/removeImage(_:from:)``.
     public func removeImage(_ identifier: String, from runtime: String) async throws {
         try await writing { try await $0.removeImage(identifier, from: runtime) }

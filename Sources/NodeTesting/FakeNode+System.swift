@@ -150,6 +150,11 @@ extension FakeNode {
         return [identifier]
     }
 
+    /// See ``NodeWriter/pinImage(_:in:)``; only the effect is recorded.
+    public func pinImage(_ identifier: String, in runtime: String) async throws {
+        try write("pinImage", "\(identifier) \(runtime)") {}
+    }
+
     /// See ``NodeWriter/removeImage(_:from:)``.
     public func removeImage(_ identifier: String, from runtime: String) throws {
         try write("removeImage", "\(identifier) \(runtime)") { _ = machine.images[runtime]?.remove(identifier) }

@@ -30,6 +30,14 @@ extension FaultTableTests {
                 """
             _ = try await bench.node("ctr", 1, words).images(in: "containerd")
         },
+        Row("containerd 2 has no socket", .waiting, "runtime-down", "start containerd.service") { bench in
+            let words = """
+                ctr: failed to list images: connection error: desc = "transport: Error while dialing: dial \
+                unix:///run/containerd/containerd.sock: timeout"
+
+                """
+            _ = try await bench.node("ctr", 1, words).images(in: "containerd")
+        },
         Row("no space for docker's images", .permanent, "disk-full", "df -h /var/lib/docker") { bench in
             let words = "Error processing tar file(exit status 1): write /usr/bin/x: no space left on device\n"
             _ = try await bench.node("docker", 1, words).importImage("/i.tar", into: "docker")

@@ -68,6 +68,18 @@ import Testing
         #expect(try await slowEffects(baked()).isEmpty)
     }
 
+    @Test("the sandbox image is pinned once, also if it was imported without that")
+    func pinning() async throws {
+        let node = FakeNode(blank)
+        let digest = "image".utf8.sha256
+        try await ImageTask(NodeInputs.cache.appending(digest), sha256: digest, runtime: "containerd").converge(
+            on: node
+        )
+        for _ in 1...2 { try await bake(node) }
+        let pins = await node.effects.filter { $0.hasPrefix("pinImage") }
+        #expect(pins == ["pinImage sha256:\(digest) containerd"])
+    }
+
     @Test("a group that names keys takes only images that one of them has signed")
     func approval() async throws {
         let (own, other) = (try key.publicKey().sha256, try DocumentKey().publicKey().sha256)

@@ -65,13 +65,17 @@ enum Declare {
 
     /// A container image from a downloaded asset, imported once the runtime is running.
     static func image(_ name: String, _ asset: Asset, in context: NodeContext) -> any NodeTask {
-        ImageTask(
+        var task = ImageTask(
             cached(asset),
             sha256: asset.sha256,
             runtime: context.config.containerRuntime.rawValue,
             id: .image(name),
             after: [.service(context.runtimeService)]
         )
+        // kubelet does not count sandboxes as users of their image, and an imported one may be in no registry.
+        let isSandbox = name == "pause" || asset.image == context.sandboxImage
+        task.isPinned = isSandbox && context.config.containerRuntime == .containerd
+        return task
     }
 
     /// A package, in any version.

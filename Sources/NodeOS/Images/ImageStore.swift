@@ -33,25 +33,28 @@ struct ImageStore: Sendable {
         return Set(try await run(list).split { $0.isWhitespace }.map(String.init))
     }
 
-    /// Imports a docker-archive and returns the identifiers of its images, sorted.
+    /// Imports an archive and returns the identifiers of its images, sorted.
+    ///
+    /// The names come from the archive, because what the clients print differs between their versions.
     func load(_ archive: FilePath) async throws -> [String] {
-        switch runtime {
-        case .docker:
-            let output = try await run(["load", "--input", archive.string], minutes: 15)
-            let names = Self.loadedNames(in: output)
-            guard !names.isEmpty else { throw nothing(in: archive) }
-            let inspected = try await run(["image", "inspect", "--format", "{{.Id}}", "--"] + names)
-            return Set(inspected.split { $0.isWhitespace }.map(String.init)).sorted()
-        case .containerd:
-            let before = try await identifiers()
-            let output = try await run(["images", "import", archive.string], minutes: 15)
-            let after = try await identifiers()
-            // The output's wording differs between versions, but it always names the reference.
-            let words = Set(output.split { $0.isWhitespace || "()\",".contains($0) }.map(String.init))
-            let found = after.subtracting(before).union(after.intersection(words)).sorted()
-            guard !found.isEmpty else { throw nothing(in: archive) }
-            return found
+        _ = try await run(importing(archive))
+        let contents = try await ImageArchive(archive, runner: runner)
+        let present = try await identifiers()
+        var found = runtime == .docker ? present.intersection(contents.digests) : contents.references(among: present)
+        if runtime == .docker, !contents.names.isEmpty {
+            let inspected = try await run(["image", "inspect", "--format", "{{.Id}}", "--"] + contents.names)
+            found.formUnion(inspected.split { $0.isWhitespace }.map { String($0) })
         }
+        guard !found.isEmpty else { throw nothing(in: archive) }
+        return found.sorted()
+    }
+
+    /// Keeps kubelet from removing an image as unused; containerd knows the label from 1.6.22 and 1.7.3 on.
+    ///
+    /// docker has no such mark, and a kubelet that uses it spares the sandbox image by name.
+    func pin(_ identifier: String) async throws {
+        guard runtime == .containerd else { return }
+        _ = try await run(["images", "label", identifier, "io.cri-containerd.pinned=pinned"])
     }
 
     /// Removes an image; does nothing if it does not exist.
@@ -61,27 +64,32 @@ struct ImageStore: Sendable {
         _ = try await run(words + [identifier])
     }
 
-    /// Parses what docker loaded: `Loaded image: name:tag`, or `Loaded image ID: sha256:…` for an image without a name.
-    static func loadedNames(in output: String) -> [String] {
-        output.split { $0 == "\n" || $0 == "\r" || $0 == "\r\n" }.compactMap { line in
-            for prefix in ["Loaded image: ", "Loaded image ID: "] where line.hasPrefix(prefix) {
-                return String(line.dropFirst(prefix.count))
-            }
-            return nil
+    private func importing(_ archive: FilePath) -> Command {
+        guard runtime == .containerd else { return client(["load", "--input", archive.string], minutes: 15) }
+        guard let program = ImageArchive.decompressor(of: archive) else {
+            return client(["images", "import", archive.string], minutes: 15)
         }
+        // Before version 2, ctr reads only plain archives.
+        let script = "\(program) -dc < \"$1\" | ctr --namespace k8s.io images import -"
+        return Command("sh", ["-c", script, "sh", archive.string], timeout: .seconds(900), outputLimit: 64 << 20)
     }
 
-    private func run(_ words: [String], minutes: Int = 2) async throws -> String {
-        let command =
-            runtime == .docker
-            ? Command("docker", words, timeout: .seconds(60 * minutes))
-            : Command("ctr", ["--namespace", "k8s.io"] + words, timeout: .seconds(60 * minutes))
+    /// ctr 2 redraws its progress all the time, hence the limit.
+    private func client(_ words: [String], minutes: Int = 2) -> Command {
+        let (program, options): (String, [String]) =
+            runtime == .docker ? ("docker", []) : ("ctr", ["--namespace", "k8s.io"])
+        return Command(program, options + words, timeout: .seconds(60 * minutes), outputLimit: 64 << 20)
+    }
+
+    private func run(_ words: [String]) async throws -> String { try await run(client(words)) }
+
+    private func run(_ command: Command) async throws -> String {
         let result = try await runner.result(of: command)
         guard result.code != 0 else { return result.text }
         throw failure(of: command, result)
     }
 
-    /// Interprets the client's messages, as worded by docker 1.13 to 27 and ctr 1.4 to 2.0.
+    /// Interprets the client's messages; one that is not known here is tried again.
     private func failure(of command: Command, _ result: CommandResult) -> Failure {
         let words = String(decoding: result.errors, as: UTF8.self).lowercased()
         let unit = "\(runtime.rawValue).service"
@@ -90,7 +98,9 @@ struct ImageStore: Sendable {
             let hint = "free space where \(runtime.rawValue) keeps its images (df -h /var/lib/\(runtime.rawValue))"
             return command.failure(result, code: "disk-full", .permanent, hint: hint)
         }
-        if says("cannot connect to the docker daemon", "cannot access socket", "connection refused", "failed to dial") {
+        if says("cannot connect to the docker daemon", "cannot access socket", "connection refused", "failed to dial")
+            || says("error while dialing", "failed to connect to the docker api")
+        {
             let hint = "start \(unit); see `journalctl -u \(unit)` for why it is not running"
             return command.failure(result, code: "runtime-down", .waiting, hint: hint)
         }

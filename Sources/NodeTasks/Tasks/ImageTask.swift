@@ -15,12 +15,15 @@ public struct ImageTask: DeclaredTask {
     public struct Found: Sendable, Equatable {
         var identifiers: [String]
         var missing: [String]
+        var isPinned = false
     }
 
     /// The record of an import.
     struct Note: Codable {
         var runtime: String
         var identifiers: [String]
+        /// Absent unless they were pinned.
+        var pinned: Bool?
     }
 
     /// Effects on a runtime's images.
@@ -54,6 +57,8 @@ public struct ImageTask: DeclaredTask {
     let runtime: String
     /// Whether it should exist.
     public let ensure: Ensure
+    /// Whether kubelet must not remove it as unused.
+    package var isPinned = false
 
     /// Declares an image.
     public init(
@@ -106,13 +111,14 @@ public struct ImageTask: DeclaredTask {
             note.runtime == runtime, !note.identifiers.isEmpty
         else { return nil }
         let present = try await node.images(in: runtime)
-        return Found(identifiers: note.identifiers, missing: note.identifiers.filter { !present.contains($0) })
+        let missing = note.identifiers.filter { !present.contains($0) }
+        return Found(identifiers: note.identifiers, missing: missing, isPinned: note.pinned == true)
     }
 
     /// Plans the steps from the current state to the declared one.
     public func plan(from found: Found?) throws -> [Step] {
         guard ensure == .present else { return found.map { [.remove($0.identifiers)] } ?? [] }
-        guard let found else { return [.load(sha256, bringingBack: nil)] }
+        guard let found, found.isPinned || !isPinned else { return [.load(sha256, bringingBack: nil)] }
         return found.missing.isEmpty ? [] : [.load(sha256, bringingBack: found.missing.count)]
     }
 
@@ -129,9 +135,11 @@ public struct ImageTask: DeclaredTask {
                     hint: "use an archive written by `docker save`"
                 )
             }
+            for identifier in identifiers where isPinned { try await node.pinImage(identifier, in: runtime) }
             let encoder = JSONEncoder()
             encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-            let data = try encoder.encode(Note(runtime: runtime, identifiers: identifiers.sorted()))
+            let record = Note(runtime: runtime, identifiers: identifiers.sorted(), pinned: isPinned ? true : nil)
+            let data = try encoder.encode(record)
             try await node.writeOwn(String(decoding: data, as: UTF8.self) + "\n", to: note)
         case .remove(let identifiers):
             let present = try await node.images(in: runtime)

@@ -42,6 +42,8 @@ extension AptSystem {
             ),
             ("Essential packages were removed", "package-needed", "keep it: the system does not work without it"),
             ("unmet dependencies", "package-conflict", conflict),
+            // The solver of apt 3.
+            ("Unable to satisfy dependencies", "package-conflict", conflict),
             ("held broken packages", "package-conflict", conflict),
             ("remove is disabled", "package-conflict", conflict),
             ("Resolve generated breaks", "package-conflict", conflict),

@@ -170,7 +170,8 @@ struct AptSystem: PackageSystem {
         if result.code == 0 { return }
         let errors = String(decoding: result.errors, as: UTF8.self)
         // The lists are outdated: the mirror no longer has the files they name.
-        if retryAfterUpdate, errors.contains("404  Not Found") {
+        // The words after the status are the server's own.
+        if retryAfterUpdate, errors.contains("404  ") {
             try await lists.update()
             return try await transact(command, retryAfterUpdate: false)
         }
