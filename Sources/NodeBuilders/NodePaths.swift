@@ -43,6 +43,16 @@ public enum NodePaths {
     package static let registryHosts = FilePath(ContainerdSpec.hostsDirectory)
     /// Where root's kubectl looks.
     package static let rootKubeconfig: FilePath = "/root/.kube/config"
+    /// Where kubelet looks for registry credentials first; any JSON object there ends its search.
+    ///
+    /// - Source: `ReadDockerConfigJSONFile` in Kubernetes' `pkg/credentialprovider/config.go`.
+    static let kubeletLogin: FilePath = "/var/lib/kubelet/config.json"
+    /// Where root's docker looks for them.
+    static let rootLogin: FilePath = "/root/.docker/config.json"
+    /// The files that a machine has only as long as it has registry credentials.
+    package static let registryLoginFiles: [FilePath] = [
+        kubeletLogin, rootLogin, secrets.appending(RegistryLogin.secret), kubeletConfigurationBesideLogin,
+    ]
 
     /// The files with the node's client certificate and its key; a control plane issues its own.
     package static func nodeIdentity(of role: InstanceRole) -> [FilePath] {
@@ -58,6 +68,8 @@ public enum NodePaths {
     static let kubeletCertificates: FilePath = "/var/lib/kubelet/pki"
     static let kubeletUnit: FilePath = "/etc/systemd/system/kubelet.service"
     static let kubeletConfiguration: FilePath = "/var/lib/kubelet/config.json"
+    /// kubelet's configuration on a machine whose registry credentials need the usual place.
+    static let kubeletConfigurationBesideLogin: FilePath = "/var/lib/kubelet/kubelet-config.json"
     static let kubeletKubeconfig: FilePath = "/var/lib/kubelet/kubeconfig"
     static let kubeletBootstrapKubeconfig: FilePath = "/var/lib/kubelet/bootstrap-kubeconfig"
     /// The configuration of kubeadm's phases.

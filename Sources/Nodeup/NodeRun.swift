@@ -20,10 +20,11 @@ struct NodeRun {
     var isAttended = true
 
     /// Where a file takes effect just by being there, so that a revert has to remove it.
-    private static let tidied: [FilePath] = [
-        "/etc/systemd/system", "/etc/sysctl.d", NodePaths.cniConfiguration, NodePaths.manifests,
-        NodePaths.registryHosts,
-    ]
+    static let tidied: [FilePath] =
+        NodePaths.registryLoginFiles + [
+            "/etc/systemd/system", "/etc/sysctl.d", NodePaths.cniConfiguration, NodePaths.manifests,
+            NodePaths.registryHosts,
+        ]
 
     /// The name under which a cluster's tasks are recorded.
     static func list(of cluster: String) -> String { "cluster \(cluster)" }

@@ -17,14 +17,18 @@ struct KubeletBuilder: NodeBuilder {
             Declare.directory(NodePaths.pki, mode: 0o755),
             Declare.file(NodePaths.authority, text: try context.authority(KeysetName.kubernetes)),
             Declare.install(try context.asset("kubelet"), to: program),
-            Declare.file(NodePaths.kubeletConfiguration, json: configuration, mode: 0o600),
+            Declare.file(context.kubeletConfigurationPath, json: configuration, mode: 0o600),
             Declare.file(NodePaths.kubeletUnit, text: unit(context, program: program.string), mode: 0o600),
         ]
         var files = base + (context.isControlPlane ? try issued(context) : try bootstrapped(context))
+        // kubelet would keep what it has read for five minutes, so a change restarts it like one of its configuration.
+        if let login = context.registryLogin {
+            files.append(Declare.secretFile(NodePaths.kubeletLogin, bytes: login.bytes))
+        }
         let needs = try needs(context)
         if context.usesKubeadm {
             // kubeadm writes the configuration; only a worker needs nodeup's, while it joins.
-            if context.isControlPlane { files.removeAll { $0.id == .file(NodePaths.kubeletConfiguration) } }
+            if context.isControlPlane { files.removeAll { $0.id == .file(context.kubeletConfigurationPath) } }
             files += try Kubeadm(context: context).kubelet(after: needs + files.map(\.id))
         }
         let restartOn = StartupFiles(by: .kubelet, among: files).ids

@@ -65,13 +65,16 @@ struct RuntimeBuilder: NodeBuilder {
     /// `--force-confold`).
     private func containerd(_ context: NodeContext) -> [any NodeTask] {
         let spec = context.config.containerd ?? ContainerdSpec()
+        let isImported = context.config.assets.values.contains { $0.image == context.sandboxImage }
+        let login = (isImported ? nil : context.registryLogin)?.containerdSettings(for: context.sandboxImage) ?? [:]
         let configuration = ContainerdConfig(
             sandboxImage: context.sandboxImage,
             usesSystemdCgroups: context.usesSystemdCgroups,
-            declared: spec.settings
+            declared: spec.settings.merging(login) { $1 }
         )
         // The operator's own file may hold a registry's credentials.
-        let own = spec.configOverride.map { Declare.secretFile(Self.containerdConfiguration, bytes: Array($0.utf8)) }
+        let secret: String? = spec.configOverride ?? (login.isEmpty ? nil : configuration.text)
+        let own = secret.map { Declare.secretFile(Self.containerdConfiguration, bytes: Array($0.utf8)) }
         return runtime(
             Self.packages(context),
             service: "containerd.service",

@@ -12,7 +12,7 @@ struct KubeletFlags: Sendable {
     init(_ context: NodeContext) {
         let release = context.release
         var flags: FlagList = [
-            "config": NodePaths.kubeletConfiguration.string,
+            "config": context.kubeletConfigurationPath.string,
             "hostname-override": context.boot.instance,
             "kubeconfig": NodePaths.kubeletKubeconfig.string,
             "node-ip": context.boot.address,

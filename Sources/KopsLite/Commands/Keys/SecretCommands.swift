@@ -19,14 +19,22 @@ enum SecretAudience: String, ExpressibleByArgument, CaseIterable {
     }
 }
 
+/// The secret with which kubelet pulls images.
+private let registryLogin = "dockerconfig"
+
+/// What stays on machines that lose a secret, as the end of a sentence.
+private func remainder(of secret: String) -> String {
+    secret == registryLogin ? "" : "; existing copies remain until nodeup runs with --prune"
+}
+
 struct CreateSecretCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "secret",
         abstract: "Create a secret for a cluster's machines.",
         discussion: """
             Machines receive it as /etc/kopslite/secrets/NAME, readable only by root, with the next generation; \
-            dockerconfig is also written to /root/.docker/config.json. In the state store it is sealed to the machines \
-            that may read it.
+            dockerconfig is also given to kubelet, for pulling images, and written to /root/.docker/config.json. In the \
+            state store it is sealed to the machines that may read it.
             """
     )
 
@@ -42,6 +50,11 @@ struct CreateSecretCommand: ContextCommand {
 
     /// More than any secret needs, and small enough to seal in one piece.
     private static let limit = 1 << 20
+
+    private static func hasCredentials(_ bytes: [UInt8]) -> Bool {
+        let entries = (try? JSONValue(parsing: bytes))?["auths"]?.object ?? [:]
+        return entries.values.contains { $0["auth"]?.string != nil || $0["password"]?.string != nil }
+    }
 
     func run(in context: CommandContext) async throws {
         guard DNSName.isLabel(secret) else {
@@ -69,11 +82,15 @@ struct CreateSecretCommand: ContextCommand {
         let (held, former) = try await FileSecret(secret, of: cluster, in: repository.pinned(cluster))
             .write(bytes, for: audience.readers, isForced: force)
         context.console.line((held.isEmpty ? "Created" : "Replaced") + " secret/\(secret)")
+        if secret == registryLogin, !Self.hasCredentials(bytes) {
+            context.console.note(
+                "Warning: \(filename) has no credentials below \"auths\", so kubelet cannot pull with it; use the"
+                    + " config.json that `docker login` writes without a credential helper"
+            )
+        }
         if !former.isEmpty {
             let who = former.map(\.rawValue).joined(separator: ", ")
-            context.console.line(
-                "\(who) machines no longer receive it; existing copies remain until nodeup runs with --prune"
-            )
+            context.console.line("\(who) machines no longer receive it" + remainder(of: secret))
         }
         context.console.line("To deploy it, run: kopslite update cluster \(cluster) --yes")
     }
@@ -138,8 +155,7 @@ struct DeleteSecretCommand: ContextCommand {
         try await file.delete(for: readers)
         context.console.line("Deleted secret/\(secret)")
         context.console.line(
-            "To remove it from machines, run: kopslite update cluster \(cluster) --yes; existing copies remain until"
-                + " nodeup runs with --prune"
+            "To remove it from machines, run: kopslite update cluster \(cluster) --yes" + remainder(of: secret)
         )
     }
 }

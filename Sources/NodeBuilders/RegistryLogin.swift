@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import NodeOS
+import SystemPackage
+
+/// The operators' credentials for registries, in the format of docker's `config.json`.
+struct RegistryLogin: Sendable {
+    /// The name of the secret.
+    static let secret = "dockerconfig"
+
+    let bytes: [UInt8]
+
+    /// The values of containerd's `config.toml` that let it pull an image by itself; none without credentials for it.
+    ///
+    /// kubelet passes no credentials along for the sandbox image.
+    ///
+    /// - Source: `PullImage` in containerd's CRI plugin, 1.6 to 2.3.
+    func containerdSettings(for image: String) -> [[String]: JSONValue] {
+        let name = ImageName(image)
+        let entries = (try? JSONValue(parsing: bytes))?["auths"]?.object ?? [:]
+        let keys = entries.keys.sorted().filter { name.text.hasPrefix(Self.scope(of: $0)) }
+        guard let key = keys.max(by: { Self.scope(of: $0).count < Self.scope(of: $1).count }) else { return [:] }
+        let host = name.registry == "docker.io" ? "registry-1.docker.io" : name.registry
+        let table: [String] = ContainerdSpec.cri + ["registry", "configs", host, "auth"]
+        var settings: [[String]: JSONValue] = [:]
+        for field in ["auth", "username", "password"] {
+            if let value = entries[key]?[field]?.string, !value.isEmpty { settings[table + [field]] = .string(value) }
+        }
+        return settings
+    }
+
+    /// What the full names of the images start with that a key of `auths` is for; it may be a URL of the registry's API.
+    private static func scope(of key: String) -> String {
+        var parts = key.split(separator: "/").map { String($0) }
+        if parts.first == "https:" || parts.first == "http:" { parts.removeFirst() }
+        if parts.count > 1, parts[1] == "v1" || parts[1] == "v2" { parts.remove(at: 1) }
+        if parts.first == "index.docker.io" { parts[0] = "docker.io" }
+        return parts.joined(separator: "/") + (parts.count > 1 ? "" : "/")
+    }
+}
+
+extension NodeContext {
+    /// The machine's credentials for registries, if it has any.
+    var registryLogin: RegistryLogin? { inputs.secrets[RegistryLogin.secret].map { RegistryLogin(bytes: $0) } }
+
+    /// The file with kubelet's configuration, which makes way for the credentials.
+    var kubeletConfigurationPath: FilePath {
+        registryLogin == nil ? NodePaths.kubeletConfiguration : NodePaths.kubeletConfigurationBesideLogin
+    }
+}
