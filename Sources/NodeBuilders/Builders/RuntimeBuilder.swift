@@ -35,8 +35,10 @@ struct RuntimeBuilder: NodeBuilder {
         return ["docker.io"] + (context.facts.hasDockerCLIPackage == true ? ["docker-cli"] : [])
     }
 
-    /// Containers inherit this limit. Without it they get 1,024 files with containerd 2, and with the `infinity` of
-    /// earlier units a billion on recent systems, which programs that size a table by the limit do not survive.
+    /// The limit that containers inherit.
+    ///
+    /// Without it they get 1,024 files with containerd 2, and with the `infinity` of earlier units a billion on recent
+    /// systems, which programs that size a table by the limit do not survive.
     private static let limitsText = UnitText.render([("Service", ["LimitNOFILE=1048576"])])
     private static let dockerConfiguration: FilePath = "/etc/docker/daemon.json"
     private static let containerdConfiguration: FilePath = "/etc/containerd/config.toml"
