@@ -65,13 +65,17 @@ enum Declare {
 
     /// A container image from a downloaded asset, imported once the runtime is running.
     static func image(_ name: String, _ asset: Asset, in context: NodeContext) -> any NodeTask {
-        ImageTask(
+        var task = ImageTask(
             cached(asset),
             sha256: asset.sha256,
             runtime: context.config.containerRuntime.rawValue,
             id: .image(name),
             after: [.service(context.runtimeService)]
         )
+        // kubelet does not count sandboxes as users of their image, and an imported one may be in no registry.
+        let isSandbox = name == "pause" || asset.image == context.sandboxImage
+        task.isPinned = isSandbox && context.config.containerRuntime == .containerd
+        return task
     }
 
     /// A package, in any version.
@@ -85,7 +89,8 @@ enum Declare {
         definition: String? = nil,
         dropIns: [String: String] = [:],
         after: [TaskID],
-        restartOn: [TaskID]
+        restartOn: [TaskID],
+        preparedBy preparations: [TaskID] = []
     ) -> any NodeTask {
         ServiceTask(
             name,
@@ -94,11 +99,11 @@ enum Declare {
             restartOn: restartOn,
             id: .service(name),
             after: after
-        )
+        ).sparingReloads(preparedBy: preparations)
     }
 
     static func triggeredService(_ name: String, definition: String, after: [TaskID]) -> any NodeTask {
-        ServiceTask(name, definition: definition, triggered: true, id: .service(name), after: after)
+        ServiceTask(name, definition: definition, triggered: true, id: .service(name), after: after).sparingReloads()
     }
 
     static func timed(
