@@ -85,11 +85,14 @@ struct WatchView: Equatable {
         row.isConverged = report.phase == .converged
         if report.tasksTotal > 0 { row.tasks = "\(report.tasksDone)/\(report.tasksTotal)" }
         if let age = board.age(of: name, at: now) { row.age = Age.text(age) }
-        if report.phase == .waiting, report.failure?.code == "api-server-not-ready" {
+        // One agent's progress must not hide the other's error.
+        let failing = ([report] + board.reports.filter { $0.instance == name }).filter { $0.failure != nil }
+        let errors = failing.filter { $0.phase != .waiting || $0.failure?.code != "api-server-not-ready" }
+        if let failure = errors.first?.failure {
+            row.lastError = "[\(failure.code)] \(failure.message)" + (failure.hint.isEmpty ? "" : "; \(failure.hint)")
+        } else if !failing.isEmpty {
             // protokube reports a failure if this takes too long.
             row.lastError = "none; the API server is starting"
-        } else if let failure = report.failure {
-            row.lastError = "[\(failure.code)] \(failure.message)" + (failure.hint.isEmpty ? "" : "; \(failure.hint)")
         }
         return row
     }
@@ -112,7 +115,8 @@ extension WatchView.Row {
     fileprivate mutating func waits(for head: Int, after followed: Int) {
         guard isConverged else { return }
         phase = AgentPhase.waiting.rawValue
-        lastError = "still runs generation \(followed), but \(head) is current"
+        let reason = lastError == "-" ? "" : ": \(lastError)"
+        lastError = "still runs generation \(followed), but \(head) is current" + reason
         isConverged = false
     }
 

@@ -29,8 +29,10 @@ actor StatusReporter: ConvergeObserver {
     private var waits: [TaskID: AgentFailure] = [:]
     /// The failure that will end the run.
     private var root: AgentFailure?
-    /// The failure of the previous run, which stays visible until this run gets further.
-    private var previous: AgentFailure?
+    /// The latest failure of this run or the one before, which stays visible until the run ends or has another.
+    private var latest: AgentFailure?
+    /// Why the run before has left a generation alone, which is no error and holds only until this run has decided.
+    private var hold: AgentFailure?
 
     /// Starts a report without writing anything yet.
     ///
@@ -62,6 +64,8 @@ actor StatusReporter: ConvergeObserver {
         status.phase = phase
         status.activity = activity
         if let inputs {
+            hold = nil
+            showFailure()
             status.role = inputs.config.role
             status.generation = inputs.followed.number
             let revisions = inputs.keysets.compactMapValues(\.revision)
@@ -72,7 +76,8 @@ actor StatusReporter: ConvergeObserver {
 
     /// Reports a failure that does not end the run.
     func warn(_ failure: Failure) async {
-        status.failure = AgentFailure(failure)
+        latest = AgentFailure(failure)
+        showFailure()
         await write()
     }
 
@@ -80,7 +85,7 @@ actor StatusReporter: ConvergeObserver {
         closePhase()
         status.phase = phase
         status.activity = activity
-        status.failure = failure.map(AgentFailure.init)
+        if failure != nil || phase == .converged { status.failure = failure.map(AgentFailure.init) }
         await write()
     }
 
@@ -115,23 +120,32 @@ actor StatusReporter: ConvergeObserver {
 
     func taskWaiting(_ id: TaskID, because failure: Failure) async {
         waits[id] = AgentFailure(failure)
+        latest = waits[id]
         showFailure()
         status.activity = "\(id): waiting"
         await write()
     }
 
     /// A failure that ends the run takes precedence over one that may pass.
-    private func showFailure() { status.failure = root ?? waits.min { $0.key < $1.key }?.value ?? previous }
+    private func showFailure() {
+        let waiting: AgentFailure? = waits.min { $0.key < $1.key }?.value
+        status.failure = root ?? waiting ?? latest ?? hold
+    }
 
     /// Takes over the failure and the generation of the previous run from the journal.
     ///
+    /// A run that has converged has a failure too if it refused what the store offers.
     /// Without a generation, a rolling update that is planned just now could not tell what a change costs this machine.
     func recall() async {
         guard let bytes = try? await node.read(Self.journal), let last = try? AgentStatus(parsing: bytes) else {
             return
         }
-        previous = last.phase == .converged ? nil : last.failure
-        status.failure = previous
+        if let code = last.failure?.code, code == DisruptiveChange.code || code == CanaryAnnotation.code {
+            hold = last.failure
+        } else {
+            latest = last.failure
+        }
+        showFailure()
         status.generation = last.generation
     }
 

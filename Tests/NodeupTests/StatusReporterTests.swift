@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Convergence
+import Core
+import FoundationEssentials
+import NodeBuilders
+import NodeTasks
+import NodeTesting
+import Testing
+
+@testable import Nodeup
+
+/// How long a machine's last error stays in its report.
+@Suite struct StatusReporterTests {
+    private func reporter(_ fixture: Fixture) async -> StatusReporter {
+        let boot = fixture.inputs.boot
+        let reporter = StatusReporter(boot: boot, node: fixture.node, now: { Fixture.now }, publish: { _ in })
+        await reporter.recall()
+        await reporter.enter(.acquiring, "reading")
+        return reporter
+    }
+
+    private func code(_ fixture: Fixture) async throws -> String? {
+        try AgentStatus(parsing: try await fixture.node.read(StatusReporter.journal)).failure?.code
+    }
+
+    @Test(arguments: [AgentPhase.failed, AgentPhase.converged])
+    func anErrorStaysUntilThereIsAnotherOrTheMachineHasConverged(ending: AgentPhase) async throws {
+        let fixture = try await Fixture()
+        await reporter(fixture).end(ending, "done", failure: Failure(.permanent, code: "first", "m"))
+        let next = await reporter(fixture)
+        #expect(try await code(fixture) == "first")
+        await next.enter(.converging, "planning", inputs: fixture.inputs)
+        #expect(try await code(fixture) == "first")
+        let id = TaskID("file:/a")
+        await next.taskWaiting(id, because: Failure(.transient, code: "second", "m"))
+        await next.taskFinished(
+            TaskRecord(id: id, outcome: .converged, changes: [], attempts: 2, start: Fixture.now, end: Fixture.now)
+        )
+        #expect(try await code(fixture) == "second")
+        await next.end(.converged, "done", failure: nil)
+        #expect(try await code(fixture) == nil)
+    }
+
+    @Test func aWaitForTheOperatorEndsOnceARunGoesAhead() async throws {
+        let fixture = try await Fixture()
+        await reporter(fixture).end(.converged, "done", failure: Failure(.waiting, code: DisruptiveChange.code, "m"))
+        let next = await reporter(fixture)
+        #expect(try await code(fixture) == DisruptiveChange.code)
+        await next.enter(.downloading, "assets", inputs: fixture.inputs)
+        #expect(try await code(fixture) == nil)
+    }
+}
