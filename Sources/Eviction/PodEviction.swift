@@ -41,6 +41,9 @@ package struct PodEviction {
         return refusals.first ?? leaving.first
     }
 
+    /// Asks one pod to leave; returns why the API server has refused, if it has.
+    package func evict(pod: JSONValue) async throws -> String? { try await evict(DrainedPod(object: pod)) }
+
     /// Evicts a pod, or deletes the object of a spent one; returns why the API server has refused, if it has.
     private func evict(_ pod: DrainedPod) async throws -> String? {
         let version = try await get("/version")["gitVersion"]?.string ?? ""

@@ -32,6 +32,7 @@ extension Run {
                 follows: { await reporter.follows(generation: $0, despite: $1) }
             ),
             CustomAddonsStep(source: addons, target: api, clock: clock),
+            DNSPlacementStep(client: { try await api.client() }, decides: decides),
         ]
     }
 }

@@ -85,11 +85,15 @@ struct KubeDNSAddon {
         return Manifest.object("Service", name: "kube-dns", labels: labels, members: ["spec": spec])
     }
 
+    private var replicas: Int { config.controlPlane?.dns?.replicas ?? 2 }
+
     private var deployment: JSONValue {
+        // An only replica stays until its successor is ready.
+        let pace: JSONValue = ["maxUnavailable": .int(replicas > 1 ? 1 : 0)]
         let spec: JSONValue = [
-            "replicas": .int(config.controlPlane?.dns?.replicas ?? 2),
+            "replicas": .int(replicas),
             "selector": Self.selector,
-            "strategy": ["type": "RollingUpdate", "rollingUpdate": ["maxUnavailable": 1]],
+            "strategy": ["type": "RollingUpdate", "rollingUpdate": pace],
             "template": ["metadata": ["labels": ["k8s-app": "kube-dns"]], "spec": .object(pod)],
         ]
         return Manifest.object(
@@ -115,14 +119,31 @@ struct KubeDNSAddon {
         ]
     }
 
-    /// A soft preference, because two replicas on one node are better than one that is pending.
+    /// Preferences for workers and for nodes without a replica, because any node is better than a pending pod.
+    ///
+    /// The scheduler rates the two kinds of affinity separately and alike, so on its own the first would not outweigh
+    /// the second. An only control plane therefore also repels by its scheduler's pod, and more than all other replicas
+    /// on one worker do, each of which counts twice: by its own term and by the new pod's.
     private var affinity: JSONValue {
-        let term: JSONValue = ["labelSelector": Self.selector, "topologyKey": "kubernetes.io/hostname"]
+        var terms: [JSONValue] = [Self.avoiding("kube-dns", weight: 100)]
+        if (config.controlPlane?.etcdClusters.first?.members.count ?? 1) <= 1 {
+            let weight = max(50 / max(replicas, 1), 1)
+            terms = [Self.avoiding("kube-dns", weight: weight), Self.avoiding("kube-scheduler", weight: 100)]
+        }
+        let roles = ["control-plane", "master"].map { role -> JSONValue in
+            ["key": .string("node-role.kubernetes.io/\(role)"), "operator": "DoesNotExist"]
+        }
+        let workers: JSONValue = ["weight": 100, "preference": ["matchExpressions": .array(roles)]]
         return [
-            "podAntiAffinity": [
-                "preferredDuringSchedulingIgnoredDuringExecution": [["weight": 100, "podAffinityTerm": term]]
-            ]
+            "nodeAffinity": ["preferredDuringSchedulingIgnoredDuringExecution": .array([workers])],
+            "podAntiAffinity": ["preferredDuringSchedulingIgnoredDuringExecution": .array(terms)],
         ]
+    }
+
+    private static func avoiding(_ app: String, weight: Int) -> JSONValue {
+        let selector: JSONValue = ["matchLabels": ["k8s-app": .string(app)]]
+        let term: JSONValue = ["labelSelector": selector, "topologyKey": "kubernetes.io/hostname"]
+        return ["weight": .int(weight), "podAffinityTerm": term]
     }
 
     private var tolerations: JSONValue {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Eviction
+import KubeAPI
 import NodeBuilders
 
 /// Takes nodes out of service as `kubectl drain --ignore-daemonsets --delete-emptydir-data --force` does, and back.
@@ -68,7 +69,22 @@ struct NodeDrain {
         for name in names { try await cordon(name) }
         var reasons: [String?] = []
         for name in names { reasons.append(try await eviction.evict(from: name)) }
-        return reasons.compactMap(\.self).first
+        guard let reason = reasons.compactMap(\.self).first else { return nil }
+        try await deleteStrandedDNS(on: names)
+        return reason
+    }
+
+    /// Deletes the DNS replicas of nodes if no other node could run them, since their budget would refuse for ever.
+    private func deleteStrandedDNS(on names: [String]) async throws {
+        var replicas: [JSONValue] = []
+        for name in names {
+            let own = try await pods(on: name)
+            replicas += own.filter { DNSPlacement.isReplica($0) && $0.isLivePod }
+        }
+        guard !replicas.isEmpty else { return }
+        let others = try await nodes().filter { !names.contains($0.key) }
+        guard !others.values.contains(where: DNSPlacement.isSuitable) else { return }
+        for pod in replicas { try await api.delete("/api/v1/namespaces/kube-system/pods/\(pod.objectName)") }
     }
 
     private var eviction: PodEviction {

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Eviction
+import KubeAPI
+
+/// Moves the replicas of the cluster's DNS off the control plane and apart, one at a time and while all are ready.
+struct DNSPlacementStep: Step {
+    private let client: @Sendable () async throws -> KubeClient
+    /// Whether this machine is the one that moves them; several that do so choose the same pod.
+    private let decides: @Sendable () -> Bool
+    private let nodeCount = SharedValue<Int>()
+
+    let name = "dns-placement"
+    let activity = "spreading the DNS replicas over the workers"
+    let patience: Duration = .seconds(120)
+    let isEssential = false
+    /// Short where it is cheap to list the nodes, because `validate` waits for the moves.
+    var cadence: Duration { .seconds((nodeCount.value ?? 0) > 10 ? 20 : 3) }
+
+    private static let path = "/apis/apps/v1/namespaces/kube-system/deployments/\(DNSPlacement.name)"
+
+    init(client: @escaping @Sendable () async throws -> KubeClient, decides: @escaping @Sendable () -> Bool) {
+        self.client = client
+        self.decides = decides
+    }
+
+    func converge(_ observer: any StepObserver) async throws {
+        guard decides() else { return }
+        let client = try await client()
+        guard let deployment = try await client.get(Self.path) else { return }
+        let pods = try await client.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns")
+        let nodes = try await client.list("/api/v1/nodes")
+        nodeCount.value = nodes.count
+        let placement = DNSPlacement(deployment: deployment, pods: pods, nodes: nodes)
+        let isInPlace = placement.isSettled && placement.misplaced?.objectName == nil
+        if placement.record == nil || (isInPlace && placement.record != "0") {
+            // At once, since it tells `validate` that there is somebody to wait for.
+            try await client.merge(Self.patch(recording: "0"), into: Self.path)
+            return
+        }
+        guard placement.isSettled, !placement.isGivenUp, let pod = placement.misplaced else { return }
+        var patch = Self.patch(recording: placement.recordAfterMove)
+        if placement.replicas == 1 {
+            // Unlike an eviction, a rollout starts the successor first.
+            let marks = JSONValue.object(["kopslite.io/succeeds": .string(pod.objectName)])
+            patch["spec"] = ["template": ["metadata": ["annotations": marks]]]
+        } else {
+            let eviction = PodEviction(
+                get: { (path: String) in try await client.get(path) ?? .null },
+                create: { _ = try await client.create($0, in: $1) }
+            )
+            // The disruption budget refuses while a drain moves another replica.
+            guard try await eviction.evict(pod: pod) == nil else { return }
+        }
+        try await client.merge(patch, into: Self.path)
+    }
+
+    private static func patch(recording record: String) -> JSONValue {
+        let marks = JSONValue.object([DNSPlacement.annotation: .string(record)])
+        return ["metadata": ["annotations": marks]]
+    }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import HTTP
+import KubeAPI
+import Synchronization
+import Testing
+
+@testable import Protokube
+
+/// How protokube moves the replicas of the cluster's DNS.
+@Suite struct DNSPlacementTests {
+    /// An API server with the DNS Deployment; its nodes are control planes if named `cp…`, and tainted if `gpu…`.
+    private final class Cluster: HTTPClient {
+        struct State: Sendable {
+            var nodes: [String]
+            /// The node of each replica; a replica is named by its index.
+            var places: [String]
+            /// Where the scheduler puts the next replicas; after those, back where they were.
+            var choices: [String] = []
+            var unready: Int?
+            var deployment: JSONValue = [:]
+            var evictions = 0
+        }
+
+        private let box: Mutex<State>
+        var state: State { box.withLock { $0 } }
+
+        init(_ state: State) {
+            var state = state
+            let count = JSONValue.int(state.places.count)
+            state.deployment = ["spec": ["replicas": count], "status": ["updatedReplicas": count]]
+            box = Mutex(state)
+        }
+
+        func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+            let path = String(request.url.prefix { $0 != "?" })
+            var body: JSONValue = [:]
+            if request.method != "GET" { body = try JSONValue(parsing: request.body) }
+            let sent = body
+            let document: JSONValue = box.withLock { Self.answer(path, sent, &$0) }
+            return HTTPResponse(status: 200, body: try document.encoded())
+        }
+
+        private static func answer(_ path: String, _ body: JSONValue, _ state: inout State) -> JSONValue {
+            if path.hasSuffix("/nodes") { return ["items": .array(state.nodes.map { node($0) })] }
+            if path.hasSuffix("/pods") {
+                let now = state
+                let pods = now.places.indices.map { pod($0, on: now.places[$0], isReady: now.unready != $0) }
+                return ["items": .array(pods)]
+            }
+            if path.hasSuffix("/eviction"), let index = Int(body["metadata"]?["name"]?.string ?? "") {
+                state.evictions += 1
+                if !state.choices.isEmpty {
+                    let choice = state.choices.removeFirst()
+                    state.places[index] = choice
+                }
+            }
+            guard path.hasSuffix("/coredns") else { return [:] }
+            state.deployment = state.deployment.merged(with: body)
+            return state.deployment
+        }
+
+        private static func status(isReady: Bool) -> JSONValue {
+            let condition: JSONValue = ["type": "Ready", "status": .string(isReady ? "True" : "False")]
+            return ["conditions": .array([condition])]
+        }
+
+        private static func node(_ name: String) -> JSONValue {
+            let key = name.hasPrefix("cp") ? "node-role.kubernetes.io/control-plane" : "dedicated"
+            let taint: JSONValue = ["key": .string(key), "effect": "NoSchedule"]
+            let taints: [JSONValue] = name.hasPrefix("cp") || name.hasPrefix("gpu") ? [taint] : []
+            let spec: JSONValue = ["taints": .array(taints)]
+            return ["metadata": ["name": .string(name)], "spec": spec, "status": status(isReady: true)]
+        }
+
+        private static func pod(_ index: Int, on node: String, isReady: Bool) -> JSONValue {
+            let labels: JSONValue = ["k8s-app": "kube-dns"]
+            let metadata: JSONValue = ["name": .string("\(index)"), "namespace": "kube-system", "labels": labels]
+            return ["metadata": metadata, "spec": ["nodeName": .string(node)], "status": status(isReady: isReady)]
+        }
+    }
+
+    /// The cluster after the step has run many times.
+    private func outcome(_ state: Cluster.State) async throws -> Cluster.State {
+        let cluster = Cluster(state)
+        let identity = TLSIdentity(authorities: "authority", certificate: "certificate", privateKey: "key")
+        let client = KubeClient(endpoint: "https://api.example.com", identity: identity, http: cluster)
+        let step = DNSPlacementStep(client: { client }, decides: { true })
+        for _ in 0..<20 { try await step.converge(SilentObserver()) }
+        return cluster.state
+    }
+
+    @Test(arguments: [["a", "a"], ["a", "b"]])
+    func replicasLeaveTheOnlyControlPlane(workers: [String]) async throws {
+        let nodes = ["cp"] + Set(workers).sorted()
+        let end = try await outcome(Cluster.State(nodes: nodes, places: ["cp", "cp"], choices: workers))
+        #expect(end.places == workers && end.evictions == 2)
+        #expect(end.deployment["metadata"]?["annotations"]?["kopslite.io/dns-moves"]?.string == "0")
+    }
+
+    @Test func replicasOnOneWorkerPartWhenThereIsAnother() async throws {
+        let end = try await outcome(Cluster.State(nodes: ["cp", "a", "b"], places: ["a", "a"], choices: ["b"]))
+        #expect(end.places == ["b", "a"] && end.evictions == 1)
+    }
+
+    @Test func nothingMovesWithoutABetterPlaceOrWhileAReplicaIsNotReady() async throws {
+        let states = [
+            Cluster.State(nodes: ["cp"], places: ["cp", "cp"]),
+            Cluster.State(nodes: ["cp", "gpu"], places: ["cp", "cp"]),
+            Cluster.State(nodes: ["cp1", "cp2", "cp3", "a"], places: ["cp1", "a"]),
+            Cluster.State(nodes: ["cp", "a"], places: ["cp", "a"], unready: 1),
+        ]
+        for state in states {
+            let end = try await outcome(state)
+            #expect(end.evictions == 0, "\(state.nodes)")
+        }
+    }
+
+    @Test func aSchedulerThatPutsReplicasBackEndsTheMoves() async throws {
+        let end = try await outcome(Cluster.State(nodes: ["cp", "a"], places: ["cp", "cp"]))
+        #expect(end.evictions == 4)
+    }
+
+    @Test func anOnlyReplicaMovesByARollout() async throws {
+        let end = try await outcome(Cluster.State(nodes: ["cp", "a"], places: ["cp"]))
+        let marks = end.deployment["spec"]?["template"]?["metadata"]?["annotations"]?.object
+        #expect(end.evictions == 0 && marks?.count == 1)
+    }
+}
