@@ -53,6 +53,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     private(set) var isKilled = false
     private var boots = 0
     private var followed: Int?
+    private var system: TestSystem?
 
     init(_ repository: ClusterRepository, now: Date) { (self.repository, self.now) = (repository, now) }
 
@@ -62,6 +63,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func require(available: Int) { minAvailable = available }
     func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
     func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.template["image"] = image }
+    func pretend(system: TestSystem?) { self.system = system }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
 
@@ -203,6 +205,7 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     func get(_ path: String) throws -> JSONValue {
         try admit(isChange: false)
+        if TestSystem.serves(path) { return (system ?? TestSystem(nodes: nodes.keys.sorted())).list(at: path) }
         if path == "/version" { return ["gitVersion": "v1.20.2"] }
         if path == "/api/v1/nodes" { return ["items": .array(nodes.keys.sorted().map(node))] }
         if path.hasPrefix("/api/v1/nodes/") { return node(String(path.dropFirst(14))) }

@@ -152,8 +152,14 @@ struct TestKube: KubernetesAPI {
     var leases: [JSONValue] = []
     /// The paths of deleted objects.
     var removals = Bench.Recorder()
+    /// What is in `kube-system`; `nil` for all that belongs there, in good health.
+    var system: TestSystem?
 
     func get(_ path: String) throws -> JSONValue {
+        if TestSystem.serves(path) {
+            let names = nodes.compactMap { $0["metadata"]?["name"]?.string }
+            return (system ?? TestSystem(nodes: names)).list(at: path)
+        }
         switch path {
         case "/api/v1/nodes": return ["items": .array(nodes)]
         case "/api/v1/pods": return ["items": .array(pods)]

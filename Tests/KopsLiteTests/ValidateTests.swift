@@ -55,7 +55,7 @@ struct ValidateTests {
         ]
     }
 
-    private func healthy() async throws -> Bench {
+    func healthy() async throws -> Bench {
         var bench = try await Bench.withCluster()
         bench.cloud = TestCloud(machines: [control, worker])
         bench.kube = TestKube(

@@ -29,11 +29,22 @@ extension RolloutWatch {
                 return "node \(other.name) is not ready"
             }
             let excused = busy.subtracting([machine.name]).union(nodes.filter { !$1.isReady }.keys)
-            let pods = try await drain.api.get("/api/v1/namespaces/kube-system/pods")["items"]?.array ?? []
-            return pods.filter { !excused.contains($0["spec"]?["nodeName"]?.string ?? "") }
-                .compactMap(PodHealth.problem).first?.message
+            let builtIn = await builtInWorkloads()
+            let workloads = try await SystemWorkloads.read(from: drain.api, builtIn: builtIn)
+            let pods = workloads.pods.filter { !excused.contains($0["spec"]?["nodeName"]?.string ?? "") }
+            if let problem = pods.compactMap(PodHealth.problem).first { return problem.message }
+            // What only this machine lacks may come with its update.
+            let others = nodes.keys.filter { !excused.contains($0) && $0 != machine.name }
+            return absence(among: workloads, on: others)
         }
         return .sequence([untilQuorum(without: machine.name), health])
+    }
+
+    /// The first workload or static pod that should exist but does not; where DNS replicas run holds nothing up.
+    private func absence(among workloads: SystemWorkloads, on nodes: [String]) -> String? {
+        let total = cluster.machines.filter { $0.role == .controlPlane }.count
+        let missing = workloads.missingStaticPods(on: nodes.filter { isControlPlane($0) }, of: total)
+        return (missing + workloads.absences(on: nodes)).first?.message
     }
 
     /// Waits until etcd would keep its quorum without a machine, and the store has all the keys that are on its disk.

@@ -33,6 +33,7 @@ final class RolloutWatch {
     private let elapsed: () -> Duration
     private var lastRound = Duration.zero
     private var client: (drain: NodeDrain, since: Duration)?
+    private var builtIn: Set<SystemWorkloads.Name>?
 
     /// The published specs, with the machines that groups had launched at the last look.
     private(set) var cluster: ResolvedCluster
@@ -131,6 +132,15 @@ final class RolloutWatch {
         let drain = NodeDrain(api: try await update.world.kubeAPI(of: cluster, in: update.repository))
         client = (drain, elapsed())
         return drain
+    }
+
+    /// The workloads of the generation's built-in add-ons, which are read once.
+    func builtInWorkloads() async -> Set<SystemWorkloads.Name> {
+        if let builtIn { return builtIn }
+        let current = try? await update.repository.generations(of: cluster.name).current()
+        let names = await SystemWorkloads.builtIn(of: current)
+        builtIn = names
+        return names
     }
 
     /// Whether a program has run on a machine.

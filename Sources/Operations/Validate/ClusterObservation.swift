@@ -17,6 +17,8 @@ struct ClusterObservation: Sendable {
     /// The nodes from the API server; `nil` if it could not be asked.
     var nodes: [JSONValue]?
     var pods: [JSONValue] = []
+    /// The workloads of `kube-system`; `nil` if the API server could not be asked.
+    var workloads: SystemWorkloads?
     /// When each node last renewed its Lease, by its own clock.
     var renewals: [String: Date] = [:]
     /// Why the API server could not be asked.
@@ -62,7 +64,8 @@ struct ClusterObservation: Sendable {
         }
         result.storeFaults += try await StoreFaults.find(of: cluster.name, in: repository, now: world.now).map(line)
         // If the generation cannot be read, the reason is among the store's faults.
-        if let manifest = try? await repository.generations(of: cluster.name).current().manifest {
+        let current = try? await repository.generations(of: cluster.name).current()
+        if let manifest = current?.manifest {
             let since = try? Date(manifest.created, strategy: .iso8601)
             result.generation = (manifest.generation, since ?? result.taken)
         }
@@ -89,6 +92,8 @@ struct ClusterObservation: Sendable {
             result.pods = try await api.get("/api/v1/pods")["items"]?.array ?? []
             let leases = try await api.get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")
             result.renewals = renewals(in: leases["items"]?.array ?? [])
+            let builtIn = await SystemWorkloads.builtIn(of: current)
+            result.workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn)
         } catch is CancellationError {
             throw CancellationError()
         } catch {

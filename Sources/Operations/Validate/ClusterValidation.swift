@@ -33,10 +33,11 @@ struct ClusterValidation {
         var problems: [ValidationReport.Problem] =
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + unenrolledNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
-        problems += versionProblems() + runtimeProblems()
+        problems += workloadProblems() + versionProblems() + runtimeProblems()
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
-        let warnings = agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings()
+        var warnings = agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings()
+        warnings += workloadWarnings()
         return ValidationReport(
             problems: problems + (isAwaited ? unfinished : []),
             warnings: warnings + (isAwaited ? [] : unfinished),

@@ -5,20 +5,32 @@ import Core
 enum PodHealth {
     private static let criticalClasses = ["system-cluster-critical", "system-node-critical"]
 
+    /// Whether a pod, or a template of pods, has a priority class of the system.
+    static func isCritical(_ pod: JSONValue) -> Bool {
+        criticalClasses.contains(pod["spec"]?["priorityClassName"]?.string ?? "")
+    }
+
     /// What is wrong with a pod; `nil` if it works or is not required.
     static func problem(of pod: JSONValue) -> ValidationReport.Problem? {
         let namespace = pod["metadata"]?["namespace"]?.string ?? ""
         let name = pod["metadata"]?["name"]?.string ?? ""
         let priority = pod["spec"]?["priorityClassName"]?.string ?? ""
-        let isCritical = criticalClasses.contains(priority)
+        let isCritical = Self.isCritical(pod)
         let phase = pod["status"]?["phase"]?.string ?? "Unknown"
-        guard namespace == "kube-system" || isCritical, phase != "Succeeded" else { return nil }
+        guard namespace == "kube-system" || isCritical, phase != "Succeeded", !isSuperseded(pod) else { return nil }
         guard let fault = fault(of: pod, phase: phase) else { return nil }
         return .init(
             kind: "Pod",
             name: "\(namespace)/\(name)",
             message: "\(isCritical ? priority : namespace) pod \"\(name)\" \(fault)"
         )
+    }
+
+    /// Whether a pod is terminating and its ReplicaSet no longer counts it, so that its successor is what matters.
+    private static func isSuperseded(_ pod: JSONValue) -> Bool {
+        let owners: [JSONValue] = pod["metadata"]?["ownerReferences"]?.array ?? []
+        let deleted = pod["metadata"]?["deletionTimestamp"]?.string ?? ""
+        return !deleted.isEmpty && owners.contains { $0["kind"]?.string == "ReplicaSet" }
     }
 
     private static func fault(of pod: JSONValue, phase: String) -> String? {

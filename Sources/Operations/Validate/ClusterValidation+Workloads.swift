@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Eviction
+import KubeAPI
+
+extension ClusterValidation {
+    /// Workloads and static pods that should exist but do not, and what keeps the cluster's DNS from being dependable.
+    func workloadProblems() -> [ValidationReport.Problem] {
+        guard let workloads = observation.workloads else { return [] }
+        let rows = nodes.map(\.row)
+        let ready = rows.filter(\.isReady).map(\.name)
+        let controlPlanes = rows.filter { $0.role == "control-plane" }.map(\.name)
+        var problems = workloads.absences(on: ready)
+        problems += workloads.missingStaticPods(
+            on: controlPlanes.filter { ready.contains($0) },
+            of: controlPlanes.count
+        )
+        if let outage = workloads.dnsOutage(despite: Set(rows.map(\.name)).subtracting(ready)) {
+            problems.append(outage)
+        } else if let stray = strayReplica, !stray.isGivenUp {
+            let fault = "waits for protokube to move \(stray.text) to another node, once all its pods are ready"
+            problems.append(SystemWorkloads.problem(SystemWorkloads.Name.dns, fault))
+        }
+        return problems
+    }
+
+    /// A DNS replica that the scheduler keeps putting back.
+    func workloadWarnings() -> [ValidationReport.Problem] {
+        guard let stray = strayReplica, stray.isGivenUp else { return [] }
+        let fault =
+            "keeps \(stray.text), because the scheduler takes no other node, so names may not resolve while that"
+            + " machine is down; make room on a worker, and delete the pod"
+        return [SystemWorkloads.problem(SystemWorkloads.Name.dns, fault)]
+    }
+
+    /// The DNS replica that has to move next; `nil` too if the cluster's protokube is of a release that moves none.
+    private var strayReplica: (text: String, isGivenUp: Bool)? {
+        guard let workloads = observation.workloads, let deployment = workloads.objects[SystemWorkloads.Name.dns] else {
+            return nil
+        }
+        let placement = DNSPlacement(deployment: deployment, pods: workloads.pods, nodes: observation.nodes ?? [])
+        guard placement.record != nil, let pod = placement.misplaced else { return nil }
+        return ("pod \"\(pod.objectName)\" on \(pod.podNode ?? "")", placement.isGivenUp)
+    }
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Eviction
+import KubeAPI
+import StateStore
+
+/// The workloads of `kube-system`, and the pods that they should have but do not.
+///
+/// What is wrong with a pod that exists is for ``PodHealth`` to say.
+struct SystemWorkloads: Sendable {
+    /// Identifies a Deployment or a DaemonSet.
+    struct Name: Sendable, Hashable {
+        var kind: String
+        var name: String
+
+        static let dns = Name(kind: "Deployment", name: DNSPlacement.name)
+    }
+
+    /// Those of the built-in add-ons, which have to exist.
+    var builtIn: Set<Name>
+    var objects: [Name: JSONValue] = [:]
+    var pods: [JSONValue] = []
+
+    /// The workloads of the built-in add-ons in a generation; only DNS, which every cluster has, if it cannot be read.
+    static func builtIn(of generation: Generation?) async -> Set<Name> {
+        var names: Set<Name> = [Name.dns]
+        guard let generation else { return names }
+        for key in generation.manifest.objects.keys where key.hasPrefix("addons/") && !key.hasPrefix("addons/custom.") {
+            guard let bytes = try? await generation.object(named: key), let list = try? JSONValue(parsing: bytes) else {
+                continue
+            }
+            for object in list.array ?? [] {
+                guard let kind = object["kind"]?.string, kind == "Deployment" || kind == "DaemonSet" else { continue }
+                names.insert(Name(kind: kind, name: object.objectName))
+            }
+        }
+        return names
+    }
+
+    /// Asks the API server.
+    static func read(from api: any KubernetesAPI, builtIn: Set<Name>) async throws -> SystemWorkloads {
+        var result = SystemWorkloads(builtIn: builtIn)
+        for (kind, plural) in [("Deployment", "deployments"), ("DaemonSet", "daemonsets")] {
+            let list = try await api.get("/apis/apps/v1/namespaces/kube-system/\(plural)")
+            for object in list["items"]?.array ?? [] {
+                result.objects[Name(kind: kind, name: object.objectName)] = object
+            }
+        }
+        result.pods = try await api.get("/api/v1/namespaces/kube-system/pods")["items"]?.array ?? []
+        return result
+    }
+
+    /// The built-in and the system-critical workloads that are missing or lack pods.
+    ///
+    /// The built-in DaemonSets belong on each of `nodes`.
+    func absences(on nodes: [String]) -> [ValidationReport.Problem] {
+        let critical = objects.filter { PodHealth.isCritical($0.value["spec"]?["template"] ?? [:]) }.keys
+        let names = builtIn.union(critical).sorted { ($0.kind, $0.name) < ($1.kind, $1.name) }
+        return names.compactMap { name in absence(of: name, on: nodes).map { Self.problem(name, $0) } }
+    }
+
+    /// The static pods that some of a cluster's control planes lack.
+    ///
+    /// kubelet may take a minute to register the API server's pod, and an only one has shown that it runs by answering.
+    func missingStaticPods(on controlPlanes: [String], of total: Int) -> [ValidationReport.Problem] {
+        let components = (total > 1 ? ["kube-apiserver"] : []) + ["kube-controller-manager", "kube-scheduler"]
+        let existing = Set(pods.map(\.objectName))
+        var problems: [ValidationReport.Problem] = []
+        for node in controlPlanes.sorted() {
+            for component in components where !existing.contains("\(component)-\(node)") {
+                let message =
+                    "control-plane \"\(node)\" has no \(component) pod; if this lasts, run journalctl -u protokube -u"
+                    + " kubelet on it"
+                problems.append(.init(kind: "Pod", name: "kube-system/\(component)-\(node)", message: message))
+            }
+        }
+        return problems
+    }
+
+    /// Why the cluster's DNS has pods, but none that is ready on a node that works; `nil` if that is not so.
+    func dnsOutage(despite unreadyNodes: Set<String>) -> ValidationReport.Problem? {
+        let replicas = pods.filter { DNSPlacement.isReplica($0) && $0.isLivePod }
+        guard let pod = replicas.first else { return nil }
+        if replicas.contains(where: { $0.isReady && !unreadyNodes.contains($0.podNode ?? "") }) { return nil }
+        let conditions: [JSONValue] = pod["status"]?["conditions"]?.array ?? []
+        let scheduling = conditions.first { $0["type"]?.string == "PodScheduled" }?["message"]?.string
+        var cause = scheduling ?? PodHealth.problem(of: pod)?.message ?? "pod \"\(pod.objectName)\" is not ready"
+        if let node = pod.podNode, unreadyNodes.contains(node) { cause = "node \"\(node)\" is not ready" }
+        return Self.problem(
+            Name.dns,
+            "has no ready pod, so names do not resolve in pods: \(cause); see kubectl describe pod \(pod.objectName)"
+                + " --namespace kube-system"
+        )
+    }
+
+    static func problem(_ name: Name, _ fault: String) -> ValidationReport.Problem {
+        let subject = name == Name.dns ? "the DNS Deployment" : name.kind
+        return .init(kind: name.kind, name: "kube-system/\(name.name)", message: "\(subject) \"\(name.name)\" \(fault)")
+    }
+
+    private func absence(of name: Name, on nodes: [String]) -> String? {
+        let restored =
+            "protokube applies the built-in add-ons every three minutes; if this lasts, run journalctl -u protokube on a"
+            + " control-plane machine"
+        guard let object = objects[name] else { return "does not exist; \(restored)" }
+        let (isBuiltIn, own) = (builtIn.contains(name), livePods(of: object))
+        let status: JSONValue = object["status"] ?? [:]
+        let wanted: Int
+        let counted: Int
+        if name.kind == "Deployment" {
+            wanted = object["spec"]?["replicas"]?.wholeNumber ?? 1
+            counted = status["replicas"]?.wholeNumber ?? 0
+            if wanted == 0, isBuiltIn { return "is scaled to zero; \(restored)" }
+        } else if isBuiltIn {
+            let bare = Set(nodes).subtracting(own.compactMap(\.podNode)).sorted()
+            guard let first = bare.first else { return nil }
+            let others = bare.count > 1 ? " and \(Count.of(bare.count - 1, "other node"))" : ""
+            return "has no pod on \(first)\(others)" + Self.explanation(of: name, status)
+        } else {
+            wanted = status["desiredNumberScheduled"]?.wholeNumber ?? 0
+            counted = status["currentNumberScheduled"]?.wholeNumber ?? 0
+        }
+        // The status stays as it was while no controller manager runs.
+        let found = min(counted, own.count)
+        guard found < wanted else { return nil }
+        return (found == 0 ? "has no pod" : "has \(found) of \(wanted) pods") + Self.explanation(of: name, status)
+    }
+
+    /// The pods that a workload's labels select, and that have neither ended nor been told to.
+    private func livePods(of object: JSONValue) -> [JSONValue] {
+        let wanted: [String: JSONValue] = object["spec"]?["selector"]?["matchLabels"]?.object ?? [:]
+        return pods.filter { pod in
+            let labels: [String: JSONValue] = pod["metadata"]?["labels"]?.object ?? [:]
+            return pod.isLivePod && wanted.allSatisfy { labels[$0.key]?.string == $0.value.string }
+        }
+    }
+
+    /// The cause, which a Deployment copies from its ReplicaSet and a DaemonSet only tells in events, and the remedy.
+    private static func explanation(of name: Name, _ status: JSONValue) -> String {
+        let conditions: [JSONValue] = status["conditions"]?.array ?? []
+        if let cause = conditions.first(where: { $0["type"]?.string == "ReplicaFailure" })?["message"]?.string {
+            return ": \(cause); remove what refuses its pods, and Kubernetes tries again"
+        }
+        return "; if this lasts, check that kube-controller-manager runs, and see the events with kubectl describe"
+            + " \(name.kind.lowercased()) \(name.name) --namespace kube-system"
+    }
+}
