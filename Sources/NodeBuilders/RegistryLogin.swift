@@ -5,9 +5,9 @@ import NodeOS
 import SystemPackage
 
 /// The operators' credentials for registries, in the format of docker's `config.json`.
-struct RegistryLogin: Sendable {
+package struct RegistryLogin: Sendable {
     /// The name of the secret.
-    static let secret = "dockerconfig"
+    package static let secret = "dockerconfig"
 
     let bytes: [UInt8]
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudObjects
 import Core
 import NodeBuilders
 import Testing
@@ -30,6 +31,16 @@ struct ComponentPodTests {
         #expect(container?["resources"] == expected)
         let change = MachineChange(from: try config([:]), to: changed)
         #expect(change.reason == "its configuration changes")
+    }
+
+    @Test func onlyTheSecretForRegistriesRestartsKubelet() throws {
+        let plain = try config([:])
+        for (secret, cost) in [("file-dockerconfig", MachineCost.restart), ("file-other", .reload)] {
+            var changed = plain
+            changed.secretDigests = [secret: "00"]
+            #expect(MachineChange(from: plain, to: changed).cost == cost)
+            #expect(MachineChange(from: changed, to: plain).cost == cost)
+        }
     }
 
     @Test func thePodsMTUIsNoFlagOfKubelet() throws {

@@ -3,6 +3,7 @@ import CloudObjects
 import ClusterAPI
 import Core
 import NodeBuilders
+import StateStore
 
 /// What it takes to bring one machine up to date, and why.
 struct MachineChange: Sendable, Equatable {
@@ -61,6 +62,9 @@ extension MachineChange {
         if KubeletLabels(old.nodeLabels).own != KubeletLabels(new.nodeLabels).own { return "kubelet's labels change" }
         if old.containerdSettings != new.containerdSettings { return "containerd's configuration changes" }
         if old.egressProxy != new.egressProxy { return "its proxy changes" }
+        // Only the sealed secret can be compared, and that also differs when it is sealed again for a new reader.
+        let login = SecretStore.fileName(RegistryLogin.secret)
+        if old.secretDigests?[login] != new.secretDigests?[login] { return "the secret dockerconfig is written anew" }
         if old.taints != new.taints { return "kubelet's taints change" }
         if (old.controlPlane?.encryptsSecrets == true) != (new.controlPlane?.encryptsSecrets == true) {
             return "the encryption of Secrets changes"
