@@ -56,9 +56,7 @@ test: prerequisites
 	@packaging/timed "Swift tests" Tests/swift-test
 	@KOPSLITE_BUILD=debug packaging/timed "end to end" Tests/e2e/run
 
-# SwiftPM opens the index to look for tests of XCTest, of which there are none. An empty one saves the time of indexing.
 test-build: prerequisites
-	@mkdir -p .build/$(shell uname -m)-unknown-linux-gnu/debug/index/store
 	@packaging/compile "the programs and their tests" --build-tests $(DEBUG)
 
 test-scripts: test-build
