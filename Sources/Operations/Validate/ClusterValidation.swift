@@ -37,7 +37,8 @@ struct ClusterValidation {
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
         var warnings = agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings()
-        warnings += workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
+        warnings +=
+            workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
         return ValidationReport(
             problems: problems + (isAwaited ? unfinished : []),
             warnings: warnings + (isAwaited ? [] : unfinished),
