@@ -229,7 +229,10 @@ private func silent(_: String) {}
         (">=1.20.0", true), (">1.20.2", false), (">1.20.2-rc.1", true), ("<=1.20.2-rc.1", false), ("1.20.2", true),
         (">= 1.19.0 <1.20.2", false), ("<1.20.0 || =1.20.2", true), ("!=1.20.2", false), ("", true),
     ])
-    func ranges(text: String, isInside: Bool) { #expect(VersionRange(text)?.contains(.standard) == isInside) }
+    func ranges(text: String, isInside: Bool) throws {
+        let release = try #require(KubernetesVersion("1.20.2"))
+        #expect(VersionRange(text)?.contains(release) == isInside)
+    }
 
     @Test func badInput() async throws {
         var scene = try await UpgradeScene("1.21.5")

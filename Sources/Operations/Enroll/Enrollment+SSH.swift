@@ -56,7 +56,7 @@ extension Enrollment {
             if program.starts(with: "\u{7F}ELF".utf8), program.count > 18, program[18] != 62 {
                 throw CommandFailure(
                     "the nodeup of generation \(generation.number) is not built for amd64",
-                    remedy: "run kopslite update cluster \(cluster.name) --yes on an amd64 machine"
+                    remedy: "on an amd64 machine, run kopslite update cluster \(cluster.name) --yes"
                 )
             }
             progress("copying nodeup to \(login.address):\(path)")
