@@ -98,8 +98,10 @@ struct LocalMachineTests {
         print("measured: apply to user-data of two more machines: \(ContinuousClock.now - start)")
         #expect(try bench.report("nodes-1").first?["control-plane"] == "hidden")
         let first = bench.subnet.machineAddresses.lowerBound.addressText
-        let ping = try await cloud.execute(["ping", "-c", "1", "-W", "5", first], in: "nodes-2", of: bench.clusterName)
-        #expect(ping.status == 0, "\(String(decoding: ping.standardOutput, as: UTF8.self))")
+        // The image has no ping. Only a machine that is reached can refuse a connection.
+        let connect = ["timeout", "5", "bash", "-c", "exec 2>&1; : < /dev/tcp/\(first)/1"]
+        let answer = try await cloud.execute(connect, in: "nodes-2", of: bench.clusterName).standardOutput
+        #expect(String(decoding: answer, as: UTF8.self).contains("Connection refused"))
 
         // A volume added to a running machine is available at once, and the first one is not affected.
         var more = desired
@@ -257,10 +259,9 @@ private struct Bench: Sendable {
         volume=none
         if [ -n "$device" ]; then
             volume=blank
-            if mount "$device" /mnt 2>/dev/null; then volume=$(cat /mnt/word); else
-                mkfs.ext4 -q "$device" && mount "$device" /mnt && echo first >/mnt/word
+            if head -c 5 "$device" | grep -q first; then volume=first; else
+                printf first | dd of="$device" conv=fsync status=none
             fi
-            umount /mnt
         fi
         own() { grep -w "$1" /etc/kopslite/instance.json | cut -d'"' -f4; }
         report=$cluster/status/$(own name)/report
