@@ -82,6 +82,14 @@ import Testing
         }
     }
 
+    @Test("a file comes back although a purged package has taken its directory along")
+    func directoryPurged() async throws {
+        let node = try await joined()
+        try await node.remove("/etc/containerd")
+        try await reset(node)
+        #expect(await differences(node) == [])
+    }
+
     @Test("etcd's data, other people's containers and their files stay")
     func sparing() async throws {
         let node = try await joined()

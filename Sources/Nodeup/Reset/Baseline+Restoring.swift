@@ -44,9 +44,19 @@ extension Baseline.Original {
             }
             let bytes = try await node.read(Baseline.copies.appending(digest))
             if now?.kind == .symlink { try await node.remove(path) }
+            try await Self.restoreDirectory(of: path, on: node)
             try await node.write(bytes, to: path, attributes: FileAttributes(mode: mode, uid: uid, gid: gid))
         case .link(let target):
+            try await Self.restoreDirectory(of: path, on: node)
             try await node.link(path, to: target)
         }
+    }
+
+    /// Purging a package deletes its configuration files, and then their directory.
+    private static func restoreDirectory(of path: FilePath, on node: any NodeWriter) async throws {
+        let directory = path.removingLastComponent()
+        guard try await node.status(of: directory) == nil else { return }
+        try await restoreDirectory(of: directory, on: node)
+        try await node.makeDirectory(directory, attributes: FileAttributes(mode: 0o755))
     }
 }
