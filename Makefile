@@ -98,7 +98,8 @@ soak-swift: assets swift-tests
 
 soak-rules: rules
 
-soak-packages: test-packages
+soak-packages: test-packages assets
+	@Tests/packaging/older-assets
 	@Tests/packaging/reproducible
 
 soak-e2e: release all-assets
