@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 package import Core
 import FoundationEssentials
 
@@ -27,9 +27,13 @@ package struct ListedReleases {
         }
     }
 
-    /// The newest listed release that machines can run; the usual default if there is none.
-    package var kubernetes: KubernetesVersion {
-        kubernetesReleases.filter { $0.isSupported && !$0.isPrerelease }.max() ?? KubernetesVersion.standard
+    /// The newest listed release that machines can run, with the runtime and the etcd release that the operator has named.
+    package func kubernetes(runtime: ContainerRuntime?, etcd: String?) -> KubernetesVersion? {
+        kubernetesReleases.filter { release in
+            let policy = VersionPolicy.of(minor: release.minor)
+            return release.isSupported && !release.isPrerelease && etcd.map { policy.accepts(etcd: $0) } != false
+                && (runtime != .docker || release.minor < KubernetesVersion.firstMinorWithoutDocker)
+        }.max()
     }
 
     /// The usual etcd release, unless only others that fit are listed; `nil` stands for that of a spec that names none.

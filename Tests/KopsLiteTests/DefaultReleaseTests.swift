@@ -28,10 +28,20 @@ import Testing
             ("1.20.2", "3.4.23 3.5.30", "1.20.2 3.4.23"), ("1.20.2 1.34.3", "3.4.23 3.5.30", "1.34.3 3.5.30"),
             ("1.34.3 1.35.0-rc.1 1.99.0", "3.5.26 3.5.30", "1.34.3 3.5.26"),
             ("1.34.3", "3.4.23 3.7.0", "1.34.3 3.5.26"),
-            ("", "", "\(KubernetesVersion.standard) 3.5.26"),
+            ("", "", "1.20.2 3.4.23"),
         ]
     )
     func listed(kubernetes: String, etcd: String, expected: String) async throws {
+        #expect(try await chosen(kubernetes: kubernetes, etcd: etcd) == expected)
+    }
+
+    @Test(arguments: [" --container-runtime docker", " --etcd-version 3.4.23"])
+    func theListedReleaseFitsTheOptions(options: String) async throws {
+        #expect(try await chosen(kubernetes: "1.20.2 1.34.3", etcd: "3.4.23 3.5.30", options) == "1.20.2 3.4.23")
+    }
+
+    /// The releases of a new cluster whose repository lists these.
+    private func chosen(kubernetes: String, etcd: String, _ options: String = "") async throws -> String {
         let directory = NSTemporaryDirectory() + "repository-\(UUID())"
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: directory) }
@@ -40,9 +50,18 @@ import Testing
         let entries: [[String: String]] = paths.map { ["name": "a", "path": $0, "sha256": "", "kind": "file"] }
         try JSONEncoder().encode(["assets": entries]).write(to: URL(fileURLWithPath: "\(directory)/assets.lock.json"))
         let bench = Bench()
-        try await bench.succeed("create cluster demo.example.com --file-repository file://\(directory)")
+        try await bench.succeed("create cluster demo.example.com --file-repository file://\(directory)" + options)
         let versions = ClusterVersions(try await bench.repository.resolved("demo.example.com"))
-        #expect("\(versions.kubernetes) \(versions.etcd)" == expected)
+        return "\(versions.kubernetes) \(versions.etcd)"
+    }
+
+    @Test("a local cluster with a server of its own keeps the release that scripts expect there") func ownServer()
+        async throws
+    {
+        let bench = Bench()
+        try await bench.succeed("create cluster demo.example.com --file-repository \(RepositoryHTTP.url)")
+        let versions = ClusterVersions(try await bench.repository.resolved("demo.example.com"))
+        #expect("\(versions.kubernetes) \(versions.etcd)" == "1.20.2 3.4.23")
     }
 
     @Test("a new cluster from a file without an etcd release is published, and upgraded with the same one")

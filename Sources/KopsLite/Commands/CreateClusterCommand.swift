@@ -32,7 +32,7 @@ struct CreateClusterCommand: ContextCommand {
     @Option(
         help: """
             The Kubernetes release; defaults to \(KubernetesVersion.standard.description), or to the newest in the \
-            assets.lock.json of a file:// repository.
+            assets.lock.json of a file:// repository. On the local cloud, any other --file-repository gives 1.20.2.
             """
     )
     var kubernetesVersion: String?

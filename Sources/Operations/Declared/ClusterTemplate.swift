@@ -51,9 +51,11 @@ package struct ClusterTemplate {
     package mutating func choose(kubernetes: KubernetesVersion?, etcd: String?, repository: String?, mirror: String?) {
         fileRepository = repository ?? mirror ?? AssetCatalogue.releaseSite
         let listed = ListedReleases(in: fileRepository)
-        kubernetesVersion = kubernetes ?? listed.kubernetes
-        // A local cluster's own repository may have been built with the oldest etcd, and be out of reach of any other.
-        let usual = cloud == .local && repository != nil ? nil : VersionPolicy.etcd(forNew: kubernetesVersion.minor)
+        // A local cluster's own repository may hold nothing but what Debian 12's source gives: 1.20.2 and the oldest etcd.
+        let isOwn = cloud == .local && repository != nil
+        let unlisted = isOwn ? KubernetesVersion(major: 1, minor: 20, patch: 2) : KubernetesVersion.standard
+        kubernetesVersion = kubernetes ?? listed.kubernetes(runtime: containerRuntime, etcd: etcd) ?? unlisted
+        let usual = isOwn ? nil : VersionPolicy.etcd(forNew: kubernetesVersion.minor)
         etcdVersion = etcd ?? listed.etcd(for: kubernetesVersion, preferring: usual)
     }
 
