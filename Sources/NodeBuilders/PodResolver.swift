@@ -42,7 +42,8 @@ package struct PodResolver: Codable, Sendable, Equatable {
 
     /// kubelet takes three, and reports any further one for every pod.
     private func upstreams(in config: NodeConfig) -> [String] {
-        let declared = (config.controlPlane?.dns?.upstreamNameservers ?? []).filter { IPv4Address($0) != nil }
+        let upstreams = config.upstreamNameservers ?? config.controlPlane?.dns?.upstreamNameservers ?? []
+        let declared = upstreams.filter { IPv4Address($0) != nil }
         return Array((servers.isEmpty ? declared : servers).prefix(3))
     }
 }

@@ -11,11 +11,15 @@ import Testing
 
 @Suite("the pods' name servers") struct PodResolverTests {
     /// The file that kubelet reads on a converged machine with these files, and the code of its warning.
-    private func outcome(_ files: [String: String]) async throws -> (text: String?, warning: String?) {
+    private func outcome(
+        _ files: [String: String],
+        upstreams: [String]? = nil
+    ) async throws -> (text: String?, warning: String?) {
         var machine = Fixture.machine
         for (path, text) in files { machine.put(text, at: FilePath(path)) }
         let node = FakeNode(machine)
         var inputs = Fixture.inputs("nodes-1", "10.0.0.20")
+        inputs.config.upstreamNameservers = upstreams
         let facts = try await NodeFactsProbe.observe(node)
         inputs.facts.resolverFile = facts.resolverFile
         inputs.facts.podResolver = facts.podResolver
@@ -39,6 +43,8 @@ import Testing
         #expect(mixed.text?.contains("search example.com\n") == true && mixed.warning == nil)
         let alone = try await outcome(["/etc/resolv.conf": own])
         #expect(alone.text == "nameserver 10.0.0.20\n" && alone.warning == PodResolver.code)
+        let declared = try await outcome(["/etc/resolv.conf": own], upstreams: ["10.0.0.53"])
+        #expect(declared.text?.hasPrefix("nameserver 10.0.0.53\n") == true && declared.warning == nil)
     }
 
     @Test(

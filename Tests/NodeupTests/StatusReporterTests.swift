@@ -42,6 +42,13 @@ import Testing
         #expect(try await code(fixture) == nil)
     }
 
+    @Test func adviceDoesNotBecomeTheErrorOfTheNextRun() async throws {
+        let fixture = try await Fixture()
+        await reporter(fixture).end(.converged, "done", failure: Failure(.permanent, code: PodResolver.code, "m"))
+        _ = await reporter(fixture)
+        #expect(try await code(fixture) == nil)
+    }
+
     @Test func aWaitForTheOperatorEndsOnceARunGoesAhead() async throws {
         let fixture = try await Fixture()
         await reporter(fixture).end(.converged, "done", failure: Failure(.waiting, code: DisruptiveChange.code, "m"))

@@ -28,6 +28,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var network: NetworkConfig
     /// The MTU of the pods on nodeup's own network; `nil` means that it follows from the machine's link.
     public var podMTU: Int?
+    /// A worker's copy of the cluster's upstream name servers, for pods that its own resolver cannot serve.
+    public var upstreamNameservers: [String]?
     /// The proxy for everything outside of the cluster; `nil` if there is none.
     public var egressProxy: EgressProxy?
     /// The CA certificates in PEM, by keyset name, such as `kubernetes-ca`.

@@ -142,7 +142,8 @@ actor StatusReporter: ConvergeObserver {
         }
         if let code = last.failure?.code, code == DisruptiveChange.code || code == CanaryAnnotation.code {
             hold = last.failure
-        } else {
+        } else if last.failure?.code != PodResolver.code {
+            // That one is advice; during a run, `validate` would take it for a failure.
             latest = last.failure
         }
         showFailure()

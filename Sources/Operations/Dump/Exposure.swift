@@ -58,7 +58,7 @@ enum Exposure {
         case "assets": .ofAsset(names)
         case "containerd": .ofSpec(names.dropFirst(), type: "containerd")
         case "files": names.last == "path" || names.last == "mode" ? .word : .nothing
-        case "podMTU": .everything
+        case "podMTU", "upstreamNameservers": .everything
         case "sysctls": .numbers
         case "flags": names.count == 3 ? .ofFlag(names[2], of: names[1]) : .nothing
         default: madeForNodes.contains(names.first ?? "") ? .everything : .nothing

@@ -70,6 +70,9 @@ struct GenerationRenderer {
             config.controlPlane = try controlPlane(config)
         } else {
             config.endpointKeys = keys.endpointKeys
+            if let servers = spec.kubeDNS?.upstreamNameservers, !servers.isEmpty {
+                config.upstreamNameservers = servers
+            }
         }
         return config
     }
