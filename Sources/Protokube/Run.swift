@@ -114,10 +114,15 @@ struct Run: Sendable {
                 machines: { try await nodeState.inputs().config.controlPlane?.etcdClusters.first?.members.count ?? 1 }
             )
         }
+        let sandboxImage = SandboxImage(pods: pods) {
+            let config = try await nodeState.inputs().config
+            guard config.containerRuntime == .containerd else { return nil }
+            return config.sandboxImage(in: try KubernetesRelease(config.kubernetesVersion))
+        }
         return (
             IdlePodsStep(api: api, pods: pods, etcdServes: { await etcd?.serves() ?? false }, now: elapsed),
             [
-                APIServerStep(api: api, pods: pods, restart: restart),
+                APIServerStep(api: api, pods: pods, restart: restart, sandboxImage: sandboxImage),
                 APIServerRestartStep(
                     api: api,
                     pods: pods,

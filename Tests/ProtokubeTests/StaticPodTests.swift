@@ -62,7 +62,7 @@ import Testing
         let restart: APIServerRestartStep
         let pods: StaticPods
 
-        init(_ name: String, _ leases: Shared) {
+        init(_ name: String, _ leases: Shared, sandboxImage: String? = nil) {
             let stamp = SharedValue<Int>()
             pods = StaticPods(
                 node: node,
@@ -73,7 +73,8 @@ import Testing
                 uptime: { [uptime] in uptime.value ?? .seconds(3600) }
             )
             let state = APIServerRestart(now: Stopwatch(clock).elapsed)
-            step = APIServerStep(api: server, pods: pods, restart: state)
+            let image = SandboxImage(pods: pods) { sandboxImage }
+            step = APIServerStep(api: server, pods: pods, restart: state, sandboxImage: image)
             restart = APIServerRestartStep(
                 api: server,
                 pods: pods,
@@ -116,6 +117,23 @@ import Testing
         } catch {
             return (error as? Failure)?.code ?? "\(error)"
         }
+    }
+
+    @Test(arguments: [
+        ("registry.k8s.io/pause:3.10", "registry.k8s.io/pause:3.10"), ("pause", "docker.io/library/pause:latest"),
+        ("example.com/pause:3@sha256:ab", "example.com/pause@sha256:ab"),
+    ])
+    func aSandboxImageThatDoesNotComeIsNamed(name: String, reference: String) async {
+        let machine = Machine("a", Shared(), sandboxImage: name)
+        await machine.declare("old")
+        await machine.node.change { $0.images["containerd"] = ["registry.k8s.io/pause:3.9"] }
+        machine.server.answer(Self.down)
+        machine.uptime.value = .seconds(5)
+        #expect(await code(machine.step) == "api-server-not-ready")
+        machine.uptime.value = .seconds(60)
+        #expect(await code(machine.step) == "sandbox-image-missing")
+        await machine.node.change { $0.images["containerd"] = [reference] }
+        #expect(await code(machine.step) == "api-server-not-ready")
     }
 
     @Test func oneAPIServerAfterTheOtherStartsAnew() async throws {

@@ -39,7 +39,7 @@ struct NodeContext: Sendable {
     /// The unit of the container runtime.
     var runtimeService: String { config.containerRuntime == .docker ? "docker.service" : "containerd.service" }
     /// The image of the pods' sandboxes.
-    var sandboxImage: String { config.containerd?.sandboxImage ?? AddonSet.image(of: "pause", in: config, release) }
+    var sandboxImage: String { config.sandboxImage(in: release) }
     /// Whether systemd manages the containers' cgroups.
     ///
     /// On cgroup v1 the runtime and kubelet do so themselves, because the v1 and v2 hierarchies of a hybrid setup are

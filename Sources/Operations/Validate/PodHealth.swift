@@ -22,7 +22,7 @@ enum PodHealth {
         return .init(
             kind: "Pod",
             name: "\(namespace)/\(name)",
-            message: "\(isCritical ? priority : namespace) pod \"\(name)\" \(fault)"
+            message: "\(isCritical ? priority : namespace) pod \"\(name)\" \(fault)" + (failedPull(of: pod) ?? "")
         )
     }
 
@@ -31,6 +31,19 @@ enum PodHealth {
         let owners: [JSONValue] = pod["metadata"]?["ownerReferences"]?.array ?? []
         let deleted = pod["metadata"]?["deletionTimestamp"]?.string ?? ""
         return !deleted.isEmpty && owners.contains { $0["kind"]?.string == "ReplicaSet" }
+    }
+
+    /// The image that cannot be pulled, with the registry's answer and the remedy.
+    private static func failedPull(of pod: JSONValue) -> String? {
+        let statuses = ["initContainerStatuses", "containerStatuses"].flatMap { pod["status"]?[$0]?.array ?? [] }
+        for status in statuses {
+            let waiting = status["state"]?["waiting"]
+            guard ["ErrImagePull", "ImagePullBackOff"].contains(waiting?["reason"]?.string ?? "") else { continue }
+            let answer = waiting?["message"]?.string?.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            return ": cannot pull \(status["image"]?.string ?? "its image") (\(answer ?? "no reason is given")); name a"
+                + " reachable registry in spec.containerd.registryMirrors, or add a login with kopslite create secret dockerconfig"
+        }
+        return nil
     }
 
     private static func fault(of pod: JSONValue, phase: String) -> String? {

@@ -8,6 +8,7 @@ struct APIServerStep: Step {
     let api: any ControlPlaneAPI
     let pods: StaticPods
     let restart: APIServerRestart
+    let sandboxImage: SandboxImage
 
     let name = "api-server"
     let activity = "waiting for the API server"
@@ -25,6 +26,7 @@ struct APIServerStep: Step {
             restart.noteSilence()
             // An API server that is down has nothing to interrupt, so it need not wait for its turn.
             if case .outdated = podState, Self.isDown(error) { try await pods.hand(Self.manifest) }
+            if Self.isDown(error), let absence = await sandboxImage.absence() { throw absence }
             throw error
         }
     }
