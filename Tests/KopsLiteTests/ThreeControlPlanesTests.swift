@@ -73,7 +73,7 @@ import Testing
         var bench = Bench()
         let created = await bench.run("create cluster demo.example.com --file-repository \(RepositoryHTTP.url)")
         try #require(created.code == 0, "\(created.text)")
-        try await bench.edit("all", EtcdScene.events + "    version: 3.5.26\n", "")
+        try await bench.edit("all", EtcdScene.events, "")
         let updated = await bench.run("update cluster demo.example.com --yes")
         try #require(updated.code == 0, "\(updated.text)")
         let config = try await config("control-plane-local-a", bench)

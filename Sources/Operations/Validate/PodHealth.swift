@@ -41,7 +41,8 @@ enum PodHealth {
             guard ["ErrImagePull", "ImagePullBackOff"].contains(waiting?["reason"]?.string ?? "") else { continue }
             let answer = waiting?["message"]?.string?.split(whereSeparator: \.isWhitespace).joined(separator: " ")
             return ": cannot pull \(status["image"]?.string ?? "its image") (\(answer ?? "no reason is given")); name a"
-                + " reachable registry in spec.containerd.registryMirrors, or add a login with kopslite create secret dockerconfig"
+                + " reachable registry in spec.containerd.registryMirrors, or add a login with"
+                + " kopslite create secret dockerconfig --name NAME -f FILE"
         }
         return nil
     }

@@ -26,7 +26,7 @@ struct SandboxImage: Sendable {
             code: "sandbox-image-missing",
             "no pod can start, because containerd has not got \(name) from its registry",
             hint: "name a reachable registry in spec.containerd.registryMirrors, or add a login with"
-                + " `kopslite create secret dockerconfig`; `journalctl -u containerd` has the registry's answer"
+                + " `kopslite create secret dockerconfig --name NAME -f FILE`; `journalctl -u containerd` has the registry's answer"
         )
     }
 

@@ -34,7 +34,8 @@ struct StormRotationTests {
         }
     }
 
-    @Test func anAuthorityIsReplacedWhileMembersAndAgentsAreStruck() async throws {
+    @Test(.enabled(if: Seeded.isThorough, "it takes minutes"))
+    func anAuthorityIsReplacedWhileMembersAndAgentsAreStruck() async throws {
         try await StormScene.run(EtcdBinaries(minor: 4)) { scene in
             try await scene.growToThree()
             let old = scene.credentials.identity
