@@ -4,7 +4,9 @@ import Core
 import NodeBuilders
 import NodeOS
 
-/// The image that every pod starts with. Without it there is no API server that could tell why pods do not start.
+/// The image that every pod starts with.
+///
+/// Without it there is no API server that could tell why pods do not start.
 struct SandboxImage: Sendable {
     let pods: StaticPods
     /// The image that containerd has to pull; `nil` if it pulls none.
