@@ -58,7 +58,7 @@ extension AssetResolver {
             .permanent,
             code: "asset-unknown",
             "\(FetchError.shown(base)) \(fault) Kubernetes \(release) (looked for \(request.path).sha256)",
-            hint: "\(remedy), or name a release that it has in spec.kubernetesVersion or --kubernetes-version"
+            hint: "\(remedy), or change the cluster's spec.kubernetesVersion or spec.assets.fileRepository"
         )
     }
 }
@@ -74,7 +74,9 @@ extension AssetResolver.Request {
 
     fileprivate var remedy: String {
         switch origin {
-        case .project(let url, _): "copy \(url) there, which could not be used directly"
+        case .project(let url, _):
+            "\(url) cannot be reached either, so copy it there"
+                + (name == "etcd" ? ", or name a release that it has in spec.etcdClusters[].version" : "")
         case .installation: "install nodeup and protokube next to this program"
         case nil where name == "etcd": "choose etcd 3.5.10 or later, whose official archives will do"
         case nil:

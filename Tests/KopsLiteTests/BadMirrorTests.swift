@@ -24,7 +24,9 @@ import Testing
         let result = await bench.run("create cluster demo.example.com --yes")
         let line = "error: \(RepositoryHTTP.url) lacks Kubernetes \(KubernetesVersion.standard) "
         #expect(result.code == 1 && result.notes.contains(line), "\(result.text)")
-        #expect(result.notes.split(separator: "linux").count == 2 && result.notes.contains("--kubernetes-version"))
+        #expect(
+            result.notes.split(separator: "linux").count == 2 && result.notes.contains("spec.assets.fileRepository")
+        )
         #expect(bench.fileRepository.requests.all.allSatisfy { $0.hasPrefix(RepositoryHTTP.url) })
     }
 
