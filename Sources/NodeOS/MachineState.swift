@@ -154,6 +154,8 @@ public struct BlockDeviceStatus: Sendable, Equatable {
     public var isReadOnly: Bool
     /// Whether this machine was interrupted while formatting this very device, so that nothing on it is of value.
     public var isHalfFormatted: Bool
+    /// Whether a device without a signature has a backup superblock of ext4, and so once had a file system.
+    public var hasBackupSuperblock = false
 
     /// Creates a block device status.
     public init(
@@ -178,4 +180,9 @@ public struct BlockDeviceStatus: Sendable, Equatable {
 
     /// Whether all three tests found nothing: no signature, no partition table, only zeros at both ends.
     public var isBlank: Bool { signature == nil && partitionTable == nil && endsAreZero }
+
+    /// Whether it shows nothing that random bytes would not; blkid takes some of those for an Atari partition table.
+    public var mayBeNoise: Bool {
+        signature == nil && (partitionTable == nil || partitionTable == "atari") && !hasBackupSuperblock
+    }
 }

@@ -36,22 +36,49 @@ struct RealVolumeTests {
             return MemberVolume(node: node, directory: mountPoint, source: .disk(disk))
         }
 
+        /// Overwrites some KiB of the disk with random bytes.
+        func scramble(_ count: Int) async throws {
+            try await Self.tool(
+                "dd",
+                "if=/dev/urandom",
+                "of=\(device)",
+                "bs=1k",
+                "count=\(count)",
+                "conv=notrunc,fsync"
+            )
+        }
+
+        func expectRefusal(sourceLocation: SourceLocation = #_sourceLocation) async throws {
+            let before = try await node.sha256(of: directory.appending("image"))
+            let failures = [
+                await #expect(throws: Failure.self, sourceLocation: sourceLocation) { try await volume.look() },
+                await #expect(throws: Failure.self, sourceLocation: sourceLocation) { try await volume.format() },
+            ]
+            #expect(failures.allSatisfy { $0?.code == "volume-unrecognised" }, sourceLocation: sourceLocation)
+            #expect(try await node.sha256(of: directory.appending("image")) == before, sourceLocation: sourceLocation)
+        }
+
         /// Makes the disk larger, and notifies the kernel.
         func enlarge(to size: String) async throws {
             try await Self.tool("truncate", "-s", size, directory.appending("image").string)
             try await Self.tool("losetup", "--set-capacity", device)
         }
 
-        static func run(size: String = "64M", _ body: (Bench) async throws -> Void) async throws {
+        static func run(
+            size: String = "64M",
+            fromSnapshot: Bool = false,
+            _ body: (Bench) async throws -> Void
+        ) async throws {
             let directory = FilePath("/tmp/etcd-volume-\(UInt64.random(in: .min ... .max))")
             try await tool("mkdir", "-p", directory.string)
             try await tool("truncate", "-s", size, directory.appending("image").string)
+            try await tool("shred", "-n", "1", directory.appending("image").string)
             let device = try await tool("losetup", "--find", "--show", directory.appending("image").string)
             let bench = Bench(directory: directory, device: device)
             do {
                 try await bench.node.write(
                     Array(
-                        #"{"volumes":[{"name":"a","device":"\#(device)","exclusive":true,"labels":{"k8s.io/etcd/main":"a/a"}}]}"#
+                        #"{"volumes":[{"name":"a","device":"\#(device)","exclusive":true,"fromSnapshot":\#(fromSnapshot),"labels":{"k8s.io/etcd/main":"a/a"}}]}"#
                             .utf8
                     ),
                     to: directory.appending("volumes.json"),
@@ -92,6 +119,44 @@ struct RealVolumeTests {
             try await Bench.tool("umount", bench.mountPoint.string)
             #expect(try await bench.volume.look() == .mounted(note: MemberVolumeTests.note, hasData: true))
             #expect(try await bench.node.read(data.appending("db")) == [1, 2, 3])
+        }
+    }
+
+    @Test func noiseThatLooksLikeAnAtariTableIsStillNew() async throws {
+        try await Bench.run { bench in
+            // A root sector with a disk of 4,096 sectors, and one active partition in it.
+            let table: [UInt8] = [0, 0, 16, 0, 1] + Array("GEM".utf8) + [0, 0, 0, 2, 0, 0, 0, 9]
+            let sector = bench.directory.appending("sector")
+            let bytes = [UInt8](repeating: 0, count: 0x1C2) + table + [UInt8](repeating: 0, count: 46)
+            try await bench.node.write(bytes, to: sector, attributes: FileAttributes())
+            try await Bench.tool("dd", "if=\(sector)", "of=\(bench.device)", "conv=notrunc,fsync")
+            try #require(await bench.node.blockDevice(FilePath(bench.device))?.partitionTable == "atari")
+
+            #expect(try await bench.volume.look() == .blank)
+            try await bench.volume.format()
+            #expect(try await bench.volume.look() == .mounted(note: nil, hasData: false))
+        }
+    }
+
+    @Test func noiseFromASnapshotIsNotNew() async throws {
+        try await Bench.run(fromSnapshot: true) { try await $0.expectRefusal() }
+    }
+
+    @Test func theStoreRemembersAFileSystemOfWhichNothingIsLeftToSee() async throws {
+        try await Bench.run { bench in
+            try await bench.volume.format()
+            try await Bench.tool("umount", bench.mountPoint.string)
+            try await bench.scramble(48 << 10)
+            try await bench.expectRefusal()
+        }
+    }
+
+    @Test(arguments: [("64M", "1024"), ("160M", "4096")])
+    func aBackupSuperblockTellsOfAFileSystemThatTheStoreDoesNotKnow(size: String, block: String) async throws {
+        try await Bench.run(size: size) { bench in
+            try await Bench.tool("mkfs.ext4", "-q", "-b", block, "-L", "etcd-main", bench.device)
+            try await bench.scramble(1024)
+            try await bench.expectRefusal()
         }
     }
 

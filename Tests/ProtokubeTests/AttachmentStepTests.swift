@@ -47,14 +47,16 @@ import Testing
         cluster: String = Bench.boot.clusterName,
         group: String = Bench.boot.instanceGroup,
         etcd: String = "main",
-        holder: String? = nil
+        holder: String? = nil,
+        snapshot: String = ""
     ) -> String {
         let tags = [
             AWSNames.clusterTag: cluster, AWSNames.groupTag: group, EtcdClusterConfig.volumeLabel(of: etcd): "a/a,b",
         ]
         let items = tags.map { "<item><key>\($0.key)</key><value>\($0.value)</value></item>" }.joined()
         let held = holder.map { "<item><instanceId>\($0)</instanceId><status>attached</status></item>" } ?? ""
-        return "<item><volumeId>\(id)</volumeId><tagSet>\(items)</tagSet><attachmentSet>\(held)</attachmentSet></item>"
+        return "<item><volumeId>\(id)</volumeId><snapshotId>\(snapshot)</snapshotId>"
+            + "<tagSet>\(items)</tagSet><attachmentSet>\(held)</attachmentSet></item>"
     }
 
     private func converge(_ ec2: EC2) async throws {
@@ -87,6 +89,14 @@ import Testing
         #expect(ec2.attached == ["InstanceId=cp-1 VolumeId=vol-own"])
         let serials = try await announced()
         #expect(serials == ["vol-own"])
+    }
+
+    @Test(arguments: ["", "snap-0123"])
+    func theAnnouncementSaysWhetherAVolumeCameFromASnapshot(snapshot: String) async throws {
+        try await converge(EC2([Self.volume("vol-own", snapshot: snapshot)]))
+        let text = try #require(await node.machine.text(at: path))
+        let volumes = try JSONDecoder().decode(VolumeAnnouncement.self, from: Data(text.utf8)).volumes
+        #expect(volumes.map(\.fromSnapshot) == [!snapshot.isEmpty])
     }
 
     @Test func anAttachedVolumeIsOnlyAnnounced() async throws {

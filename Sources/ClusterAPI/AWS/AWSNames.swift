@@ -55,6 +55,9 @@ package struct AWSNames: Sendable {
         tags[Self.clusterTag] == cluster && tags[ownershipTag] != "shared"
     }
 
+    /// The tag with the name of a resource that has no name of its own in EC2; unlike `Name`, nobody edits it.
+    package var identityTag: String { "kopslite.io/cluster/\(cluster)" }
+
     /// The region of a zone such as `us-east-1c`; `nil` for other names, and outside of the partition `aws`.
     package static func region(ofZone zone: String) -> String? {
         let parts = zone.split(separator: "-")

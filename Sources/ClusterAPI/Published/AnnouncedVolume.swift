@@ -14,6 +14,8 @@ public struct AnnouncedVolume: Codable, Sendable, Equatable {
     public var size: Int64?
     /// Whether the cloud guarantees that no other machine has it at the same time; `nil` means `false`.
     public var exclusive: Bool?
+    /// Whether the cloud has restored it from a snapshot; `false` if it was created empty, `nil` if that is unknown.
+    public var fromSnapshot: Bool?
     /// The labels that identify it, such as `k8s.io/etcd/main: a/a`.
     public var labels: [String: String]
 
@@ -36,6 +38,9 @@ public struct AnnouncedVolume: Codable, Sendable, Equatable {
 
     /// Whether no other machine can have it at the same time.
     public var isExclusive: Bool { exclusive == true }
+    /// What tells it from a later volume with the same name.
+    package var identifier: String { serial ?? name }
+
     /// The volume for people, such as `a.etcd-main (/dev/loop7)`.
     package var text: String { "\(name) (\(serial.map { "serial \($0)" } ?? device ?? directory ?? "no device"))" }
 }
@@ -43,7 +48,7 @@ public struct AnnouncedVolume: Codable, Sendable, Equatable {
 /// All volumes attached to a machine, which clouds without a metadata service list in a file on it.
 ///
 /// - Shape: JSON, `/etc/kopslite/volumes.json`,
-///   `{"volumes": [{"name", "device", "serial", "directory", "size", "exclusive", "labels"}]}`.
+///   `{"volumes": [{"name", "device", "serial", "directory", "size", "exclusive", "fromSnapshot", "labels"}]}`.
 public struct VolumeAnnouncement: Codable, Sendable, Equatable {
     /// Where a machine finds the file.
     public static let path = "/etc/kopslite/volumes.json"

@@ -6,7 +6,7 @@ package import ClusterAPI
 /// One object for all volumes, only changed by compare-and-swap: no volume can have two machines and no machine two
 /// volumes, even if writes arrive late or twice.
 ///
-/// - Shape: JSON, `etcd/<name>/claims.json`, `{"epoch", "holders": {"<volume>": {"machine", "epoch"}}}`.
+/// - Shape: JSON, `etcd/<name>/claims.json`, `{"epoch", "holders": {"<volume>": {"machine", "epoch"}}, "formatted"}`.
 public struct VolumeClaims: Codable, Sendable, Equatable {
     /// A machine that has claimed a volume.
     public struct Holder: Codable, Sendable, Equatable {
@@ -26,6 +26,8 @@ public struct VolumeClaims: Codable, Sendable, Equatable {
     public var epoch: Int
     /// The holder of each claimed volume, by the volume's name in the cloud.
     public var holders: [String: Holder]
+    /// The serial numbers of the volumes that were created empty and have had a file system since; `nil` for none.
+    public var formatted: [String]?
 
     /// Creates claims; empty by default.
     public init(epoch: Int = 0, holders: [String: Holder] = [:]) {

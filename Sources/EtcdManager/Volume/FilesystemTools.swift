@@ -20,6 +20,11 @@ public protocol FilesystemTools: Sendable {
     ///
     /// - Throws: ``Failure`` `volume-not-grown` (permanent).
     func growUnmounted(_ device: FilePath) async throws
+
+    /// Overwrites the first and the last MiB of a device with zeros; `size` is in bytes.
+    ///
+    /// - Throws: ``Failure`` `format-failed`.
+    func zeroEnds(of device: FilePath, size: Int64) async throws
 }
 
 extension FilesystemTools {
@@ -27,6 +32,9 @@ extension FilesystemTools {
     public func growsMounted(_ filesystem: String) -> Bool { true }
     /// Does nothing: all file systems grow while they are mounted.
     public func growUnmounted(_ device: FilePath) async throws {}
+
+    /// Does nothing, so that a device with noise is refused as not blank.
+    public func zeroEnds(of device: FilePath, size: Int64) async throws {}
 }
 
 /// Uses e2fsprogs and xfsprogs on this machine.
@@ -83,6 +91,19 @@ public struct FilesystemPrograms: FilesystemTools {
         // The result can be ignored: resize2fs refuses an unchecked or damaged file system.
         _ = try await runner.result(of: Command("e2fsck", ["-f", "-p", device.string], timeout: Self.timeout))
         try await grow(device, "ext4", Command("resize2fs", [device.string], timeout: Self.timeout))
+    }
+
+    /// Writes the zeros with dd(1).
+    public func zeroEnds(of device: FilePath, size: Int64) async throws {
+        for offset in [0, max(0, size - 1 << 20)] {
+            let place = ["of=\(device)", "seek=\(offset)", "oflag=seek_bytes"]
+            try await runner.run(
+                Command("dd", ["if=/dev/zero", "bs=1M", "count=1", "conv=notrunc,fsync"] + place),
+                failing: "format-failed",
+                .transient,
+                hint: "see dmesg for disk errors"
+            )
+        }
     }
 
     private func grow(_ device: FilePath, _ filesystem: String, _ command: Command) async throws {

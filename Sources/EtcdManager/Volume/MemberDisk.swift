@@ -77,7 +77,12 @@ public struct MemberDisk: Sendable {
             return try await openUnclaimed(survey, .unavailable(reason: reason))
         }
         if survey.mounted == nil {
-            guard try await mount(claim.volume) else { return false }
+            guard try await mount(claim.volume, isNew: claim.isNew) else { return false }
+        }
+        do {
+            if claim.isNew { try await claimant.recordFormatting(of: claim.volume) }
+        } catch RegisterError.unavailable {
+            // The next look records it, and etcd must not wait for a store that only takes no writes.
         }
         try await note(claim.holder)
         return true
@@ -87,6 +92,7 @@ public struct MemberDisk: Sendable {
     func format() async throws {
         let claim = try await claimant.claim(among: try await survey().candidates)
         let device = try await names.device(of: claim.volume)
+        if claim.isNew { try await mounter.clearNoise(device) }
         try await mounter.format(device)
         guard try await mount(claim.volume) else {
             throw Failure(
@@ -96,6 +102,7 @@ public struct MemberDisk: Sendable {
                 hint: "see dmesg for disk errors, and blkid \(device) for what is on it"
             )
         }
+        if claim.isNew { try await claimant.recordFormatting(of: claim.volume) }
         try await note(claim.holder)
     }
 
@@ -149,7 +156,7 @@ public struct MemberDisk: Sendable {
         guard let volume = survey.candidates.first, survey.candidates.count == 1 else { throw error }
         if survey.mounted == nil {
             try claimant.checkMount(volume)
-            guard try await mount(volume) else { throw error }
+            guard try await mount(volume, isNew: volume.fromSnapshot == false) else { throw error }
         }
         try claimant.checkUnclaimed(volume, note: try await note())
         return true
@@ -172,9 +179,10 @@ public struct MemberDisk: Sendable {
         return survey
     }
 
-    /// - Returns: Whether it is now mounted; `false` if it is blank or partly formatted.
-    private func mount(_ volume: AnnouncedVolume) async throws -> Bool {
+    /// - Returns: Whether it is now mounted; `false` if it is blank, partly formatted, or new and full of noise.
+    private func mount(_ volume: AnnouncedVolume, isNew: Bool = false) async throws -> Bool {
         let device = try await names.device(of: volume)
+        if isNew, try await mounter.holdsNoise(device) { return false }
         guard case .ours(let filesystem) = try await mounter.inspect(device) else { return false }
         try await mounter.mount(device, filesystem: filesystem)
         return true

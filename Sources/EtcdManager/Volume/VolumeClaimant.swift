@@ -27,6 +27,8 @@ public struct VolumeClaimant: Sendable {
         public var volume: AnnouncedVolume
         /// The claim in the store.
         public var holder: VolumeClaims.Holder
+        /// Whether the cloud has created the volume empty, and no machine has recorded a file system on it.
+        var isNew = false
     }
 
     /// Returns this machine's volume, claiming one if it has none of these yet.
@@ -37,6 +39,18 @@ public struct VolumeClaimant: Sendable {
             do { return try await attempt(volumes) } catch RegisterError.conflict {}
         }
         return try await attempt(volumes)
+    }
+
+    /// Records that a new volume has a file system, so that it is never taken for a new one again.
+    func recordFormatting(of volume: AnnouncedVolume) async throws {
+        for attempt in 1...Self.attempts {
+            let held = try await registers.readReplaceable(.claims)
+            var claims = held.value ?? VolumeClaims()
+            claims.formatted = Set((claims.formatted ?? []) + [volume.identifier]).sorted()
+            do {
+                return try await registers.write(claims, to: .claims, replacing: held.version)
+            } catch RegisterError.conflict where attempt < Self.attempts {}
+        }
     }
 
     /// Checks whether a volume may be used although its claim cannot be read.
@@ -56,7 +70,8 @@ public struct VolumeClaimant: Sendable {
             let holder = wanted.holders[volume.name]
         else { throw claimed(volumes, claims) }
         if wanted != claims { try await registers.write(wanted, to: .claims, replacing: held.version) }
-        return Claim(volume: volume, holder: holder)
+        let isNew = volume.fromSnapshot == false && claims.formatted?.contains(volume.identifier) != true
+        return Claim(volume: volume, holder: holder, isNew: isNew)
     }
 
     private func claimed(_ volumes: [AnnouncedVolume], _ claims: VolumeClaims) -> Failure {

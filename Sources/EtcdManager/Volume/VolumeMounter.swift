@@ -76,10 +76,22 @@ public struct VolumeMounter: Sendable {
         return contents
     }
 
+    /// Whether a device has nothing on it but what may be the random bytes of a new encrypted volume.
+    func holdsNoise(_ device: FilePath) async throws -> Bool {
+        let found = try await status(of: device)
+        return found.mayBeNoise && !found.isBlank && !found.isReadOnly
+    }
+
+    /// Makes such a device blank; the caller has to know that it has never held data.
+    func clearNoise(_ device: FilePath) async throws {
+        guard try await holdsNoise(device) else { return }
+        try await tools.zeroEnds(of: try await resolve(device), size: try await status(of: device).size)
+    }
+
     private func contents(of device: FilePath, _ found: BlockDeviceStatus) throws -> Contents {
         if found.isBlank { return .blank }
         if found.isHalfFormatted { return .halfFormatted }
-        if found.signature == nil, found.partitionTable == nil { throw unrecognised(device) }
+        if found.signature == nil, [nil, "atari"].contains(found.partitionTable) { throw unrecognised(device) }
         if found.partitionTable == nil, let signature = found.signature, Self.filesystems.contains(signature),
             found.label == label
         {

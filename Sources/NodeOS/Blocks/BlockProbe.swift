@@ -28,6 +28,9 @@ struct BlockProbe: Sendable {
             isReadOnly: edges.isReadOnly
         )
         status.isHalfFormatted = try !status.isBlank && status.hasNoSignature && mark(path, status).isSet()
+        if status.mayBeNoise, !status.isBlank {
+            status.hasBackupSuperblock = try hasBackupSuperblock(device, status.size)
+        }
         return status
     }
 
@@ -139,6 +142,15 @@ struct BlockProbe: Sendable {
         // BLKROGET, linux/fs.h; fails on an image file.
         let isReadOnly = ioctl(file.raw, 0x125E, &flag) == 0 && flag != 0
         return Edges(head: head, areZero: head.isZero && tail.isZero, size: Int64(size), isReadOnly: isReadOnly)
+    }
+
+    private func hasBackupSuperblock(_ device: FilePath, _ size: Int64) throws(Failure) -> Bool {
+        let file = try FileTree(root: "/").openForReading(device)
+        for place in Superblock.backups where place.offset < size {
+            let bytes = try piece(of: file.raw, at: place.offset, device)
+            if Superblock.isBackup(bytes, blockSizeLog: place.blockSizeLog) { return true }
+        }
+        return false
     }
 
     private func piece(of descriptor: Int32, at start: Int, _ device: FilePath) throws(Failure) -> [UInt8] {

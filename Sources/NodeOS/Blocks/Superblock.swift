@@ -16,6 +16,15 @@ struct Superblock {
         self.size = size
     }
 
+    /// Where mke2fs puts the first copy of a superblock, for each size of block: at the start of the second group.
+    static let backups: [(blockSizeLog: UInt8, offset: Int)] = [(0, 8193 << 10), (1, 16384 << 11), (2, 32768 << 12)]
+
+    /// Whether the bytes at one of the ``backups`` are such a copy: the size of block, the magic number and the group fit.
+    static func isBackup(_ bytes: [UInt8], blockSizeLog: UInt8) -> Bool {
+        bytes.count >= 0x5C && bytes[0x18..<0x1C] == [blockSizeLog, 0, 0, 0] && bytes[0x38..<0x3A] == [0x53, 0xEF]
+            && bytes[0x5A..<0x5C] == [1, 0]
+    }
+
     private static func ext(_ bytes: [UInt8]) -> Int64? {
         func field(_ offset: Int, _ width: Int) -> UInt64 {
             number(bytes[(1024 + offset)..<(1024 + offset + width)].reversed())

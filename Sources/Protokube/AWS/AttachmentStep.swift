@@ -35,7 +35,8 @@ struct AttachmentStep: Step {
                 throw Failure(
                     own.isEmpty ? .waiting : .permanent,
                     code: own.isEmpty ? "volume-not-found" : "volume-ambiguous",
-                    "\(own.count) volumes of instance group \(boot.instanceGroup) have the tag \(label)",
+                    "\(own.count) volumes of instance group \(boot.instanceGroup) have the tag \(label)"
+                        + (own.isEmpty ? "" : ": \(own.map(Self.use).sorted().joined(separator: ", "))"),
                     hint: own.isEmpty
                         ? "run kopslite update cluster \(boot.clusterName) --yes"
                         : "remove that tag from the volume without etcd's data"
@@ -51,6 +52,11 @@ struct AttachmentStep: Step {
         )
         guard (try? await node.read(path)) != bytes else { return }
         try await node.write(bytes, to: path, attributes: FileAttributes(mode: 0o644))
+    }
+
+    private static func use(of volume: AWSAnswer) -> String {
+        let holder = volume.list("attachmentSet").first?["instanceId"]
+        return "\(volume["volumeId"]) (\(holder.map { "attached to \($0)" } ?? "not attached"))"
     }
 
     /// A volume is never taken from another machine, which may still be writing to it.
@@ -70,6 +76,10 @@ struct AttachmentStep: Step {
                 hint: "terminate that instance, if it is not shutting down already"
             )
         }
-        return AnnouncedVolume(name: volume.tags["Name"] ?? id, serial: id, exclusive: true, labels: volume.tags)
+        let name = volume.tags[AWSNames(boot.clusterName).identityTag] ?? volume.tags["Name"] ?? id
+        var announced = AnnouncedVolume(name: name, serial: id, exclusive: true, labels: volume.tags)
+        // A copy of a volume has data too, but no snapshot.
+        announced.fromSnapshot = !volume["snapshotId"].isEmpty || !volume["sourceVolumeId"].isEmpty
+        return announced
     }
 }
