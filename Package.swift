@@ -77,7 +77,10 @@ let package = Package(
         library("ClusterAPI", ["Core"]),
         library("PKI", [asn1, crypto, x509]),
         library("StateStore", ["ClusterAPI", "Core", crypto, system]),
-        library("ObjectStores", ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras]),
+        library(
+            "ObjectStores",
+            ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras, subprocess, system]
+        ),
         library("CloudClients", ["ClusterAPI", "Core", "HTTP", "ObjectStores", "StateStore"]),
         library("Convergence", ["Core", collections]),
         library("CloudObjects", ["Convergence", "Core"]),

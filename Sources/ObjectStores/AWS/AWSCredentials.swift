@@ -11,4 +11,7 @@ struct AWSCredentials: Sendable, Equatable, CustomStringConvertible {
 
     /// Never contains the secret keys.
     var description: String { "<credentials \(accessKey.prefix(4))…>" }
+
+    /// Whether they expire within five minutes, and so should be renewed.
+    func isEnding(at now: Date) -> Bool { expires.map { now.addingTimeInterval(300) >= $0 } ?? false }
 }

@@ -11,16 +11,13 @@ actor CredentialChain {
     private var cached: AWSCredentials?
     private var refresh: Task<AWSCredentials, any Error>?
 
-    /// How long before they expire credentials are renewed, in seconds.
-    private static let margin: TimeInterval = 300
-
     init(_ context: StoreContext) { self.context = context }
 
     /// Valid credentials; concurrent callers wait for the same renewal.
     ///
     /// - Throws: ``StoreError/refused(_:)`` `credentials-missing` with all providers that were tried.
     func current(for store: String, region: String) async throws -> AWSCredentials {
-        if let cached, !isEnding(cached) { return cached }
+        if let cached, !cached.isEnding(at: context.now()) { return cached }
         if let refresh { return try await refresh.value }
         let context = context
         let task = Task { try await Self.find(context, store: store, region: region) }
@@ -31,14 +28,10 @@ actor CredentialChain {
         return found
     }
 
-    private func isEnding(_ credentials: AWSCredentials) -> Bool {
-        guard let expires = credentials.expires else { return false }
-        return context.now().addingTimeInterval(Self.margin) >= expires
-    }
-
     private static func find(_ context: StoreContext, store: String, region: String) async throws -> AWSCredentials {
         let providers: [any CredentialProvider] = [
-            EnvironmentCredentials(), CredentialFiles(), WebIdentityCredentials(region: region), ContainerCredentials(),
+            EnvironmentCredentials(), MachineCredentialFile(), ProfileCredentials(region: region),
+            ContainerCredentials(),
             InstanceCredentials(),
         ]
         var tried: [String] = []
@@ -93,12 +86,15 @@ struct CredentialFailure: Error, Equatable {
 struct EnvironmentCredentials: CredentialProvider {
     let name = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 
-    func find(_ context: StoreContext) -> AWSCredentials? {
-        if let key = context.variable("AWS_ACCESS_KEY_ID"), let secret = context.variable("AWS_SECRET_ACCESS_KEY") {
+    func find(_ context: StoreContext) throws -> AWSCredentials? {
+        if let key = context.variable("AWS_ACCESS_KEY_ID") {
+            guard let secret = context.variable("AWS_SECRET_ACCESS_KEY") else {
+                throw CredentialFailure("only the first is set", hint: "set both, or neither")
+            }
             return AWSCredentials(
                 accessKey: key,
                 secretKey: secret,
-                sessionToken: context.variable("AWS_SESSION_TOKEN")
+                sessionToken: context.variable("AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN")
             )
         }
         guard let key = context.variable("S3_ACCESS_KEY_ID"), let secret = context.variable("S3_SECRET_ACCESS_KEY")

@@ -16,10 +16,8 @@ struct HTTPSToken {
 
     /// Reads the token; `nil` if there is none, or if the connection would not be encrypted.
     init?(for url: String, in context: StoreContext) {
-        guard url.hasPrefix("https://"),
-            let file = try? Data(contentsOf: URL(filePath: CredentialFiles.own(in: context)))
-        else { return nil }
-        let values = CredentialFiles.section(url, of: String(decoding: file, as: UTF8.self))
+        guard url.hasPrefix("https://") else { return nil }
+        let values = INIFile(at: MachineCredentialFile.path(in: context)).sections[url] ?? [:]
         guard let token = values["token"] else { return nil }
         self.token = token
         // If they are damaged, no server is trusted.

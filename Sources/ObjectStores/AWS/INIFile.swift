@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import FoundationEssentials
+
+/// Sections of `name = value` lines, as Python's configparser reads them for the tools of AWS.
+struct INIFile {
+    /// The values of each section, with their names in lower case.
+    private(set) var sections: [String: [String: String]] = [:]
+
+    /// A file that cannot be read is empty.
+    init(at path: String) {
+        let text = String(decoding: (try? Data(contentsOf: URL(filePath: path))) ?? Data(), as: UTF8.self)
+        var (section, indentation) = (String?.none, Int.max)
+        for raw in text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline) {
+            let (line, depth) = (Self.trimmed(raw), raw.prefix(while: \.isWhitespace).count)
+            if line.isEmpty || line.hasPrefix("#") || line.hasPrefix(";") { continue }
+            if line.hasPrefix("[") {
+                let name = Self.trimmed(line.dropFirst().prefix { $0 != "]" })
+                sections[name] = sections[name] ?? [:]
+                (section, indentation) = (name, .max)
+            } else if let section, let mark = line.firstIndex(where: { $0 == "=" || $0 == ":" }), depth <= indentation {
+                let value = Self.trimmed(line[line.index(after: mark)...])
+                sections[section]?[Self.trimmed(line[..<mark]).lowercased()] = value
+                // A name without a value has nested settings, as `s3` does.
+                indentation = value.isEmpty ? depth : .max
+            }
+        }
+    }
+
+    private static func trimmed(_ text: Substring) -> String {
+        var text = text.drop { $0.isWhitespace }
+        while text.last?.isWhitespace == true { text.removeLast() }
+        return String(text)
+    }
+}
