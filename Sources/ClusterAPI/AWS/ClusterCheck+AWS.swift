@@ -25,19 +25,6 @@ extension Cluster {
             return SpecProblem(problem.path, problem.message, remedy: "remove it, it has no effect on \(place)")
         }
     }
-
-    fileprivate func problems(ofTags tags: [String: String]) -> [SpecProblem] {
-        tags.sorted { $0.key < $1.key }.compactMap { key, value in
-            let path = SpecPath("spec", "cloudLabels").key(key)
-            let prefixes = ["aws:", "k8s.io/role/", "k8s.io/etcd/", "kubernetes.io/cluster/", "kopslite.io/"]
-            if ["Name", AWSNames.clusterTag, AWSNames.groupTag].contains(key) || prefixes.contains(where: key.hasPrefix)
-            {
-                return SpecProblem(path, "is a reserved tag", remedy: "use another key")
-            }
-            guard !(1...128).contains(key.count) || value.count > 256 else { return nil }
-            return SpecProblem(path, "is not a tag", remedy: "use up to 128 characters, and 256 for the value")
-        }
-    }
 }
 
 extension InstanceGroupSpec {
@@ -57,7 +44,7 @@ extension ClusterCheck {
     /// What AWS does not allow, and what is not built for it.
     func awsProblems() -> [SpecProblem] {
         guard cluster.isAWS else { return [] }
-        var problems = cluster.problems(ofTags: cluster.spec.cloudLabels)
+        var problems = TagRules.problems(of: full)
         func refuse(_ path: SpecPath, _ message: String, _ remedy: String) {
             problems.append(SpecProblem(path, message, remedy: remedy))
         }
@@ -84,7 +71,7 @@ extension ClusterCheck {
 
 extension GroupCheck {
     func awsProblems() -> [SpecProblem] {
-        var problems = cluster.problems(ofTags: group.spec.cloudLabels)
+        var problems = TagRules.problems(of: group.spec, in: cluster.spec)
         if let image = group.spec.image, !image.hasPrefix("ami-"), image.split(separator: "/", maxSplits: 1).count < 2 {
             let remedy = "use an ID such as ami-0123456789abcdef0, or OWNER/NAME"
             problems.append(SpecProblem(SpecPath("spec", "image"), "\"\(image)\" is not an image", remedy: remedy))
