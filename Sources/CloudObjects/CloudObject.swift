@@ -59,7 +59,7 @@ extension CloudObject {
         .reference(ObjectReference(kind: kind, name: name))
     }
 
-    var references: [ObjectReference] { attributes.values.flatMap(\.references) }
+    package var references: [ObjectReference] { attributes.values.flatMap(\.references) }
 
     /// This found object with the type of its declaration.
     func matching<Declared: CloudObject>(_ declared: Declared) -> Declared? { self as? Declared }

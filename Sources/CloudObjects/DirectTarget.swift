@@ -54,7 +54,7 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
 
     /// Makes the planned changes, and reports each one as it starts; a failure stops only what depends on it.
     ///
-    /// Making fewer changes than were approved is fine.
+    /// Making fewer changes than were approved is fine. With `reportsWhenDone`, a change is reported once it has succeeded.
     ///
     /// - Throws: `Failure` `plan-outdated` if a change was not approved, or else the first failure in order.
     public func apply(
@@ -62,24 +62,25 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
         reader: Reader,
         approved: [PlanEntry],
         options: ConvergeOptions = ConvergeOptions(),
+        reportsWhenDone: Bool = false,
         progress: (PlanEntry) -> Void
     ) async throws {
         let plan = Plan(entries: approved.map(\.approval))
         // The engine checks each task as it runs, which is too late for what has been deleted by then.
         try check(approved: approved)
 
-        let (started, continuation) = AsyncStream.makeStream(of: TaskID.self)
+        let (reported, continuation) = AsyncStream.makeStream(of: TaskID.self)
         @Sendable func run() async -> ConvergeReport {
             defer { continuation.finish() }
             var options = options
             options.approved = plan
             let view = CloudView(reader)
-            let observer = StartObserver(started: continuation)
+            let observer = ProgressObserver(reported: continuation, reportsWhenDone: reportsWhenDone)
             return await graph.converge(on: (writer, view), reader: view, options: options, observer: observer)
         }
         // In a separate task, since `progress` must be called from this one.
         async let report = run()
-        for await id in started {
+        for await id in reported {
             if let change = planned[id] { progress(change) }
         }
         if let failure = await report.rootFailures.first?.failure { throw failure }
@@ -123,9 +124,18 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     }
 }
 
-private struct StartObserver: ConvergeObserver {
-    let started: AsyncStream<TaskID>.Continuation
+private struct ProgressObserver: ConvergeObserver {
+    let reported: AsyncStream<TaskID>.Continuation
+    let reportsWhenDone: Bool
 
-    func taskStarted(_ id: TaskID) async { started.yield(id) }
-    func taskFinished(_ record: TaskRecord) async {}
+    func taskStarted(_ id: TaskID) async {
+        if !reportsWhenDone { reported.yield(id) }
+    }
+
+    func taskFinished(_ record: TaskRecord) async {
+        switch record.outcome {
+        case .changed, .converged: if reportsWhenDone { reported.yield(record.id) }
+        case .failed, .notReached: break
+        }
+    }
 }

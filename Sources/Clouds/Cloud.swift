@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import CloudObjects
 public import ClusterAPI
-public import FoundationEssentials
 
 /// A provider of machines, networks and volumes.
 ///
@@ -28,7 +27,7 @@ public protocol Cloud: Sendable {
     func prepare(_ desired: DesiredCloud) async throws -> [String: String]
     /// The resources that deleting a cluster would remove; throws if something stands in the way.
     func inventory(toDelete clusterName: String) async throws -> CloudInventory
-    /// Deletes all resources of a cluster; can be repeated safely.
+    /// Deletes all resources of a cluster, and reports each once it is gone; can be repeated safely.
     func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws
 }
 
@@ -56,6 +55,14 @@ public protocol CloudSnapshot: Sendable {
     var inventory: CloudInventory { get }
     /// The changes that would establish `desired`, sorted, such as `create machine nodes-1`; empty if there are none.
     func plan(_ desired: DesiredCloud) async throws -> [PlanEntry]
+
+    /// Where the resources are; `nil` for a cloud without accounts.
+    func location() async -> CloudLocation?
+}
+
+extension CloudSnapshot {
+    /// Returns `nil`.
+    public func location() async -> CloudLocation? { nil }
 }
 
 /// All cloud resources that a cluster needs.
@@ -181,67 +188,5 @@ public struct DesiredVolume: Sendable, Equatable {
         self.size = size
         self.labels = labels
         self.machine = machine
-    }
-}
-
-/// The existing resources of a cluster.
-public struct CloudInventory: Sendable, Equatable {
-    /// An existing machine.
-    public struct Machine: Sendable, Equatable {
-        /// The name, unique in the cluster.
-        public var name: String
-        /// The instance group's name.
-        public var instanceGroup: String
-        /// The machine's role.
-        public var role: InstanceRole
-        /// The machine's zone.
-        public var zone: String
-        /// The IPv4 address in the machines' network.
-        public var address: String
-        /// `running` or `stopped`.
-        public var state: String
-        /// When it was last started; `nil` if it is stopped or the cloud does not know.
-        public var launched: Date?
-        /// The ``DesiredMachine/template`` that it was launched from; empty if the cloud does not know.
-        public var template: [String: String] = [:]
-        /// The address at which operators reach it, if that is another one.
-        public var publicAddress: String?
-        /// Whether a rolling update has taken it out of a group that launches machines by itself.
-        public var isDetached = false
-
-        /// Creates a value from its parts.
-        public init(
-            name: String,
-            instanceGroup: String,
-            role: InstanceRole,
-            zone: String,
-            address: String,
-            state: String,
-            launched: Date? = nil
-        ) {
-            self.name = name
-            self.instanceGroup = instanceGroup
-            self.role = role
-            self.zone = zone
-            self.address = address
-            self.state = state
-            self.launched = launched
-        }
-    }
-
-    /// The machines.
-    public var machines: [Machine]
-    /// The volumes.
-    public var volumes: [String]
-    /// The networks, by the names that the cloud uses.
-    public var networks: [String]
-    /// The instance groups that have resources of their own, which may outlast their machines.
-    package var groups: [String] = []
-
-    /// Creates a value from its parts.
-    public init(machines: [Machine] = [], volumes: [String] = [], networks: [String] = []) {
-        self.machines = machines
-        self.volumes = volumes
-        self.networks = networks
     }
 }

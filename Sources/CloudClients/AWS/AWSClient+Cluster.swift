@@ -27,6 +27,13 @@ extension AWSClient {
         return try await list(set, .ec2, action, .ec2Filters(all))
     }
 
+    /// The resources of EC2 that a cluster has created, or that others have marked as used by it.
+    package func marked(_ cluster: String, _ set: String, _ action: String) async throws -> [AWSAnswer] {
+        let keys = [AWSNames(cluster).identityTag, AWSNames(cluster).ownershipTag]
+        return try await list(set, .ec2, action, .ec2Filters(["tag-key": keys]))
+            .filter { found in keys.contains { found.tags[$0] != nil } }
+    }
+
     /// The machines of a cluster's instance groups that are not being terminated, sorted by ID.
     package func instances(of cluster: String) async throws -> [EC2Instance] {
         let states = ["instance-state-name": ["pending", "running", "stopping", "stopped"]]

@@ -36,6 +36,7 @@ struct AWSError: Error {
         ["Throttling", "ThrottlingException", "RequestLimitExceeded", "PriorRequestNotComplete"].contains(code)
             || code.hasSuffix("RequestThrottled") || code.hasSuffix("QueueDeletedRecently")
             || message.contains("Invalid IAM Instance Profile")
+            || message.hasPrefix("Access denied when attempting to assume role")
             || isAbsence
                 && ["Create", "Attach", "Associate", "Authorize", "Modify", "Put", "Add"].contains(
                     where: action.hasPrefix
@@ -69,13 +70,21 @@ struct AWSError: Error {
         case "IncorrectModificationState":
             // The modification under way may be this very one, whose response was lost.
             return Failure(.waiting, code: "aws-in-use", text, hint: "try again when the volume has been modified")
+        case "InvalidRequestException" where message.contains("for deletion"):
+            let hint = "try again; if somebody has only scheduled its deletion, restore the secret"
+            return Failure(.waiting, code: "aws-deleting", text, hint: hint)
         case "DeleteConflict":
+            // IAM takes a moment to notice that a policy or a role has been removed.
             return Failure(
-                .permanent,
+                .waiting,
                 code: "aws-in-use",
                 text,
                 hint: "remove what others have added to it, and try again"
             )
+        case _ where message.contains("CreateServiceLinkedRole") || message.contains("service-linked role"):
+            let hint =
+                "the first use of a service in an account needs iam:CreateServiceLinkedRole; add that to the caller's policy"
+            return Failure(.permanent, code: "aws-denied", text, hint: hint)
         case "UnauthorizedOperation", "AccessDenied", "AccessDeniedException":
             let statement = #"{"Effect": "Allow", "Action": "\#(service.name):\#(action)", "Resource": "*"}"#
             return Failure(.permanent, code: "aws-denied", text, hint: "add this to the caller's policy: \(statement)")

@@ -18,6 +18,11 @@ package struct AWSService: Sendable, Equatable {
         version: "2015-12-01",
         identifier: "ELASTIC_LOAD_BALANCING_V2"
     )
+    package static let classicBalancing = Self(
+        name: "elasticloadbalancing",
+        version: "2012-06-01",
+        identifier: "ELASTIC_LOAD_BALANCING"
+    )
     static let route53 = Self(name: "route53", version: "2013-04-01", identifier: "ROUTE_53")
     package static let sts = Self(name: "sts", version: "2011-06-15", identifier: "STS")
     static let secrets = Self(name: "secretsmanager", version: "2017-10-17", identifier: "SECRETS_MANAGER")
@@ -36,7 +41,7 @@ package struct AWSService: Sendable, Equatable {
     /// The member of a result that says where the next page starts, and the parameter that takes it.
     var paging: (result: String, parameter: String) {
         switch self {
-        case .balancing: ("NextMarker", "Marker")
+        case .balancing, .classicBalancing: ("NextMarker", "Marker")
         case .iam: ("Marker", "Marker")
         default: (self == .ec2 ? "nextToken" : "NextToken", "NextToken")
         }

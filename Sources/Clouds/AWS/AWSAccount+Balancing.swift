@@ -36,8 +36,10 @@ extension AWSAccount {
         }
     }
 
-    /// Lists load balancers and target groups side by side, and the tags of both with one call.
-    func listBalancingAhead() async throws {
+    /// Lists load balancers and target groups side by side, and the tags of both together.
+    ///
+    /// Those that controllers have created in one of the networks become ``othersBalancing``.
+    func listBalancingAhead(in networks: Set<String> = []) async throws {
         async let pending = listing(of: "TargetGroup")
         let balancers = try await listing(of: "LoadBalancer")
         let targets = try await pending
@@ -46,7 +48,21 @@ extension AWSAccount {
             BalancedService.allCases.map { $0.balancer(of: cluster) } + BalancedService.targetGroups(of: cluster)
         var ids: [String] = balancers.filter { wanted.contains($0["LoadBalancerName"]) }.map { $0["LoadBalancerArn"] }
         ids += targets.filter { wanted.contains($0["TargetGroupName"]) }.map { $0["TargetGroupArn"] }
-        let tags = try await tagDescriptions(of: ids)
+        let candidates = [
+            (ControllerResource.Form.balancer, "LoadBalancer", balancers), (.targetGroup, "TargetGroup", targets),
+        ]
+        var others: [ControllerResource] = []
+        for (form, type, listed) in candidates {
+            for found in listed where networks.contains(found["VpcId"]) && !wanted.contains(found["\(type)Name"]) {
+                others.append(
+                    .init(form: form, title: found["\(type)Name"], id: found["\(type)Arn"], network: found["VpcId"])
+                )
+            }
+        }
+        let tags = try await tagDescriptions(of: ids + others.map(\.id))
+        othersBalancing = others.filter { other in
+            tags.contains { $0["ResourceArn"] == other.id && names.isMarkedAsOwned($0.tags) }
+        }
         listedAhead["LoadBalancer"] = (listed: balancers, tags: tags)
         listedAhead["TargetGroup"] = (listed: targets, tags: tags)
     }
@@ -56,9 +72,13 @@ extension AWSAccount {
     }
 
     private nonisolated func tagDescriptions(of ids: [String]) async throws -> [AWSAnswer] {
-        guard !ids.isEmpty else { return [] }
-        let query: JSONValue = ["ResourceArns": .array(ids.map(JSONValue.string))]
-        return try await details("DescribeTags", query).list("TagDescriptions")
+        var all: [AWSAnswer] = []
+        // As many as one call takes.
+        for start in stride(from: 0, to: ids.count, by: 20) {
+            let query: JSONValue = ["ResourceArns": .array(ids[start...].prefix(20).map(JSONValue.string))]
+            all += try await details("DescribeTags", query).list("TagDescriptions")
+        }
+        return all
     }
 
     /// Asks for more about resources that were just listed.

@@ -11,7 +11,12 @@ actor AWSAccount {
     /// Whether everything is about to be deleted, so that what only an update compares is not worth a call.
     nonisolated let isForDeletion: Bool
     private var objectNames: [String: (kind: String, name: String)] = [:]
-    private var knownNumber: String?
+    /// The IDs that the specs name, and that a deletion therefore never takes for the cluster's own.
+    nonisolated let borrowed: Set<String>
+    private var knownCaller: AWSAnswer?
+    private var listings: [String: [TaggedResource]] = [:]
+    /// The load balancers and target groups that controllers have created, if they were looked for.
+    var othersBalancing: [ControllerResource] = []
     /// The objects whose deletion AWS has accepted.
     private(set) var deleted: Set<ObjectReference> = []
     /// The objects whose creation AWS has accepted.
@@ -31,47 +36,61 @@ actor AWSAccount {
     /// The objects that the cluster might need, but whose names somebody else's resources have.
     private(set) var taken: [AttributeValue] = []
 
-    init(client: AWSClient, cluster: String, isForDeletion: Bool = false) {
+    init(client: AWSClient, cluster: String, isForDeletion: Bool = false, borrowed: Set<String> = []) {
+        self.borrowed = borrowed
         self.client = client
         self.isForDeletion = isForDeletion
         names = AWSNames(cluster)
     }
 
-    /// The ID of the caller's account, for one call.
-    func number() async throws -> String {
-        if let knownNumber { return knownNumber }
-        let number = try await client.call(.sts, "GetCallerIdentity", [:])["Account"]
-        knownNumber = number
-        return number
+    /// Who is calling, for one call.
+    func caller(asking client: AWSClient? = nil) async throws -> AWSAnswer {
+        if let knownCaller { return knownCaller }
+        let caller = try await (client ?? self.client).call(.sts, "GetCallerIdentity", [:])
+        knownCaller = caller
+        return caller
     }
 
-    /// The cluster's resources of one kind, named by their tags; a second one of a name also gets its ID into it.
+    /// The ID of the caller's account.
+    func number() async throws -> String { try await caller()["Account"] }
+
+    /// The resources of one kind that the cluster has created; a second one of a name also gets its ID into it.
     func tagged(
         _ kind: String,
         _ set: String,
         _ action: String,
         id: String,
-        filters: [String: [String]] = [:],
         where isThere: @Sendable (AWSAnswer) -> Bool = { _ in true }
     ) async throws -> [(name: String, id: String, found: AWSAnswer)] {
+        let listed = try await client.marked(names.cluster, set, action).filter(isThere).sorted { $0[id] < $1[id] }
+        let resources = listed.filter { !borrowed.contains($0[id]) }.map { found in
+            // The machines' own disks have the names of their groups.
+            let isDisk = kind == EBSVolume.kind && !EBSVolume.isForEtcd(found.tags, names)
+            return TaggedResource(
+                kind: kind,
+                id: found[id],
+                found: found,
+                identity: isDisk ? nil : names.identity(of: found)
+            )
+        }
+        listings[kind] = resources
         var all: [(name: String, id: String, found: AWSAnswer)] = []
-        let listed = try await client.tagged(names.cluster, set, action, where: filters)
-        for found in listed.sorted(by: { $0[id] < $1[id] }) {
-            guard isThere(found) else { continue }
-            var name = found.tags["Name"] ?? found[id]
-            if all.contains(where: { $0.name == name }) { name += "\(Self.duplicateMark)\(found[id])" }
-            remember(found[id], as: kind, name)
-            all.append((name, found[id], found))
+        for resource in resources {
+            guard var name = resource.identity else { continue }
+            if all.contains(where: { $0.name == name }) { name += "#\(resource.id)" }
+            remember(resource.id, as: kind, name)
+            all.append((name, resource.id, resource.found))
         }
         return all
     }
+
+    /// Everything of EC2 that the last listings have shown, whoever has created it.
+    var taggedResources: [TaggedResource] { listings.values.joined().sorted { $0.id < $1.id } }
 
     func remember(_ id: String, as kind: String, _ name: String) {
         objectNames = objectNames.filter { $1 != (kind, name) }
         objectNames[id] = (kind, name)
     }
-
-    static let duplicateMark: Character = "#"
 
     /// The name of a resource; its ID if it is not the cluster's.
     func name(of id: String) -> String { objectNames[id]?.name ?? id }

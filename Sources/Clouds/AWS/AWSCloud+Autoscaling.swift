@@ -119,7 +119,7 @@ extension AWSClient {
     func autoscalingGroups(of cluster: String) async throws -> [AWSAnswer] {
         let filter: JSONValue = ["Name": "tag:\(AWSNames.clusterTag)", "Values": [.string(cluster)]]
         return try await list("AutoScalingGroups", .autoscaling, "DescribeAutoScalingGroups", ["Filters": [filter]])
-            .filter { $0.tags[AWSNames.clusterTag] == cluster }
+            .filter { AWSNames(cluster).isOfGroup($0["AutoScalingGroupName"], tags: $0.tags) }
     }
 
     /// Those with up to 50 names, whoever owns them.

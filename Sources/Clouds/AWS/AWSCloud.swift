@@ -5,7 +5,7 @@ import Convergence
 import Core
 
 /// Amazon Web Services, where autoscaling groups launch the machines.
-package struct AWSCloud: Cloud {
+package struct AWSCloud: SharedAccount {
     package let name = "aws"
     /// Who creates the resources.
     package var target = AWSTarget.direct
@@ -15,6 +15,8 @@ package struct AWSCloud: Cloud {
     package var checksAccount = false
     /// Whether plans are only shown, so that this check notes what it would refuse.
     package var isPreview = false
+    /// The IDs of resources that a cluster's specs name, given its name.
+    package var namedIDs: @Sendable (String) async throws -> Set<String> = { _ in [] }
     let offers = AWSOffers()
     let nameConflicts = NameConflicts()
     let client: @Sendable (String) async throws -> AWSClient
@@ -51,24 +53,34 @@ package struct AWSCloud: Cloud {
         for change in early { progress(change) }
         try await found.trim(to: groups)
         if desired.aws?.isRerun == true { await found.account.doubtAbsences() }
-        try await run(target, in: found.account, approved: late + approved) { change in
+        let account = found.account
+        try await target.apply(
+            on: account,
+            reader: account,
+            approved: late + approved,
+            options: account.convergeOptions
+        ) { change in
             if !early.contains(change) { progress(change) }
         }
         try files?.write(progress)
     }
 
     package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
-        let found = try await deletable(clusterName)
-        for stage in DeletionStage.allCases {
-            let objects = found.objects.filter { DeletionStage(of: $0) == stage }
-            let target = try AWSSnapshot.Target(declared: [], found: objects)
-            try await run(target, in: found.account, approved: target.changes, progress)
-        }
+        _ = try await deleteOwn(of: clusterName, progress: progress)
+    }
+
+    package func deleteOwn(of clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws -> [String] {
+        let deletion = try await ClusterDeletion(of: look(at: clusterName, isForDeletion: true))
+        try await deletion.run(progress)
+        return deletion.remains
     }
 
     /// Throws where `delete` would, before it deletes anything.
     package func inventory(toDelete clusterName: String) async throws -> CloudInventory {
-        try await deletable(clusterName).inventory
+        let found = try await look(at: clusterName, isForDeletion: true)
+        var inventory = try await ClusterDeletion(of: found).inventory()
+        inventory.location = await found.location()
+        return inventory
     }
 
     /// The machines, with a single call.
@@ -87,27 +99,18 @@ package struct AWSCloud: Cloud {
 
     /// Throws if what has the cluster's tag is not this cluster.
     private func look(at cluster: String, isForDeletion: Bool = false) async throws -> AWSSnapshot {
-        let account = AWSAccount(client: try await client(cluster), cluster: cluster, isForDeletion: isForDeletion)
+        let account = AWSAccount(
+            client: try await client(cluster),
+            cluster: cluster,
+            isForDeletion: isForDeletion,
+            borrowed: isForDeletion ? try await namedIDs(cluster) : []
+        )
         let found = try await AWSSnapshot(of: account, in: self)
         try found.ownership.check(store: store, target: nil)
         return found
     }
+}
 
-    /// Throws if others depend on the cluster's network.
-    private func deletable(_ cluster: String) async throws -> AWSSnapshot {
-        let found = try await look(at: cluster, isForDeletion: true)
-        for case let table as RouteTable in found.objects { try table.requireOwnSubnets() }
-        try await ForeignInterfaces(among: found.objects, in: found.account).requireNone()
-        return found
-    }
-
-    private func run(
-        _ target: AWSSnapshot.Target,
-        in account: AWSAccount,
-        approved: [PlanEntry],
-        _ progress: (PlanEntry) -> Void
-    ) async throws {
-        let options = ConvergeOptions(width: 8, clock: account.client.clock)
-        try await target.apply(on: account, reader: account, approved: approved, options: options, progress: progress)
-    }
+extension AWSAccount {
+    nonisolated var convergeOptions: ConvergeOptions { ConvergeOptions(width: 8, clock: client.clock) }
 }

@@ -29,7 +29,7 @@ extension AWSModel {
         let widened: [String: [Rule]] = rules.mapValues { others.widening($0) }
         let own: [any AWSResource] = widened.sorted { $0.key < $1.key }.flatMap { name, rules -> [any AWSResource] in
             let isClaimed = spec.networkID != nil && name == names.role(.controlPlane)
-            let marked = tags(name).adding(queueMark(on: name))
+            let marked = identifyingTags(name).adding(queueMark(on: name))
             var group = SecurityGroup(name: name, vpc: vpc, tags: marked.adding(isClaimed ? claim : [:]))
             group.ipv6Block = ipv6Block
             if name == names.role(.controlPlane) { group.marks = others.ids }

@@ -20,7 +20,7 @@ extension AWSModel {
                 needsGateway = true
             }
         }
-        if needsGateway { all.append(EgressOnlyGateway(name: block, vpc: block, tags: tags(block))) }
+        if needsGateway { all.append(EgressOnlyGateway(name: block, vpc: block, tags: identifyingTags(block))) }
         return all
     }
 }

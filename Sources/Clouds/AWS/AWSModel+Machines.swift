@@ -22,7 +22,7 @@ extension AWSModel {
                     zone: group.flatMap { spec.zones(of: $0).first } ?? "",
                     size: member.volumeSize ?? Cluster.standardVolumeSize,
                     settings: settings,
-                    tags: tags(name).adding(own)
+                    tags: identifyingTags(name).adding(own)
                 )
             }
         }

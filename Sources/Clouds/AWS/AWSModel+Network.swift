@@ -23,14 +23,14 @@ extension AWSModel {
     var network: [any AWSResource] {
         var all: [any AWSResource] = []
         if let name = ownGateway {
-            var own = VPC(name: name, cidr: "\(cluster.networkCIDR)", tags: tags(name).adding(claim))
+            var own = VPC(name: name, cidr: "\(cluster.networkCIDR)", tags: identifyingTags(name).adding(claim))
             own.hasIPv6 = ipv6Block != nil
             if needsHostNames { own.hasHostNames = true }
             own.marks = Set(spec.additionalNetworks.map(\.description))
             all.append(own)
             for network in own.marks.sorted() { all.append(CIDRBlock(name: network, vpc: name)) }
-            all.append(InternetGateway(name: name, vpc: name, tags: tags(name)))
-            all.append(DHCPOptions(name: name, tags: tags(name)))
+            all.append(InternetGateway(name: name, vpc: name, tags: identifyingTags(name)))
+            all.append(DHCPOptions(name: name, tags: identifyingTags(name)))
             all.append(DHCPAssociation(name: name))
         }
         let zones = Set(spec.subnets.map(\.zone)).sorted()
@@ -60,7 +60,7 @@ extension AWSModel {
         guard subnet.id == nil, let cidr = subnet.cidr else { return nil }
         // By these, controllers choose the subnets for the load balancers of Services.
         let role = "kubernetes.io/role/\(subnet.type == .private ? "internal-elb" : "elb")"
-        let tags = tags(name(of: subnet)).adding([Subnet.typeTag: subnet.type.rawValue, role: "1"])
+        let tags = identifyingTags(name(of: subnet)).adding([Subnet.typeTag: subnet.type.rawValue, role: "1"])
         return Subnet(
             name: name(of: subnet),
             vpc: vpc,
@@ -101,9 +101,9 @@ extension AWSModel {
             subnet: link(to: place),
             address: address,
             gateway: ownGateway,
-            tags: tags(name)
+            tags: identifyingTags(name)
         )
-        var all: [any AWSResource] = first.egress == nil ? [ElasticIP(name: name, tags: tags(name))] : []
+        var all: [any AWSResource] = first.egress == nil ? [ElasticIP(name: name, tags: identifyingTags(name))] : []
         all.append(gateway)
         return all + table(to: .nat(.own(name: name)))
     }
@@ -117,7 +117,7 @@ extension AWSModel {
 
     private func routes(_ table: String, role: String, of subnets: [SubnetSpec], to exit: RouteTable.Exit) -> RouteTable
     {
-        let tags = tags(table).adding([RouteTable.roleTag: role])
+        let tags = identifyingTags(table).adding([RouteTable.roleTag: role])
         return RouteTable(name: table, vpc: vpc, exit: exit, subnets: Set(subnets.map(name)), tags: tags)
     }
 }

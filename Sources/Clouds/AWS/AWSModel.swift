@@ -49,6 +49,9 @@ struct AWSModel {
         return KeySecret(name: names.keys, summary: summary, tags: tags(names.keys), keys: declaration.keys)
     }
 
+    /// The tags of a resource that EC2 knows only by its ID.
+    func identifyingTags(_ name: String) -> Tags { tags(name).adding([names.identityTag: name]) }
+
     func tags(_ name: String) -> Tags {
         Tags(spec.cloudLabels).adding([
             "Name": name, AWSNames.clusterTag: cluster.name, names.ownershipTag: "owned",

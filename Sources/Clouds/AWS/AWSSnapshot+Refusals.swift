@@ -7,13 +7,17 @@ extension AWSSnapshot {
     /// What an update may change or delete: never the VPC, or a volume or IPv6 that has left the spec.
     func managed(besides declared: [Target.Object]) throws -> [Target.Object] {
         let references = Set(declared.map { $0.reference })
+        let lookalikes = self.lookalikes
+        let objects = self.objects.filter {
+            references.contains($0.reference) || !lookalikes.contains("\($0.reference)")
+        }
         let surplus = objects.filter { !references.contains($0.reference) }
-        if let stranger = surplus.first(where: { $0 is VPC || $0.name.contains(AWSAccount.duplicateMark) })?.reference {
+        if let stranger = surplus.lazy.compactMap({ $0 as? VPC }).first {
             throw Failure(
                 .permanent,
                 code: "aws-unexpected-object",
-                "\(stranger) has the tag of \(account.names.cluster), but its spec has no such \(stranger.kind), or has another",
-                hint: "undo the change to the spec or to the tag Name, or remove the tag \(AWSNames.clusterTag) from it"
+                "\(stranger.id) has the tags of \(account.names.cluster), but its spec names another VPC",
+                hint: "undo the change to the spec, or remove the tags that name the cluster from that VPC"
             )
         }
         let wanted = declared.compactMap { ($0 as? Subnet).flatMap { IPv4CIDR($0.cidr) } }

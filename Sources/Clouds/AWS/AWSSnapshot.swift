@@ -12,6 +12,10 @@ struct AWSSnapshot: CloudSnapshot {
     let cloud: AWSCloud
     let account: AWSAccount
     let objects: [Target.Object]
+    /// Everything of EC2 with the cluster's tags, whoever has created it.
+    let tagged: [TaggedResource]
+    /// The IDs of the VPCs in which the cluster has something; one, unless something is amiss.
+    let networkIDs: Set<String>
     let inventory: CloudInventory
 
     init(of account: AWSAccount, in cloud: AWSCloud) async throws {
@@ -24,15 +28,16 @@ struct AWSSnapshot: CloudSnapshot {
         async let dhcp = DHCPOptions.all(in: account)
         // Each step needs the names of what the one before has found.
         async let addresses = ElasticIP.all(in: account)
-        async let ahead: Void = account.listBalancingAhead()
+
         let networks = try await VPC.all(in: account)
         let blocks = await CIDRBlock.all(of: networks, in: account)
         async let subnets = Subnet.all(in: account)
         async let gateways = InternetGateway.all(in: account)
         async let firewalls = SecurityGroup.all(in: account)
-        try await ahead
-        async let targets = TargetGroup.all(in: account)
         let groups = try await firewalls
+        let places = Set(networks.map(\.id) + groups.compactMap(\.vpc.sharedID))
+        try await account.listBalancingAhead(in: account.isForDeletion ? places : [])
+        async let targets = TargetGroup.all(in: account)
         async let queueing = QueueSurvey.objects(markedOn: groups, in: account)
         var objects: [Target.Object] = networks
         objects += blocks as [Target.Object]
@@ -68,6 +73,7 @@ struct AWSSnapshot: CloudSnapshot {
         let pools = try await scaling.filter(\.mayHaveWarmed).map(\.name)
         let warmed = try await account.client.warmedInstances(of: pools)
         (self.cloud, self.account, self.objects) = (cloud, account, objects)
+        (tagged, networkIDs) = (await account.taggedResources, places)
         var inventory = CloudInventory(
             machines: try await instances.filter { !warmed.contains($0.id) }.map { CloudInventory.Machine($0) },
             volumes: try await volumes.map(\.name),
@@ -105,12 +111,17 @@ struct AWSSnapshot: CloudSnapshot {
         Ownership(of: account.names.cluster, among: objects, firewall: account.names.role(.controlPlane))
     }
 
+    /// A plan can do without the account, so a call that fails only leaves it open.
+    func location() async -> CloudLocation? {
+        CloudLocation(account: try? await account.number(), region: account.client.region)
+    }
+
     func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
         let (target, files, _) = try await work(for: desired)
         let networks = objects.compactMap { $0 as? VPC }
         let changes = target.changes.map { DHCPAssociation.explained($0, among: networks) }
         if files == nil, cloud.checksAccount {
-            return try await AccountCheck(account.client, isPreview: cloud.isPreview).run(on: changes)
+            return try await AccountCheck(account, isPreview: cloud.isPreview).run(on: changes)
         }
         return try (changes + (files?.changes() ?? [])).sorted()
     }
@@ -123,6 +134,7 @@ struct AWSSnapshot: CloudSnapshot {
             throw Failure(.permanent, code: "cloud-mismatch", "\(desired.clusterName) is not declared for AWS")
         }
         try ownership.check(store: cloud.store, target: cloud.target)
+        try await refuseDuplicates()
         try refuseAdditionalNetworks(of: declaration.cluster)
         let images = try await cloud.offers.images(of: declaration.cluster, account.client)
         let model = AWSModel(
@@ -140,7 +152,10 @@ struct AWSSnapshot: CloudSnapshot {
         try await refuseOwnIDs(in: resources)
         try refuseOthersRoutes(in: resources)
         try model.overrides?.refuseNeighborsRules(in: resources)
-        let declared = resources.map { $0.erased } + model.untemplated
+        var declared: [Target.Object] = []
+        for resource in resources { declared.append(await keepingControllersRules(in: resource.erased)) }
+        declared += model.untemplated
+        try refuseDoubling(of: declared, namedIDs: declaration.cluster.cluster.document.texts)
         try await refuseForeignIssuer(in: model)
         try await refuseTakenNames(of: declared)
         var found = try managed(besides: declared) + model.queueSurvey.overlooked

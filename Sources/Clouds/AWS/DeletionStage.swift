@@ -5,6 +5,8 @@ import CloudObjects
 enum DeletionStage: CaseIterable {
     /// They hold on to most other things.
     case machines
+    /// The load balancers of Services, which controllers would create again as long as machines run.
+    case services
     case rest
     /// What is free without a further call once the VPC has gone.
     case afterNetwork
@@ -17,6 +19,8 @@ enum DeletionStage: CaseIterable {
         }
         if object is AutoscalingGroup || object is DetachedInstance {
             self = .machines
+        } else if (object as? ControllerResource)?.isBalancer == true {
+            self = .services
         } else {
             self = object is DHCPOptions ? .afterNetwork : .rest
         }

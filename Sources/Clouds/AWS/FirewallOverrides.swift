@@ -131,7 +131,7 @@ struct FirewallOverrides: Sendable {
             let hint = "name a group of the cluster's VPC; one that is yet to be created has none"
             throw refusal("\(vpc ?? "a new VPC") has no security group \(use.id)", hint)
         }
-        if let owner = group.tags[AWSNames.clusterTag], AWSNames(owner).owns(group.tags) {
+        if let owner = group.tags[AWSNames.clusterTag], AWSNames(owner).identity(of: group) != nil {
             throw refusal(
                 "\(use.id) belongs to the cluster \(owner), which revokes others' rules",
                 "name one of your own"

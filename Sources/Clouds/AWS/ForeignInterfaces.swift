@@ -26,10 +26,12 @@ struct ForeignInterfaces {
         let gateways = objects.flatMap { ($0 as? NATGateway)?.interfaces ?? [] }
         // These outlive their load balancer by minutes.
         let balancers = BalancedService.allCases.map { "ELB net/\($0.balancer(of: account.names.cluster))/" }
+        let services = objects.compactMap { $0 as? ControllerResource }
         interfaces = all.filter { interface in
             !machines.contains(interface["attachment", "instanceId"])
                 && !gateways.contains(interface["networkInterfaceId"])
                 && !balancers.contains { interface["description"].hasPrefix($0) }
+                && !services.contains { $0.owns(interface: interface["description"]) }
         }
     }
 

@@ -36,6 +36,8 @@ enum Link<Target: Linkable>: Hashable, Sendable {
         }
     }
 
+    var sharedID: String? { if case .shared(let id) = self { id } else { nil } }
+
     func id(in account: AWSAccount) async throws -> JSONValue {
         switch self {
         case .own(let name): try await account.id(of: Target.kind, name)

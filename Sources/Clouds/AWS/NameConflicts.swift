@@ -20,7 +20,7 @@ actor NameConflicts {
         }
         for names in Self.batches(new.filter { $0 is AutoscalingGroup }) {
             let found = try await account.client.autoscalingGroups(named: names)
-            let foreign = found.filter { $0.tags[AWSNames.clusterTag] != account.names.cluster }
+            let foreign = found.filter { !account.names.isOfGroup($0["AutoScalingGroupName"], tags: $0.tags) }
             taken += foreign.map { AutoscalingGroup.reference($0["AutoScalingGroupName"]) }
         }
         taken += try await Self.firewalls(new.compactMap { $0 as? SecurityGroup }, in: account).map {
@@ -33,7 +33,9 @@ actor NameConflicts {
     private static func templates(_ names: [String], in account: AWSAccount) async throws -> [String] {
         let query = JSONValue.ec2Filters(["launch-template-name": names])
         let found = try await account.client.list("launchTemplates", .ec2, "DescribeLaunchTemplates", query)
-        return found.filter { !account.names.owns($0.tags) }.map { $0["launchTemplateName"] }
+        return found.filter { !account.names.isOfGroup($0["launchTemplateName"], tags: $0.tags) }.map {
+            $0["launchTemplateName"]
+        }
     }
 
     /// Their names only have to be unique in a VPC, so only one of somebody else is looked at.
@@ -41,7 +43,7 @@ actor NameConflicts {
         guard let first = groups.first, case .shared(let vpc) = first.vpc else { return [] }
         let query = JSONValue.ec2Filters(["vpc-id": [vpc], "group-name": groups.map(\.name)])
         let found = try await account.client.list("securityGroupInfo", .ec2, "DescribeSecurityGroups", query)
-        return found.filter { !account.names.owns($0.tags) }.map { $0["groupName"] }
+        return found.filter { account.names.identity(of: $0) == nil }.map { $0["groupName"] }
     }
 
     private static func batches(_ objects: [AWSSnapshot.Target.Object]) -> [[String]] {

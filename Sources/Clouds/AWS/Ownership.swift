@@ -5,7 +5,7 @@ import Core
 /// Who manages a cluster's resources, as the tags of one of them say: of its own VPC, or else of the control plane's
 /// security group.
 struct Ownership {
-    private static let targetTag = "kopslite.io/target"
+    static let targetTag = "kopslite.io/target"
     private static let storeTag = "kopslite.io/store"
 
     /// The ID or name of the resource; `nil` if nothing that counts exists yet.

@@ -46,14 +46,14 @@ struct SharedResources: Sendable {
 
     private static func check(_ vpc: AWSAnswer?, is id: String, of cluster: ResolvedCluster, in region: String) throws {
         guard let vpc else { throw refusal("networkID", "\(region) has no VPC \(id)") }
-        if AWSNames(cluster.name).owns(vpc.tags) {
+        if AWSNames(cluster.name).identity(of: vpc) != nil {
             throw refusal(
                 "networkID",
-                "\(id) has the cluster's own tag",
-                "remove the field, or the tag \(AWSNames.clusterTag)"
+                "\(id) has the cluster's own tags",
+                "remove the field, or the tags that name \(cluster.name)"
             )
         }
-        if let other = vpc.tags[AWSNames.clusterTag], AWSNames(other).owns(vpc.tags) {
+        if let other = vpc.tags[AWSNames.clusterTag], AWSNames(other).identity(of: vpc) != nil {
             let hint = "use a VPC that belongs to no cluster"
             throw refusal("networkID", "\(id) would lose its gateways when the cluster \(other) is deleted", hint)
         }
@@ -87,7 +87,7 @@ struct SharedResources: Sendable {
     }
 
     private static func check(_ existing: [AWSAnswer], in vpc: String, of cluster: ResolvedCluster) throws {
-        let foreign = existing.filter { !AWSNames(cluster.name).owns($0.tags) }
+        let foreign = existing.filter { AWSNames(cluster.name).identity(of: $0) == nil }
         for (number, subnet) in cluster.cluster.spec.subnets.enumerated() {
             let path = "subnets[\(number)]"
             guard let id = subnet.id else {

@@ -9,39 +9,40 @@ struct ClusterTeardown: Sendable {
 
     func run(progress: (PlanEntry) -> Void) async throws {
         try await removeMachines(progress)
-        try await removeVolumes(progress)
-        try await removeNetwork(progress)
+        let volumes = try await detachVolumes()
+        let network = try await removeNetwork()
         try await LocalMounts.unmount(below: host.layout.cluster)
         try await LocalRootFileSystem.remove(host.layout.cluster)
         host.layout.root.removeIfEmpty()
+        for entry in volumes + network { progress(entry) }
     }
 
     private func removeMachines(_ progress: (PlanEntry) -> Void) async throws {
         let names = host.reader.machineNames()
-        for name in names { progress(PlanEntry(.delete, "machine", name)) }
+
         // No clean shutdown is needed, since the volumes are deleted too.
         for group in host.groups.names(prefix: host.names.controlGroupPrefix) { try await host.end(group) }
         for name in names {
             if let record = try? host.reader.machine(name) { try await host.cleanUp(record) }
+            progress(PlanEntry(.delete, "machine", name))
         }
     }
 
-    private func removeVolumes(_ progress: (PlanEntry) -> Void) async throws {
+    private func detachVolumes() async throws -> [PlanEntry] {
         let images = host.layout.volumes.entries.filter { $0.hasSuffix(".img") }
-        for image in images { progress(PlanEntry(.delete, "volume", String(image.dropLast(4)))) }
+
         // Detach any file in the cluster's directory, whether it has a record or not.
         let volumes = host.layout.volumes.entries.map { host.layout.volumes.appending($0) }
             .compactMap(\.identity)
         for device in try await LoopDevice.all() where volumes.contains(where: device.shows) {
             try await device.detach()
         }
+        return images.map { PlanEntry(.delete, "volume", String($0.dropLast(4))) }
     }
 
-    private func removeNetwork(_ progress: (PlanEntry) -> Void) async throws {
+    private func removeNetwork() async throws -> [PlanEntry] {
         let hadRules = try await LocalFirewall.ofHost().remove(host.names)
-        if hadRules || host.reader.hasBridge || host.layout.network.exists {
-            progress(PlanEntry(.delete, "network", host.names.clusterName))
-        }
+        let wasThere = hadRules || host.reader.hasBridge || host.layout.network.exists
         for interface in FilePath("/sys/class/net").entries where interface.hasPrefix("vb-\(host.names.id)-") {
             _ = try await Command.onHost("ip", "link", "delete", interface).result()
         }
@@ -50,5 +51,6 @@ struct ClusterTeardown: Sendable {
         for name in run.entries where name.hasPrefix(host.names.id + "-") {
             run.appending(name).removeIfEmpty()
         }
+        return wasThere ? [PlanEntry(.delete, "network", host.names.clusterName)] : []
     }
 }

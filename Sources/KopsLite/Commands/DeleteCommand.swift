@@ -49,10 +49,17 @@ struct DeleteClusterCommand: ContextCommand {
         if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
         let clouds = try await clouds(of: name, in: repository, context)
         guard yes else { return try await preview(name, clouds, objects: keys.count, context) }
+        var remains: [String] = []
         for cloud in clouds {
             let console = context.console
-            try await cloud.delete(name) { change in console.line("\(change.kind):\(change.name)\tok") }
+            @Sendable func report(_ change: PlanEntry) { console.line("\(change.kind):\(change.name)\tok") }
+            if let account = cloud as? any SharedAccount {
+                remains += try await account.deleteOwn(of: name, progress: report)
+            } else {
+                try await cloud.delete(name, progress: report)
+            }
         }
+        for line in remains { context.console.line("Not deleted: \(line)") }
         let hosts = try await repository.hosts(of: name)
         try await repository.forget(name)
         try Kubeconfig.File(environment: context.world.environment)?.remove(name)
@@ -92,12 +99,18 @@ struct DeleteClusterCommand: ContextCommand {
 
     private func preview(_ name: String, _ clouds: [any Cloud], objects: Int, _ context: CommandContext) async throws {
         var rows: [[String]] = []
+        var remains: [String] = []
         for cloud in clouds {
             let inventory = try await cloud.inventory(toDelete: name)
             rows += inventory.machines.map { ["machine", $0.name, $0.address] }
-            rows += inventory.volumes.map { ["volume", $0, $0] } + inventory.networks.map { ["network", $0, $0] }
+            rows +=
+                inventory.volumes.map { ["volume", $0, $0] } + inventory.networks.map { ["network", $0, $0] }
+                + inventory.others
+            remains += inventory.remains
+            if let location = inventory.location { context.console.line("\(location)\n") }
         }
         if !rows.isEmpty { context.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }
+        for line in remains { context.console.line("Will not be deleted: \(line)") }
         context.console.line("\(objects) object\(objects == 1 ? "" : "s") of the cluster \(name) in the state store")
         context.console.line()
         context.console.line("Must specify --yes to delete cluster")

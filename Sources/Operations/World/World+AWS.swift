@@ -2,6 +2,7 @@
 import CloudClients
 package import Clouds
 import ClusterAPI
+import Core
 import ObjectStores
 import StateStore
 
@@ -18,6 +19,11 @@ extension World {
             return AWSClient(region: region, context: context)
         }
         cloud.store = repository.store.url
+        cloud.namedIDs = { name in
+            // A cluster whose specs are lost or damaged can be deleted too.
+            let specs = try await repository.declared(name).values.compactMap { try? JSONValue(parsing: $0.bytes) }
+            return JSONValue.array(specs).texts
+        }
         return cloud
     }
 

@@ -60,7 +60,7 @@ struct AutoscalingGroup: AWSObject {
 
     func current(in account: AWSAccount) async throws -> Self? {
         let listed = try await account.client.autoscalingGroups(named: [name])
-        let own = listed.filter { $0.tags[AWSNames.clusterTag] == account.names.cluster }
+        let own = listed.filter { account.names.isOfGroup(name, tags: $0.tags) }
         return try await Self.read(own, in: account).first
     }
 

@@ -44,16 +44,16 @@ struct EBSVolume: AWSObject {
         return properties
     }
 
-    /// The machines' own disks, and those of workloads, carry the cluster's tag too.
+    /// The machines' own disks, and those of workloads, carry the cluster's tags too.
+    static func isForEtcd(_ tags: [String: String], _ names: AWSNames) -> Bool {
+        (EtcdClusterConfig.names.map(EtcdClusterConfig.volumeLabel) + [names.identityTag]).contains { tags[$0] != nil }
+    }
+
     static func all(in account: AWSAccount) async throws -> [Self] {
-        let labels = EtcdClusterConfig.names.map(EtcdClusterConfig.volumeLabel)
-        return try await account.tagged(kind, "volumeSet", "DescribeVolumes", id: "volumeId").compactMap {
-            name,
-            id,
-            found in
-            guard labels.contains(where: { found.tags[$0] != nil }), !found["status"].hasPrefix("delet") else {
-                return nil
-            }
+        let listed = try await account.tagged(kind, "volumeSet", "DescribeVolumes", id: "volumeId") {
+            !$0["status"].hasPrefix("delet")
+        }
+        return listed.map { name, id, found in
             let settings = EBSSettings(
                 type: found["volumeType"],
                 iops: Int(found["iops"]),

@@ -109,12 +109,26 @@ struct IAMRole: AWSObject {
         try await detach(attached, account)
         do {
             try await call("DeleteRole", [:], account)
-        } catch let failure as Failure where failure.code == "aws-in-use" && account.isForDeletion {
-            // Few roles have managed policies, so they are only looked for now.
-            let managed = try await Self.attachedPolicies(of: name, in: account)
-            try await detach(managed, account)
+        } catch let failure as Failure where failure.code == "aws-in-use" {
+            // Few roles have anything else, so that is only looked for now.
+            try await requireNothingOfOthers(account)
+            guard account.isForDeletion else { throw failure }
+            try await detach(Self.attachedPolicies(of: name, in: account), account)
             try await call("DeleteRole", [:], account)
         }
+    }
+
+    /// An inline policy would be lost with the role, so its author has to delete it.
+    private func requireNothingOfOthers(_ account: AWSAccount) async throws {
+        let role: JSONValue = ["RoleName": .string(name)]
+        let policies = try await account.client.list("PolicyNames", .iam, "ListRolePolicies", role).map(\.text)
+        let profiles = try await account.client.list("InstanceProfiles", .iam, "ListInstanceProfilesForRole", role)
+        let others =
+            policies.filter { $0 != name }.map { "the inline policy \($0)" }
+            + profiles.map { $0["InstanceProfileName"] }.filter { $0 != name }.map { "the instance profile \($0)" }
+        guard !others.isEmpty else { return }
+        let message = "somebody else has added \(others.joined(separator: " and "))"
+        throw Failure(.permanent, code: "aws-in-use", message, hint: "remove that from the role, and try again")
     }
 
     /// Adds the boundary to the parameters of a call, or to the properties in CloudFormation.

@@ -86,21 +86,17 @@ struct LaunchTemplate: AWSObject {
 
     static func all(in account: AWSAccount) async throws -> [Self] { try await matching([:], in: account) }
 
-    /// A found one is named by its tag, which somebody may have changed.
     func current(in account: AWSAccount) async throws -> Self? {
-        let filters: [String: [String]] = id.isEmpty ? ["launch-template-name": [name]] : [:]
-        return try await Self.matching(filters, in: account).first { $0.name == name }
+        try await Self.matching(["launch-template-name": [name]], in: account).first { $0.name == name }
     }
 
     /// Two calls however many there are, since versions cannot be filtered by tag.
     private static func matching(_ filters: [String: [String]], in account: AWSAccount) async throws -> [Self] {
-        let listed = try await account.tagged(
-            kind,
-            "launchTemplates",
-            "DescribeLaunchTemplates",
-            id: "launchTemplateId",
-            filters: filters
-        )
+        let names = account.names
+        let listed = try await account.client
+            .tagged(names.cluster, "launchTemplates", "DescribeLaunchTemplates", where: filters)
+            .map { (name: $0["launchTemplateName"], id: $0["launchTemplateId"], found: $0) }
+            .filter { names.isOfGroup($0.name, tags: $0.found.tags) }
         guard !listed.isEmpty else { return [] }
         var query: JSONValue = ["LaunchTemplateVersion": ["$Latest"]]
         if listed.count == 1 { query["LaunchTemplateId"] = .string(listed[0].id) }
@@ -114,6 +110,7 @@ struct LaunchTemplate: AWSObject {
         let versions = latest ?? []
         var all: [Self] = []
         for (name, id, found) in listed {
+            await account.remember(id, as: kind, name)
             let data = (versions.first { $0["launchTemplateId"] == id } ?? found).part("launchTemplateData")
             let interfaces = data.list("networkInterfaceSet")
             let (profile, key) = (data.part("iamInstanceProfile"), data["keyName"])

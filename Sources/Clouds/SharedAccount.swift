@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package import CloudObjects
+
+/// A cloud in which others create resources with a cluster's tags, such as the volumes of its claims.
+package protocol SharedAccount: Cloud {
+    /// Deletes a cluster, and returns a line for each such resource that stays.
+    func deleteOwn(of clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws -> [String]
+}
+
+/// Where in a cloud a cluster is.
+public struct CloudLocation: Sendable, Equatable, CustomStringConvertible {
+    /// The account that the credentials belong to; `nil` if the cloud does not say.
+    public let account: String?
+    /// The region.
+    public let region: String
+
+    /// Both in one line.
+    public var description: String { "Account \(account ?? "unknown"), region \(region)" }
+}
