@@ -104,10 +104,12 @@ enum NeededPermissions {
         case (AutoscalingGroup.kind, "lifecycle-hooks") where isNew:
             return change.to?.description == "none" ? nil : "autoscaling:PutLifecycleHook"
         case (AutoscalingGroup.kind, let field) where !isNew:
-            return ["min-size", "max-size", "subnets"].contains(field) ? "autoscaling:UpdateAutoScalingGroup" : nil
+            return ["min-size", "max-size", "subnets", "template-version"].contains(field)
+                ? "autoscaling:UpdateAutoScalingGroup" : nil
         case (IAMRole.kind, "policy"): return "iam:PutRolePolicy"
         case (OIDCProvider.kind, "audiences") where adds && !isNew: return "iam:AddClientIDToOpenIDConnectProvider"
         case (TargetGroup.kind, "settings"): return "elasticloadbalancing:ModifyTargetGroupAttributes"
+        case (TargetGroup.kind, "health-check") where !isNew: return "elasticloadbalancing:ModifyTargetGroup"
         case (BalancerSettings.kind, _): return "elasticloadbalancing:ModifyLoadBalancerAttributes"
         case (Listener.kind, _) where entry.action == .modify: return "elasticloadbalancing:ModifyListener"
         default: return nil

@@ -8,6 +8,7 @@ import Core
 struct AutoscalingGroup: AWSObject {
     static let kind = "autoscaling-group"
     static let lingers = true
+    static let latest = "$Latest"
 
     let name: String
     let minSize: Int
@@ -34,11 +35,14 @@ struct AutoscalingGroup: AWSObject {
     var warmPool: WarmPoolSize?
     /// Whether it was found with a warm pool, even one that is being deleted.
     var mayHaveWarmed = false
+    /// The version of the template that it launches.
+    var version = Self.latest
 
     var attributes: [String: AttributeValue] {
         [
             "min-size": .text("\(minSize)"), "max-size": .text("\(maxSize)"), "tags": tags.attribute,
-            "template": LaunchTemplate.reference(template), "subnets": subnets.attribute,
+            "template": LaunchTemplate.reference(template), "template-version": .text(version),
+            "subnets": subnets.attribute,
             "load-balancers": .stated(["target-groups": targetGroups.attribute, "classic": .set(loadBalancers)]),
             "lifecycle-hooks": hooksAttribute,
             "options": .stated([
@@ -68,13 +72,18 @@ struct AutoscalingGroup: AWSObject {
         var all: [Self] = []
         for found in listed {
             let policy = found.part("MixedInstancesPolicy")
-            let mixed = policy["LaunchTemplate", "LaunchTemplateSpecification", "LaunchTemplateName"]
+            let mixed = policy.part("LaunchTemplate", "LaunchTemplateSpecification")
+            let template = mixed["LaunchTemplateName"].isEmpty ? found.part("LaunchTemplate") : mixed
+            var tags = found.tags
+            for tag in found.list("Tags") where tag["PropagateAtLaunch"] == "false" {
+                tags[tag["Key"]]? += " (not passed on to machines)"
+            }
             all.append(
                 Self(
                     name: found["AutoScalingGroupName"],
                     minSize: Int(found["MinSize"]) ?? 0,
                     maxSize: Int(found["MaxSize"]) ?? 0,
-                    template: mixed.isEmpty ? found["LaunchTemplate", "LaunchTemplateName"] : mixed,
+                    template: template["LaunchTemplateName"],
                     subnets: await account.links(to: found["VPCZoneIdentifier"].split(separator: ",").map(String.init)),
                     targetGroups: await account.links(to: found.list("TargetGroupARNs").map(\.text)),
                     loadBalancers: Set(found.list("LoadBalancerNames").map(\.text)),
@@ -83,13 +92,14 @@ struct AutoscalingGroup: AWSObject {
                     rebalances: found["CapacityRebalance"] == "true",
                     protectsMachines: found["NewInstancesProtectedFromScaleIn"] == "true",
                     lifetime: Int(found["MaxInstanceLifetime"]) ?? 0,
-                    tags: Tags(found.tags),
+                    tags: Tags(tags),
                     machines: found.list("Instances").filter { $0["LifecycleState"] == "InService" }.map {
                         $0["InstanceId"]
                     },
                     hooks: try await LifecycleHook.all(of: found, in: account),
                     warmPool: WarmPoolSize(of: found),
-                    mayHaveWarmed: found.hasWarmPool
+                    mayHaveWarmed: found.hasWarmPool,
+                    version: template["Version"].isEmpty ? "$Default" : template["Version"]
                 )
             )
         }
@@ -159,7 +169,7 @@ struct AutoscalingGroup: AWSObject {
                 try await subnets.ids(in: account).compactMap(\.string).joined(separator: ",")
             ),
         ]
-        let latest: JSONValue = ["LaunchTemplateName": .string(template), "Version": "$Latest"]
+        let latest: JSONValue = ["LaunchTemplateName": .string(template), "Version": .string(version)]
         group[mix == nil ? "LaunchTemplate" : "MixedInstancesPolicy"] =
             mix?.document(template: latest, clearingPrice: found?.mix != nil) ?? latest
         return group

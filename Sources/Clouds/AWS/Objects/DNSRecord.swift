@@ -18,10 +18,14 @@ struct DNSRecord: AWSObject {
     let balancer: String
     /// The record's alias target, as it was found.
     var alias = (name: "", zone: "")
+    /// Whether it was found to answer only while the load balancer is healthy.
+    var evaluatesHealth = false
 
     var name: String { "\(zone)/\(host)" }
 
-    var attributes: [String: AttributeValue] { ["load-balancer": LoadBalancer.reference(balancer)] }
+    var attributes: [String: AttributeValue] {
+        ["load-balancer": LoadBalancer.reference(balancer), "evaluates-health": .text("\(evaluatesHealth)")]
+    }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
         try await all(of: LoadBalancer.all(in: account), in: account)
@@ -43,6 +47,7 @@ struct DNSRecord: AWSObject {
                 == balancer.address.name.lowercased().split(separator: ".")
         else { return nil }
         record.alias = (alias["DNSName"], alias["HostedZoneId"])
+        record.evaluatesHealth = alias["EvaluateTargetHealth"].lowercased() == "true"
         return record
     }
 
@@ -64,7 +69,7 @@ struct DNSRecord: AWSObject {
         guard let target = try await LoadBalancer.all(in: account).first(where: { $0.name == balancer }) else {
             throw Failure(.transient, code: "aws-object-gone", "\(balancer) is not listed", hint: "try again")
         }
-        try await change("CREATE", to: target.address, account.client)
+        try await change(found == nil ? "CREATE" : "UPSERT", to: target.address, account.client)
     }
 
     /// Route 53 refuses to delete what is not there, with the code that it has for every other mistake.
@@ -79,7 +84,8 @@ struct DNSRecord: AWSObject {
     /// The lists keep the order of elements that the schema demands.
     private func change(_ action: String, to alias: (name: String, zone: String), _ client: AWSClient) async throws {
         let target: JSONValue = [
-            ["HostedZoneId": .string(alias.zone)], ["DNSName": .string(alias.name)], ["EvaluateTargetHealth": false],
+            ["HostedZoneId": .string(alias.zone)], ["DNSName": .string(alias.name)],
+            ["EvaluateTargetHealth": .bool(evaluatesHealth)],
         ]
         let record: JSONValue = [["Name": "\(host)."], ["Type": "A"], ["AliasTarget": target]]
         let change: JSONValue = ["Change": ["Action": .string(action), "ResourceRecordSet": record]]

@@ -16,8 +16,12 @@ struct KeySecret: AWSObject {
     var keys: RoleKeys?
     /// What the tags of ``DiscoveryStore`` name; they are not among the ``tags``.
     var discoveryLocations: [DiscoveryLocation] = []
+    /// Whether somebody else has written its current value.
+    var isOverwritten = false
 
-    var attributes: [String: AttributeValue] { ["keys": .text(summary), "tags": tags.attribute] }
+    var attributes: [String: AttributeValue] {
+        ["keys": .text(isOverwritten ? "written by somebody else" : summary), "tags": tags.attribute]
+    }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
         let name = account.names.keys
@@ -33,7 +37,12 @@ struct KeySecret: AWSObject {
         }
         let locations = pairs.filter { $0.0.hasPrefix(DiscoveryStore.tagPrefix) }.compactMap { DiscoveryLocation($0.1) }
         let summary = found["Description"]?.string ?? ""
-        return [Self(name: name, summary: summary, tags: tags, discoveryLocations: locations)]
+        // A version is named after its writer's token: ours are in upper case, those of AWS' tools in lower case.
+        let current = found["VersionIdsToStages"]?.object?.first { $1.array?.contains("AWSCURRENT") == true }?.key
+        let isOverwritten = current?.contains(where: \.isLowercase) == true
+        return [
+            Self(name: name, summary: summary, tags: tags, discoveryLocations: locations, isOverwritten: isOverwritten)
+        ]
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {

@@ -13,6 +13,7 @@ struct LaunchTemplate: AWSObject {
         case metadataEndpoint = "MetadataOptions.HttpEndpoint"
         case metadataTokens = "MetadataOptions.HttpTokens"
         case metadataHops = "MetadataOptions.HttpPutResponseHopLimit"
+        case metadataTags = "MetadataOptions.InstanceMetadataTags"
         case ebsOptimization = "EbsOptimized"
         case monitoring = "Monitoring.Enabled"
         case tenancy = "Placement.Tenancy"
@@ -51,6 +52,8 @@ struct LaunchTemplate: AWSObject {
     var id = ""
     /// The tags of the machines' disks, if they were found to differ.
     var diskTags: Tags?
+    /// Whether it was found with a network interface that would outlive its machine.
+    var keepsInterface = false
 
     var attributes: [String: AttributeValue] {
         [
@@ -63,10 +66,11 @@ struct LaunchTemplate: AWSObject {
         ]
     }
 
-    /// With the one that is a part of the network interface.
+    /// With those that are a part of the network interface.
     private var allOptions: AttributeValue {
-        guard hasIPv6Address, case .map(var values) = options.attribute else { return options.attribute }
-        values["Ipv6AddressCount"] = .text("1")
+        guard case .map(var values) = options.attribute else { return options.attribute }
+        if hasIPv6Address { values["Ipv6AddressCount"] = .text("1") }
+        if keepsInterface { values["DeleteOnTermination"] = .text("false") }
         return .map(values)
     }
 
@@ -133,7 +137,8 @@ struct LaunchTemplate: AWSObject {
                     id: id,
                     diskTags: Tags(
                         data.list("tagSpecificationSet").first { $0["resourceType"] == "volume" }?.tags ?? [:]
-                    )
+                    ),
+                    keepsInterface: interfaces.first?["deleteOnTermination"] == "false"
                 )
             )
         }

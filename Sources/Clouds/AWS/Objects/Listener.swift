@@ -28,6 +28,7 @@ struct Listener: AWSObject {
 
     var attributes: [String: AttributeValue] {
         var all = ["load-balancer": LoadBalancer.reference(balancer), "target-group": target.attribute]
+        all["protocol"] = .text(tls == nil ? "TCP" : "TLS")
         all["certificate"] = tls.map { AttributeValue.text($0.certificate) }
         all["policy"] = tls.map { AttributeValue.text($0.policy) }
         return all

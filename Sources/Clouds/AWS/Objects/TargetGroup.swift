@@ -16,6 +16,12 @@ struct TargetGroup: AWSObject {
         "deregistration_delay.connection_termination.enabled": "true",
     ]
 
+    static let standardChecks: [String: JSONValue] = [
+        "HealthCheckProtocol": "TCP", "HealthCheckIntervalSeconds": .int(healthCheck.interval),
+        "HealthCheckTimeoutSeconds": .int(healthCheck.timeout), "HealthyThresholdCount": .int(healthCheck.threshold),
+        "UnhealthyThresholdCount": .int(healthCheck.threshold),
+    ]
+
     let name: String
     let vpc: Link<VPC>
     let port: Int
@@ -23,11 +29,14 @@ struct TargetGroup: AWSObject {
     /// Not compared, since the name decides it.
     var transport = "TCP"
     var settings = Self.standardSettings
+    /// How machines are checked, by the names in the API.
+    var checks = Self.standardChecks.mapValues { $0.scalarText ?? "" }
     var id = ""
 
     var attributes: [String: AttributeValue] {
         [
             "vpc": vpc.attribute, "port": .text("\(port)"), "settings": .map(settings.mapValues(AttributeValue.text)),
+            "health-check": .map(checks.mapValues(AttributeValue.text)),
             "tags": tags.attribute,
         ]
     }
@@ -54,6 +63,7 @@ struct TargetGroup: AWSObject {
                     port: Int(found["Port"]) ?? 0,
                     tags: tags,
                     settings: Dictionary(settings) { $1 },
+                    checks: standardChecks.keys.reduce(into: [:]) { $0[$1] = found[$1] },
                     id: id
                 )
             )
@@ -65,6 +75,10 @@ struct TargetGroup: AWSObject {
         var id = found?.id ?? ""
         if let found {
             try await account.retag(balancing: id, from: found.tags, to: tags)
+            if changed.contains("health-check") {
+                let check = Self.standardChecks.merging(["TargetGroupArn": .string(id)]) { $1 }
+                try await account.balancing("ModifyTargetGroup", .object(check))
+            }
         } else {
             var parameters = definition
             parameters["VpcId"] = try await vpc.id(in: account)
@@ -80,13 +94,10 @@ struct TargetGroup: AWSObject {
 
     /// What the call and CloudFormation spell alike.
     var definition: JSONValue {
-        let threshold = JSONValue.int(Self.healthCheck.threshold)
-        return [
-            "Name": .string(name), "Protocol": .string(transport), "Port": .int(port), "HealthCheckProtocol": "TCP",
-            "HealthCheckIntervalSeconds": .int(Self.healthCheck.interval),
-            "HealthCheckTimeoutSeconds": .int(Self.healthCheck.timeout),
-            "HealthyThresholdCount": threshold, "UnhealthyThresholdCount": threshold, "Tags": tags.list(),
+        let own: [String: JSONValue] = [
+            "Name": .string(name), "Protocol": .string(transport), "Port": .int(port), "Tags": tags.list(),
         ]
+        return .object(own.merging(Self.standardChecks) { $1 })
     }
 
     func remove(in account: AWSAccount) async throws {

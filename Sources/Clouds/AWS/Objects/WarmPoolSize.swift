@@ -8,8 +8,13 @@ struct WarmPoolSize: Sendable, Equatable {
     let minSize: Int
     /// For the pool and the group's machines together; `nil` for the group's own maximum.
     let maxSize: Int?
+    /// The state in which its instances wait.
+    var state = "Stopped"
 
-    var attribute: AttributeValue { .text(maxSize.map { "\(minSize) to \($0)" } ?? "at least \(minSize)") }
+    var attribute: AttributeValue {
+        let size = maxSize.map { "\(minSize) to \($0)" } ?? "at least \(minSize)"
+        return .text(state == "Stopped" ? size : "\(size), \(state)")
+    }
 
     /// What the call and CloudFormation spell alike, other than the group; -1 takes an earlier maximum away.
     var definition: JSONValue {
@@ -38,6 +43,7 @@ extension WarmPoolSize {
         guard group.hasWarmPool, pool["Status"] != "PendingDelete" else { return nil }
         let most = Int(pool["MaxGroupPreparedCapacity"]) ?? -1
         self.init(minSize: Int(pool["MinSize"]) ?? 0, maxSize: most < 0 ? nil : most)
+        if !pool["PoolState"].isEmpty { state = pool["PoolState"] }
     }
 }
 
