@@ -23,19 +23,25 @@ fetch() {
         echo "kopslite: $url does not serve nodeup with the digest {{NODEUP_SHA256}}" >&2
     done
     rm -f "$nodeup.part"
-    echo "kopslite: nodeup could not be fetched; this machine does not become a node" >&2
     return 1
+}
+
+libraries() {
+    echo "kopslite: installing the libraries that nodeup needs"
+    export DEBIAN_FRONTEND=noninteractive
+    apt-get -q update && apt-get -qy -o DPkg::Lock::Timeout=300 install libcurl4 ca-certificates && "$nodeup" --version
+}
+
+# A machine of an autoscaling group has retry_after set, since its group would count it as healthy if it gave up.
+attempt() {
+    until "$1"; do
+        [ -n "${retry_after:-}" ] || { echo "kopslite: $2; this machine does not become a node" >&2; exit 1; }
+        echo "kopslite: $2; trying again in $retry_after s" >&2
+        sleep "$retry_after"
+    done
 }
 
 # The units would prefer an outdated copy to the package's.
 if ! matches "$nodeup" && matches /usr/bin/nodeup; then rm -f "$nodeup" && nodeup=/usr/bin/nodeup; fi
-matches "$nodeup" || fetch
-
-if ! "$nodeup" --version > /dev/null; then
-    echo "kopslite: installing the libraries that nodeup needs"
-    export DEBIAN_FRONTEND=noninteractive
-    { apt-get -q update && apt-get -qy -o DPkg::Lock::Timeout=300 install libcurl4 ca-certificates && "$nodeup" --version; } || {
-        echo "kopslite: nodeup does not start on this image; this machine does not become a node" >&2
-        exit 1
-    }
-fi
+matches "$nodeup" || attempt fetch "nodeup could not be fetched"
+"$nodeup" --version > /dev/null || attempt libraries "nodeup does not start on this image"

@@ -7,6 +7,7 @@ struct AWSForecast {
     private static let implied: Set<String> = [
         "ec2:CreateTags", "ec2:RunInstances", "iam:PassRole", "iam:TagRole", "elasticloadbalancing:AddTags",
         "secretsmanager:TagResource", "sqs:TagQueue", "events:TagResource", "iam:TagOpenIDConnectProvider",
+        "iam:CreateServiceLinkedRole",
     ]
 
     private(set) var asked: Set<String> = []

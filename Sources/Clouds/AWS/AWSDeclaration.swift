@@ -5,7 +5,7 @@ package import StateStore
 
 /// What a cluster's resources on AWS are made from.
 package struct AWSDeclaration: Sendable, Equatable {
-    let cluster: ResolvedCluster
+    var cluster: ResolvedCluster
     /// By instance group.
     let userData: [String: String]
     /// The IAM policy for the state store, by role.

@@ -86,19 +86,20 @@ extension AWSModel {
 
     /// A load balancer only reaches machines in its own zones, and costs money in each.
     private func balancer(of declared: DeclaredService, record: DNSRecord?) -> LoadBalancer {
+        let name = declared.service.balancer(of: cluster.name)
         let zones = Set(declared.groups.flatMap(spec.zones(of:)))
         let shared = declared.balancer.additionalSecurityGroups.map { Link<SecurityGroup>.shared(id: $0) }
         let firewall = declared.balancer.securityGroupOverride ?? declared.service.securityGroup(of: cluster.name)
         let chosen: [SubnetSpec] = spec.subnets(of: declared.balancer)
         let subnets: [SubnetSpec] =
-            chosen.isEmpty ? zones.compactMap { spec.subnet(in: $0, facing: declared.balancer.scope) } : chosen
+            chosen.isEmpty ? zones.compactMap { subnet(for: name, in: $0, facing: declared.balancer.scope) } : chosen
         var addresses: [Link<Subnet>: String] = [:]
         for subnet in chosen {
             let stated = declared.balancer.subnets.first { $0.name == subnet.name }
             addresses[link(to: subnet)] = stated?.allocationID ?? stated?.privateIPv4Address
         }
         return LoadBalancer(
-            name: declared.service.balancer(of: cluster.name),
+            name: name,
             isInternal: declared.balancer.scope == .internal,
             subnets: Links(subnets.map(link)),
             securityGroups: Links(shared + [SecurityGroup.link(firewall)]),

@@ -10,7 +10,8 @@ extension AWSModel {
             etcd.etcdMembers.map { member -> any AWSResource in
                 let name = "\(member.name).etcd-\(etcd.name).\(cluster.name)"
                 let members = etcd.etcdMembers.map(\.name).joined(separator: ",")
-                let settings = EBSSettings(member.awsSettings, .etcd)
+                var settings = EBSSettings(member.awsSettings, .etcd)
+                if pinned.encryptsByDefault, !pinned.plainVolumes.contains(name) { settings.isEncrypted = true }
                 var own = [
                     EtcdClusterConfig.volumeLabel(of: etcd.name): "\(member.name)/\(members)",
                     AWSNames.controlPlaneTag: "1", AWSNames.groupTag: member.instanceGroup,
@@ -79,6 +80,8 @@ extension AWSModel {
         var options = Options<LaunchTemplate.Option>()
         let metadata = settings.part("instanceMetadata")
         options.set(.metadataEndpoint, "enabled")
+        // An account may turn this on by default, and EC2 then launches nothing with a slash in a tag.
+        options.set(.metadataTags, "disabled")
         options.set(.metadataTokens, metadata?.text("httpTokens") ?? "required")
         options.set(.metadataHops, metadata?.number("httpPutResponseHopLimit") ?? 1)
         options.set(.ebsOptimization, settings.flag("rootVolumeOptimization"))

@@ -90,11 +90,11 @@ extension AWSModel {
             for route in additional { all.append(route) }
             return all
         }
-        guard first.needsNATGateway, let place = spec.subnet(in: zone, facing: .public) else {
+        let name = "\(zone).\(cluster.name)"
+        guard first.needsNATGateway, let place = subnet(for: name, in: zone, facing: .public) else {
             let id = first.egress ?? ""
             return table(to: id.hasPrefix("nat-") ? .nat(.shared(id: id)) : .transit(id: id))
         }
-        let name = "\(zone).\(cluster.name)"
         let address: Link<ElasticIP> = first.egress.map { .shared(id: $0) } ?? .own(name: name)
         let gateway = NATGateway(
             name: name,

@@ -95,7 +95,9 @@ extension AWSModel {
         guard role == .controlPlane else { return statements }
         // S3 admits that an object is missing only to those who may list, and a read has no prefix to check.
         return statements.map { statement -> JSONValue in
-            guard let prefixes = statement["Condition"]?["StringLike"] else { return statement }
+            guard let prefixes = statement["Condition"]?["StringLike"], prefixes["s3:prefix"] != nil else {
+                return statement
+            }
             var statement = statement
             statement["Condition"] = ["StringLikeIfExists": prefixes]
             return statement

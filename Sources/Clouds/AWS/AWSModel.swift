@@ -19,6 +19,7 @@ struct AWSModel {
     var overrides: FirewallOverrides?
     var queueSurvey = QueueSurvey()
     var formerIssuers = FormerIssuers()
+    var pinned = PinnedDefaults()
 
     var cluster: ResolvedCluster { declaration.cluster }
     var spec: ClusterSpec { cluster.cluster.spec }

@@ -23,6 +23,8 @@ actor AWSOffers {
             var query = JSONValue.ec2Filters([
                 parts.count == 2 ? "name" : "image-id": parts.suffix(1), "architecture": ["x86_64"],
             ])
+            // A deprecated image can still be launched, but is only listed on request.
+            query["IncludeDeprecated"] = true
             if parts.count == 2 { query["Owner"] = [.string(parts[0])] }
             let found = try await client.list("imagesSet", .ec2, "DescribeImages", query)
             guard let newest = found.max(by: { $0["creationDate"] < $1["creationDate"] }) else {

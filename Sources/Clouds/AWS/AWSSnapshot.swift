@@ -130,11 +130,12 @@ struct AWSSnapshot: CloudSnapshot {
     func work(
         for desired: DesiredCloud
     ) async throws -> (target: Target, files: TemplateFiles?, groups: [AutoscalingGroup]) {
-        guard let declaration = desired.aws else {
+        guard var declaration = desired.aws else {
             throw Failure(.permanent, code: "cloud-mismatch", "\(desired.clusterName) is not declared for AWS")
         }
         try ownership.check(store: cloud.store, target: cloud.target)
         try await refuseDuplicates()
+        declaration.cluster = try keepingSubnets(of: declaration.cluster)
         try refuseAdditionalNetworks(of: declaration.cluster)
         let images = try await cloud.offers.images(of: declaration.cluster, account.client)
         let model = AWSModel(
@@ -146,7 +147,8 @@ struct AWSSnapshot: CloudSnapshot {
             sharedResources: try await SharedResources(of: declaration.cluster, account.client),
             overrides: try await FirewallOverrides(of: declaration.cluster, in: self),
             queueSurvey: try await QueueSurvey(for: declaration.cluster.cluster.spec, after: self),
-            formerIssuers: FormerIssuers(of: declaration.cluster, in: self)
+            formerIssuers: FormerIssuers(of: declaration.cluster, in: self),
+            pinned: await PinnedDefaults(of: declaration.cluster, in: self)
         )
         let resources = try model.resources()
         try await refuseOwnIDs(in: resources)

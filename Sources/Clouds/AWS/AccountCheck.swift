@@ -7,12 +7,14 @@ import Core
 ///
 /// Each of its calls may fail, which only leaves that question open.
 struct AccountCheck {
+    private let account: AWSAccount
     private let client: AWSClient
     /// A plan that is only shown gets notes instead of a refusal: somebody else may apply it, or later.
     private let isPreview: Bool
 
-    init(_ client: AWSClient, isPreview: Bool) {
-        var impatient = client
+    init(_ account: AWSAccount, isPreview: Bool) {
+        self.account = account
+        var impatient = account.client
         impatient.attempts = 3
         self.client = impatient
         self.isPreview = isPreview
@@ -22,9 +24,9 @@ struct AccountCheck {
     func run(on changes: [PlanEntry]) async throws -> [PlanEntry] {
         let actions = Set(changes.flatMap { NeededPermissions.of($0) })
         guard !actions.isEmpty else { return changes }
-        let caller = try await ifPossible { try await client.call(.sts, "GetCallerIdentity", [:]) }
+        let caller = try await ifPossible { try await account.caller(asking: client) }
         guard let caller else { return changes }
-        let (doubted, missing) = try await denied(among: actions, to: caller["Arn"])
+        let (doubted, missing) = try await denied(among: actions, of: changes, to: caller["Arn"])
         var plan = Self.noting("the caller lacks", missing, in: changes)
         plan = Self.noting("the caller may lack", doubted.subtracting(missing), in: plan)
         for quota in Quota.all {
@@ -51,16 +53,32 @@ struct AccountCheck {
     /// The actions that the simulator denies, and those of them for which the policies themselves prove it right.
     private func denied(
         among actions: Set<String>,
+        of changes: [PlanEntry],
         to caller: String
     ) async throws -> (doubted: Set<String>, missing: Set<String>) {
         guard let principal = Principal(caller: caller) else { return ([], []) }
-        let doubted = try await ifPossible { try await principal.doubted(among: actions, client) }
-        guard let doubted, !doubted.isEmpty else { return ([], []) }
+        var doubted = try await ifPossible { try await principal.doubted(among: actions, client) } ?? []
+        if doubted.contains(NeededPermissions.linking), try await !lacksLinkedRole(for: changes) {
+            doubted.remove(NeededPermissions.linking)
+        }
+        guard !doubted.isEmpty else { return ([], []) }
         let policies = try await ifPossible { try await principal.policies(client) }
         guard let policies else { return (doubted, []) }
         let missing: Set<String> = doubted.filter { policies.omit($0) || policies.forbid($0) }
         guard missing.isEmpty || isPreview else { throw Self.refusal(of: missing.sorted(), by: policies, of: caller) }
         return (doubted, missing)
+    }
+
+    /// Whether IAM says that a service has not been used in the account yet.
+    private func lacksLinkedRole(for changes: [PlanEntry]) async throws -> Bool {
+        let roles = changes.filter { $0.action == .create }.compactMap { NeededPermissions.linkedRoles[$0.kind] }
+        for role in Set(roles).sorted() {
+            let isMissing = try await ifPossible {
+                try await client.unlessAbsent { try await $0.call(.iam, "GetRole", ["RoleName": .string(role)]) } == nil
+            }
+            if isMissing == true { return true }
+        }
+        return false
     }
 
     private static func refusal(of missing: [String], by policies: IdentityPolicies, of caller: String) -> Failure {

@@ -7,6 +7,14 @@ import Convergence
 /// What only some changes of a kind need is left out, and so is what the policy of an existing queue, secret or bucket could
 /// allow. The tests compare this with the calls that updates make.
 enum NeededPermissions {
+    /// Only needed while the account lacks one of the ``linkedRoles``.
+    static let linking = "iam:CreateServiceLinkedRole"
+    /// The role that AWS creates in the caller's name with an account's first object of a kind.
+    static let linkedRoles = [
+        AutoscalingGroup.kind: "AWSServiceRoleForAutoScaling",
+        LoadBalancer.kind: "AWSServiceRoleForElasticLoadBalancing",
+    ]
+
     /// A resource of EC2 that is created with its tags, and retagged.
     private static let tagged: [String: (create: String, delete: String)] = [
         VPC.kind: ("CreateVpc", "DeleteVpc"),
@@ -33,8 +41,8 @@ enum NeededPermissions {
         InstanceProfile.kind: ["iam:CreateInstanceProfile", "iam:AddRoleToInstanceProfile", "iam:PassRole"],
         OIDCProvider.kind: ["iam:CreateOpenIDConnectProvider", "iam:TagOpenIDConnectProvider"],
         // Auto Scaling makes sure that the caller could launch the template.
-        AutoscalingGroup.kind: ["autoscaling:CreateAutoScalingGroup", "ec2:RunInstances"],
-        LoadBalancer.kind: ["elasticloadbalancing:CreateLoadBalancer", "elasticloadbalancing:AddTags"],
+        AutoscalingGroup.kind: ["autoscaling:CreateAutoScalingGroup", "ec2:RunInstances", linking],
+        LoadBalancer.kind: ["elasticloadbalancing:CreateLoadBalancer", "elasticloadbalancing:AddTags", linking],
         TargetGroup.kind: ["elasticloadbalancing:CreateTargetGroup", "elasticloadbalancing:AddTags"],
         BalancerSettings.kind: ["elasticloadbalancing:AddTags"],
         Listener.kind: ["elasticloadbalancing:CreateListener"],

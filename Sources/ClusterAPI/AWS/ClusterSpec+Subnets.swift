@@ -31,11 +31,13 @@ extension ClusterSpec {
     /// it is for utilities.
     ///
     /// - Differs: kops sorts the subnets by zone; here, one that is appended does not move the others.
-    package mutating func assignSubnetCIDRs() {
+    package mutating func assignSubnetCIDRs(besides taken: [IPv4CIDR] = []) {
         for index in subnets.indices where subnets[index].cidr == nil && subnets[index].id == nil {
             let (bits, numbers) = subnets[index].type == .utility ? (6, 0...7) : (3, 1...7)
             let blocks = numbers.compactMap { networkCIDR?.subnet(addingBits: bits, number: $0) }
-            subnets[index].cidr = blocks.first { block in !subnets.contains { $0.cidr?.overlaps(block) == true } }
+            subnets[index].cidr = blocks.first { block in
+                !(subnets.compactMap(\.cidr) + taken).contains(where: block.overlaps)
+            }
         }
     }
 
@@ -43,5 +45,19 @@ extension ClusterSpec {
     mutating func completeAWSNetwork(hasAccess: Bool) {
         assignSubnetCIDRs()
         if !hasAccess, hasPrivateSubnets { api = APIAccess(loadBalancer: LoadBalancerSpec()) }
+    }
+}
+
+extension ResolvedCluster {
+    /// The cluster in which subnets without a `cidr` keep the networks that they have, given by the subnets' names.
+    ///
+    /// A new subnet for which no network is left has none.
+    package func keeping(subnets existing: [String: IPv4CIDR]) -> ResolvedCluster {
+        var result = self
+        for (index, subnet) in cluster.spec.subnets.enumerated() where unsizedSubnets.contains(subnet.name) {
+            result.cluster.spec.subnets[index].cidr = existing[subnet.name]
+        }
+        result.cluster.spec.assignSubnetCIDRs(besides: Array(existing.values))
+        return result
     }
 }

@@ -35,7 +35,7 @@ package struct EBSSettings: Sendable, Equatable {
     package let iops: Int?
     /// In MiB/s; `nil` for a type whose throughput cannot be chosen.
     package let throughput: Int?
-    package let isEncrypted: Bool
+    package var isEncrypted: Bool
     /// The ARN of a key in KMS; `nil` for the account's default.
     package let key: String?
 

@@ -4,7 +4,7 @@ public import Core
 /// A complete and valid cluster; everything past the specification works with this type.
 public struct ResolvedCluster: Sendable, Equatable {
     /// The cluster with all defaults filled in.
-    public let cluster: Cluster
+    public internal(set) var cluster: Cluster
     /// The instance groups with all defaults filled in, sorted by name, without the ``bastions``.
     public let groups: [InstanceGroup]
     /// The groups whose machines only pass on SSH, sorted by name.
@@ -17,6 +17,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public let etcd: EtcdClusterSpec
     /// Whether the spec names no etcd release, so that it follows from the Kubernetes release.
     package let isEtcdImplied: Bool
+    /// The names of the subnets whose `cidr` the spec leaves open.
+    let unsizedSubnets: Set<String>
     /// The machines of a bare-metal cluster, which its specs do not name.
     public var hosts: [EnrolledHost] = []
     /// The machines that a cloud has given an address, which tells whether a worker or its
@@ -58,6 +60,7 @@ public struct ResolvedCluster: Sendable, Equatable {
         bastions = all.filter(\.spec.role.isBastion)
         self.networkCIDR = networkCIDR
         self.etcd = etcd
+        unsizedSubnets = Set(cluster.spec.subnets.filter { $0.cidr == nil && $0.id == nil }.map(\.name))
         isEtcdImplied = cluster.spec.etcdClusters.allSatisfy { $0.version == nil }
         self.network = network
         if full.isMetal {

@@ -16,7 +16,18 @@ struct AWSPolicy {
             guard !rules.isEmpty else { continue }
             statements.append(verb == .list ? list(rules) : objects(verb, rules))
         }
-        return ["Version": "2012-10-17", "Statement": .array(statements)]
+        return ["Version": "2012-10-17", "Statement": .array(statements + [decryption])]
+    }
+
+    /// Any key that the bucket is encrypted with, but only through S3 and for this bucket.
+    private var decryption: JSONValue {
+        let context: JSONValue = [.string(arn), .string("\(arn)/*")]
+        return [
+            "Effect": "Allow", "Action": ["kms:Decrypt", "kms:GenerateDataKey"], "Resource": ["*"],
+            "Condition": [
+                "StringLike": ["kms:ViaService": "s3.*.amazonaws.com", "kms:EncryptionContext:aws:s3:arn": context]
+            ],
+        ]
     }
 
     private func objects(_ verb: StoreAccess.Verb, _ rules: [StoreAccess.Rule]) -> JSONValue {

@@ -59,7 +59,8 @@ enum UserData {
             "INSTALL_NODEUP": installing(nodeup),
             "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
         ]
-        let script = exporting(proxy, in: filling(PackageResources.user_data_sh, with: values))
+        var script = exporting(proxy, in: filling(PackageResources.user_data_sh, with: values))
+        if platform == .aws { script.replace("\nset -eu\n", with: "\nset -eu\nretry_after=30\n", maxReplacements: 1) }
         return hasWarmPool ? resumable(script) : script
     }
 

@@ -1,6 +1,6 @@
 # Reads nodeup from the private bucket with this machine's role. Python comes with cloud-init, whereas curl may be
 # missing or too old to sign.
-import hashlib, hmac, json, os, sys, time
+import hashlib, hmac, http.client, itertools, json, os, sys, time
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
 from urllib.request import Request, urlopen
 
@@ -32,19 +32,17 @@ def read(key, role):
                                 f'Signature={code.hex()}')
     return call(endpoint + path, headers)
 
-# A new role takes a while to be known everywhere.
-for attempt in range(60):
+# A new role takes a while to be known everywhere. A machine that gave up would stay in its group as a healthy one.
+for attempt in itertools.count():
     try:
         role, pieces = credentials(), []
         while sum(map(len, pieces)) < int(size) and b'' not in pieces:
             pieces.append(read(f'{folder}/{len(pieces)}', role))
         break
-    except OSError as error:
+    except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
         print(f'kopslite: cannot read nodeup from the state store: {error}', file=sys.stderr)
         region = (getattr(error, 'headers', None) or {}).get('x-amz-bucket-region', region)
-        time.sleep(min(attempt, 10))
-else:
-    sys.exit('kopslite: nodeup could not be fetched; this machine does not become a node')
+        time.sleep(min(attempt, 30))
 if sha256(b''.join(pieces)) != os.path.basename(folder):
     sys.exit('kopslite: nodeup in the state store was altered; this machine does not become a node')
 with open('/usr/local/bin/nodeup', 'wb') as file:
