@@ -27,6 +27,9 @@ package struct AutoscaledGroups: Sendable {
     /// What each group launches its next machine from, as in ``DesiredMachine/template``.
     package var templates: [String: [String: String]] = [:]
 
+    /// Why a group lacks machines, if the cloud has given a reason.
+    package var launchFailures: [String: String] = [:]
+
     /// The machines that count for a group's capacity.
     package func members(of group: String) -> [CloudInventory.Machine] {
         machines.filter { $0.instanceGroup == group && !$0.isDetached }

@@ -24,6 +24,7 @@ extension AWSCloud: Autoscaling {
             guard let name = group.tags[AWSNames.groupTag] else { continue }
             found.capacities[name] = Int(group["DesiredCapacity"])
             found.templates[name] = TemplateTag.template(in: group.tags)
+            found.launchFailures[name] = await client.launchFailure(of: group)
         }
         return found
     }
@@ -120,6 +121,29 @@ extension AWSClient {
         let filter: JSONValue = ["Name": "tag:\(AWSNames.clusterTag)", "Values": [.string(cluster)]]
         return try await list("AutoScalingGroups", .autoscaling, "DescribeAutoScalingGroups", ["Filters": [filter]])
             .filter { AWSNames(cluster).isOfGroup($0["AutoScalingGroupName"], tags: $0.tags) }
+    }
+
+    /// Why a listed group has fewer machines in service than it should; `nil` if it has enough, or AWS gives no reason.
+    fileprivate func launchFailure(of group: AWSAnswer) async -> String? {
+        let serving = group.list("Instances").count { $0["LifecycleState"] == "InService" }
+        guard serving < Int(group["DesiredCapacity"]) ?? 0 else { return nil }
+        if group.list("SuspendedProcesses").contains(where: { $0["ProcessName"] == "Launch" }) {
+            return "its process Launch is suspended"
+        }
+        let query: JSONValue = ["AutoScalingGroupName": .string(group["AutoScalingGroupName"]), "MaxRecords": 20]
+        do {
+            // The newest comes first. A launch that has succeeded since makes a failure history.
+            let last = try await call(.autoscaling, "DescribeScalingActivities", query).list("Activities").first {
+                $0["Description"].hasPrefix("Launching")
+                    && ["Successful", "Failed", "Cancelled"].contains($0["StatusCode"])
+            }
+            guard let last, last["StatusCode"] != "Successful" else { return nil }
+            return "its last launch failed at \(last["StartTime"].prefix(19))Z: \(last["StatusMessage"])"
+        } catch let failure as Failure where failure.code == "aws-denied" {
+            return "to see why, the caller needs autoscaling:DescribeScalingActivities"
+        } catch {
+            return nil
+        }
     }
 
     /// Those with up to 50 names, whoever owns them.

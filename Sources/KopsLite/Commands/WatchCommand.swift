@@ -45,11 +45,18 @@ struct WatchClusterCommand: ContextCommand {
             let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
             // Machines report an untrusted head themselves.
             let head = (try? await repository.generations(of: cluster.name).head()?.head.generation) ?? 0
+            let launched = try? await cloud?.inventory(of: cluster.name).machines
+            let shortages = await GroupShortage.all(
+                of: cluster,
+                among: launched ?? [],
+                in: launched == nil ? nil : cloud
+            )
             let view = WatchView(
                 cluster: cluster,
                 board: board,
                 head: head,
-                launched: try? await cloud?.inventory(of: cluster.name).machines,
+                launched: launched,
+                shortages: shortages,
                 now: context.world.now
             )
             screen.show(view)

@@ -39,13 +39,20 @@ struct WatchView: Equatable {
         board: StatusBoard,
         head: Int = 0,
         launched: [CloudInventory.Machine]? = nil,
+        shortages: [GroupShortage] = [],
         now: Date
     ) {
         let machines = cluster.machines
         let declared = Set(machines.map(\.name))
         let others = Set(board.reports.map(\.instance)).subtracting(declared)
+        let groups = shortages.map { shortage in
+            let phase = shortage.failure == nil ? "launching" : AgentPhase.failed.rawValue
+            let name = "instancegroup/\(shortage.group)"
+            return Row(name: name, role: shortage.role.rawValue, phase: phase, lastError: shortage.failure ?? "-")
+        }
         rows =
-            (machines.map { machine in
+            groups
+            + (machines.map { machine in
                 var row = Self.row(machine.name, machine.role, board, now)
                 if let followed = board.report(of: "nodeup", on: machine.name)?.generation, followed < head {
                     row.waits(for: head, after: followed)

@@ -115,7 +115,8 @@ extension Rollout {
         watch.notice(groups.machines)
         let members = groups.members(of: group).map(\.name).filter { !successors.left.contains($0) }
         let capacity = groups.capacities[group] ?? 0
-        let vacancy = "\(group) has \(members.count) of \(capacity) machines; its activity in the cloud says why"
+        let reason = groups.launchFailures[group] ?? "its activity in the cloud says why"
+        let vacancy = "\(group) has \(members.count) of \(capacity) machines; \(reason)"
         return (members, members.count < capacity ? vacancy : nil)
     }
 

@@ -22,7 +22,10 @@ extension RolloutWatch {
             let nodes = try await drain.nodes()
             // Nothing more is lost with a machine that is out of service, and updating it may be the cure.
             guard let node = nodes[machine.name], node.isReady, !NodeDrain.isCordonedForUpdate(node) else { return nil }
-            if let group = vacantControlPlane() { return "instance group \(group) has no machine" }
+            if let group = vacantControlPlane() {
+                let failure = try await update.launcher.autoscaling?.groups(of: cluster.name).launchFailures[group]
+                return "instance group \(group) has no machine" + (failure.map { "; \($0)" } ?? "")
+            }
             let needed = cluster.machines.filter { $0.group == machine.group || $0.role == .controlPlane }
             let isServing = { (name: String) in self.busy.contains(name) || nodes[name]?.isReady == true }
             if let other = needed.first(where: { !$0.names.contains(where: isServing) }) {

@@ -12,6 +12,8 @@ struct ClusterObservation: Sendable {
     let taken: Date
     /// The machines in the cloud.
     var machines: [CloudInventory.Machine] = []
+    /// The groups that the cloud has yet to fill.
+    var shortages: [GroupShortage] = []
     /// Why the cloud could not be asked; `nil` if it could.
     var cloudFailure: String?
     /// The nodes from the API server; `nil` if it could not be asked.
@@ -70,11 +72,9 @@ struct ClusterObservation: Sendable {
             result.generation = (manifest.generation, since ?? result.taken)
         }
         do {
-            result.machines = try await world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
-                .inventory(
-                    of: cluster.name
-                )
-                .machines
+            let cloud = try world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
+            result.machines = try await cloud.inventory(of: cluster.name).machines
+            result.shortages = await GroupShortage.all(of: cluster, among: result.machines, in: cloud)
         } catch is CancellationError {
             throw CancellationError()
         } catch {

@@ -85,7 +85,8 @@ struct ClusterValidation {
                 ? "; add one with \(Enrollment.command(for: name, of: cluster.name))"
                 : observation.machines.isEmpty ? "" : "; create them with kopslite update cluster \(cluster.name) --yes"
             // An update refuses a damaged store, and the group itself may be an old copy.
-            let advice = observation.storeFaults.isEmpty ? remedy : ""
+            let shortage = observation.shortages.first { $0.group == name }
+            let advice = shortage.map { "; \($0.text)" } ?? (observation.storeFaults.isEmpty ? remedy : "")
             return .init(
                 kind: "InstanceGroup",
                 name: name,
