@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 
 extension ClusterSpec {
     /// Whether any subnet is without a route from the internet.

@@ -62,7 +62,7 @@ struct DeleteClusterCommand: ContextCommand {
         for line in remains { context.console.line("Not deleted: \(line)") }
         let hosts = try await repository.hosts(of: name)
         try await repository.forget(name)
-        try Kubeconfig.File(environment: context.world.environment)?.remove(name)
+        try await KubectlConfiguration(environment: context.world.environment)?.remove(name, clock: context.world.clock)
         context.console.line("Deleted cluster: \"\(name)\"")
         for host in hosts { context.console.line(host.resetAdvice) }
         if let advice = TokenAdvice.revoking(of: name, store: repository.store.url) { context.console.line(advice) }

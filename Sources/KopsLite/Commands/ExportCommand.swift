@@ -28,12 +28,7 @@ struct ExportKubeconfigCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
-        guard let export = try kubeconfig.export(in: context) else {
-            throw CommandFailure(
-                "cannot export a kubeconfig without credentials",
-                remedy: "pass --admin"
-            )
-        }
+        let export = try kubeconfig.export(in: context)
         try await export.run(for: cluster, in: repository, context)
     }
 }

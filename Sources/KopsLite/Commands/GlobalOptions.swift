@@ -66,7 +66,7 @@ struct NameOption: ParsableArguments {
     func resolveOrUseKubectl(_ argument: String?, in context: CommandContext) throws -> String {
         let environment = context.world.environment
         guard (argument ?? name ?? environment["KOPS_CLUSTER_NAME"] ?? "").isEmpty,
-            let current = Kubeconfig.File(environment: environment)?.currentContext, DNSName.isClusterName(current)
+            let current = KubectlConfiguration(environment: environment)?.currentContext, DNSName.isClusterName(current)
         else { return try resolve(argument, in: context) }
         context.console.note("Using cluster from kubectl context: \(current)")
         return current

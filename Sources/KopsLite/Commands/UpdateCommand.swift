@@ -33,8 +33,10 @@ struct UpdateClusterCommand: ContextCommand {
     func validate() throws {
         try approval.check(isConfirmed: yes)
         if wait != nil, !yes { throw ValidationError("--wait requires --yes") }
-        if kubeconfig.admin, scope.target != .direct {
-            throw ValidationError("--admin requires --target direct; export a kubeconfig once the machines run")
+        if kubeconfig.hasUser, scope.target != .direct {
+            throw ValidationError(
+                "\(kubeconfig.admin ? "--admin" : "--user") requires --target direct; export a kubeconfig once the machines run"
+            )
         }
     }
 
@@ -54,7 +56,7 @@ struct UpdateClusterCommand: ContextCommand {
         request.expectedPlan = approval.expectPlan
         rollback.apply(to: &request)
         digests.apply(to: &request)
-        let export = try kubeconfig.export(in: context)
+        let export = kubeconfig.hasUser ? try kubeconfig.export(in: context) : nil
         let plan = try await context.update(request, isConfirmed: yes)
         if !yes, !plan.isEmpty { context.console.line(PlanOption.advice(for: plan, arguments: context.arguments)) }
         if yes { try await export?.runWhenPossible(for: cluster, in: repository, context) }

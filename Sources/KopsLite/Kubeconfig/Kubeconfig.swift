@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import Foundation
+
 import Operations
 import Yams
 
-/// A kubeconfig, in which only the entries of one cluster are changed.
+/// A kubeconfig, in which only single fields are changed.
 struct Kubeconfig {
     private var root: Node
 
@@ -20,7 +20,7 @@ struct Kubeconfig {
         }
         if root.tag == Tag(.null) { root = Self.empty }
         guard case .mapping(let mapping) = root else { throw Self.damaged(file) }
-        for list in ["clusters", "contexts", "users"] {
+        for list in Section.allCases.map(\.list) {
             guard let node = mapping[list], node.tag != Tag(.null) else { continue }
             guard case .sequence = node else { throw Self.damaged(file) }
         }
@@ -32,66 +32,44 @@ struct Kubeconfig {
         CommandFailure("\(file) is not a kubeconfig", remedy: "move it away, or pass --kubeconfig FILE")
     }
 
-    /// Sets the cluster, context and user of the given name, and makes the context the current one.
-    mutating func set(_ credentials: AdminCredentials, as name: String) {
-        var cluster: [(Node, Node)] = [
-            (Node("certificate-authority-data"), Self.data(credentials.authorities)),
-            (Node("server"), YamlText.scalar(credentials.server)),
-        ]
-        if let serverName = credentials.serverName {
-            cluster.append((Node("tls-server-name"), YamlText.scalar(serverName)))
-        }
+    /// The three lists, by the key of an entry's fields.
+    enum Section: String, CaseIterable {
+        case cluster, context, user
+
+        var list: String { rawValue + "s" }
+    }
+
+    func has(_ section: Section, _ name: String) -> Bool { entries(section).contains { Self.name(of: $0) == name } }
+
+    /// Changes some fields of an entry, which is added if it is missing; a field without a value is removed.
+    mutating func set(_ section: Section, _ name: String, _ fields: KeyValuePairs<String, String?>) {
         if root["apiVersion"] == nil { root["apiVersion"] = Node("v1") }
         if root["kind"] == nil { root["kind"] = Node("Config") }
-        replace("clusters", name, with: ("cluster", Node(cluster)))
-        replace(
-            "contexts",
-            name,
-            with: ("context", Node([(Node("cluster"), YamlText.scalar(name)), (Node("user"), YamlText.scalar(name))]))
-        )
-        replace(
-            "users",
-            name,
-            with: (
-                "user",
-                Node([
-                    (Node("client-certificate-data"), Self.data(credentials.certificate)),
-                    (Node("client-key-data"), Self.data(credentials.privateKey)),
-                ])
-            )
-        )
-        root["current-context"] = YamlText.scalar(name)
+        var all = entries(section)
+        if !has(section, name) { all.append(Node([(Node("name"), YamlText.scalar(name))])) }
+        for index in all.indices where Self.name(of: all[index]) == name {
+            var body = all[index][section.rawValue]?.mapping ?? Node.Mapping([], Tag(.map))
+            for (key, value) in fields { body[key] = value.map(YamlText.scalar) }
+            all[index][section.rawValue] = .mapping(body)
+        }
+        root[section.list] = Node(all, Tag(.seq), .block)
     }
 
-    /// Removes the cluster, context and user of the given name, and the current context if it is that one.
-    mutating func remove(_ name: String) {
-        for list in ["clusters", "contexts", "users"] {
-            guard let entries = root[list]?.sequence, entries.contains(where: { Self.name(of: $0) == name }) else {
-                continue
-            }
-            root[list] = Node(entries.filter { Self.name(of: $0) != name }, Tag(.seq), .any)
-        }
-        if root["current-context"]?.scalar?.string == name {
-            root["current-context"] = Node("", Tag(.str), .doubleQuoted)
-        }
+    mutating func remove(_ section: Section, _ name: String) {
+        root[section.list] = Node(entries(section).filter { Self.name(of: $0) != name }, Tag(.seq), .any)
     }
 
-    var currentContext: String? { root["current-context"]?.scalar?.string }
+    /// Empty if there is none.
+    var currentContext: String {
+        get { root["current-context"].flatMap { $0.tag == Tag(.null) ? nil : $0.scalar?.string } ?? "" }
+        set {
+            root["current-context"] = newValue.isEmpty ? Node("", Tag(.str), .doubleQuoted) : YamlText.scalar(newValue)
+        }
+    }
 
     func text() throws -> String { try YamlText.text(of: root) }
 
-    private mutating func replace(_ list: String, _ name: String, with value: (String, Node)) {
-        let entry = Node([(Node("name"), YamlText.scalar(name)), (Node(value.0), value.1)])
-        var entries = root[list]?.sequence.map(Array.init) ?? []
-        if let index = entries.firstIndex(where: { Self.name(of: $0) == name }) {
-            entries[index] = entry
-        } else {
-            entries.append(entry)
-        }
-        root[list] = Node(entries, Tag(.seq), .block)
-    }
+    private func entries(_ section: Section) -> [Node] { root[section.list]?.sequence.map(Array.init) ?? [] }
 
     private static func name(of entry: Node) -> String? { entry["name"]?.scalar?.string }
-
-    private static func data(_ pem: String) -> Node { YamlText.scalar(Data(pem.utf8).base64EncodedString()) }
 }

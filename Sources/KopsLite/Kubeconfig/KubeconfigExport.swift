@@ -4,15 +4,19 @@ import Core
 import Operations
 import StateStore
 
-/// Writes an administrator's credentials for a cluster to a kubeconfig.
+/// Writes a cluster's address and CA to a kubeconfig, with the user that is asked for.
 struct KubeconfigExport {
-    let file: Kubeconfig.File
+    let configuration: KubectlConfiguration
+    let user: KubectlConfiguration.User
     let lifetime: Duration
 
     func run(for cluster: ResolvedCluster, in repository: ClusterRepository, _ context: CommandContext) async throws {
         let credentials = try await context.world.adminCredentials(of: cluster, in: repository, lifetime: lifetime)
-        try file.merge(credentials, as: cluster.name)
+        try await configuration.set(credentials, as: cluster.name, user: user, clock: context.world.clock)
         context.console.line("kopslite has set your kubectl context to \(cluster.name)")
+        if case .unchanged = user {
+            context.console.note("No credentials were written; to add some, pass --admin or --user.")
+        }
     }
 
     /// Waits up to ten minutes for the API server's address, which a new cluster has only once a machine has booted.

@@ -2,84 +2,91 @@
 import Foundation
 import Operations
 
-extension Kubeconfig {
-    struct File {
-        let path: String
+/// One file of kubectl's configuration.
+struct KubeconfigFile {
+    let path: String
 
-        init(path: String) { self.path = path }
+    private var status: stat? {
+        var status = stat()
+        return stat(path, &status) == 0 ? status : nil
+    }
 
-        /// The file kubectl would write: the first in `KUBECONFIG` that exists, or else the last one there;
-        /// `~/.kube/config` if it is not set; `nil` without a home directory.
-        init?(environment: [String: String]) {
-            let named = (environment["KUBECONFIG"] ?? "").split(separator: ":").map(String.init)
-            if let last = named.last {
-                path = named.first { FileManager.default.fileExists(atPath: $0) } ?? last
-            } else if let home = environment["HOME"], !home.isEmpty {
-                path = home + "/.kube/config"
-            } else {
-                return nil
+    var exists: Bool { status != nil }
+
+    /// Whether it is a device or a pipe, such as `/dev/null`, which is written to but never replaced.
+    private var isStream: Bool { status.map { [S_IFCHR, S_IFIFO].contains($0.st_mode & S_IFMT) } ?? false }
+
+    /// The contents; those of a missing file are empty, and so are those of a stream that is about to be written.
+    func read(toWrite: Bool) throws -> Kubeconfig {
+        guard exists, !(toWrite && isStream) else { return try Kubeconfig(text: "", file: path) }
+        guard status.map({ $0.st_mode & S_IFMT }) != S_IFDIR,
+            let text = String(validating: try InputFile.read(path), as: UTF8.self)
+        else {
+            throw CommandFailure("\(path) is not a text file", remedy: "move it away, or pass --kubeconfig FILE")
+        }
+        return try Kubeconfig(text: text, file: path)
+    }
+
+    func createDirectory() {
+        try? FileManager.default.createDirectory(
+            atPath: (path as NSString).deletingLastPathComponent,
+            withIntermediateDirectories: true,
+            attributes: [.posixPermissions: 0o700]
+        )
+    }
+
+    /// Creates the lock file that kubectl also uses, and returns its path; `nil` where none can be created.
+    func lock(by clock: any Clock<Duration>) async throws -> String? {
+        guard !isStream else { return nil }
+        let lock = path + ".lock"
+        for _ in 0..<200 {
+            let descriptor = open(lock, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0)
+            if descriptor >= 0 {
+                close(descriptor)
+                return lock
             }
+            guard errno == EEXIST else { return nil }
+            try await clock.sleep(for: .milliseconds(50))
         }
+        throw CommandFailure("\(path) is locked by another program", remedy: "if none is running, remove \(lock)")
+    }
 
-        /// Adds or replaces the entries of a cluster.
-        func merge(_ credentials: AdminCredentials, as name: String) throws {
-            var config = try Kubeconfig(text: try read() ?? "", file: path)
-            config.set(credentials, as: name)
-            try write(try config.text())
-        }
-
-        /// Removes the entries of a cluster, if the file has any.
-        func remove(_ name: String) throws {
-            guard let text = try read() else { return }
-            var config = try Kubeconfig(text: text, file: path)
-            let before = try config.text()
-            config.remove(name)
-            let after = try config.text()
-            if after != before { try write(after) }
-        }
-
-        /// The name of the current context; `nil` if there is none, or the file cannot be used.
-        var currentContext: String? { try? Kubeconfig(text: read() ?? "", file: path).currentContext }
-
-        private func read() throws -> String? {
-            guard FileManager.default.fileExists(atPath: path) else { return nil }
-            guard let text = String(validating: try InputFile.read(path), as: UTF8.self) else {
-                throw CommandFailure("\(path) is not a text file", remedy: "move it away, or pass --kubeconfig FILE")
-            }
-            return text
-        }
-
-        /// Replaces the file atomically; it is never readable by anyone but its owner.
-        ///
-        /// If the file is a symbolic link, its target is replaced, because some people keep their kubeconfig elsewhere.
-        private func write(_ text: String) throws {
+    /// Writes the file, which keeps its links, its owner and its mode, unless that lets everybody read it.
+    ///
+    /// It is replaced atomically where that is possible; a mount point, for one, can only be overwritten.
+    func write(_ text: String) throws {
+        let (bytes, found) = (Data(text.utf8), status)
+        let mode = found.flatMap { $0.st_mode & S_IROTH == 0 ? $0.st_mode & 0o777 : nil } ?? 0o600
+        if let found, !isStream, found.st_nlink == 1, access(path, W_OK) == 0 {
             let target = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
-            let folder = (target as NSString).deletingLastPathComponent
-            try? FileManager.default.createDirectory(
-                atPath: folder,
-                withIntermediateDirectories: true,
-                attributes: [.posixPermissions: 0o700]
-            )
             let temporary = "\(target).\(UInt32.random(in: 0 ... .max)).tmp"
-            let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0o600)
-            guard descriptor >= 0 else { throw failure() }
-            let handle = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
-            do {
-                try handle.write(contentsOf: Data(text.utf8))
-                try handle.synchronize()
-                try handle.close()
-                guard rename(temporary, target) == 0 else { throw failure() }
-            } catch {
-                unlink(temporary)
+            let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+            if descriptor >= 0 {
+                defer { unlink(temporary) }
+                let isOwned = fchown(descriptor, found.st_uid, found.st_gid) == 0
+                try write(bytes, to: descriptor, mode: mode)
+                if isOwned, rename(temporary, target) == 0 { return }
+            } else if errno == ENOSPC {
                 throw failure()
             }
         }
+        let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { throw failure() }
+        try write(bytes, to: descriptor, mode: mode)
+    }
 
-        private func failure() -> CommandFailure {
-            CommandFailure(
-                "\(path) cannot be written: \(String(cString: strerror(errno)))",
-                remedy: "pass --kubeconfig FILE"
-            )
-        }
+    private func write(_ bytes: Data, to descriptor: Int32, mode: mode_t) throws {
+        defer { close(descriptor) }
+        if !isStream { fchmod(descriptor, mode) }
+        guard (try? FileHandle(fileDescriptor: descriptor).write(contentsOf: bytes)) != nil,
+            isStream || ftruncate(descriptor, bytes.count) == 0 && fsync(descriptor) == 0
+        else { throw failure() }
+    }
+
+    private func failure() -> CommandFailure {
+        CommandFailure(
+            "\(path) cannot be written: \(String(cString: strerror(errno)))",
+            remedy: "pass --kubeconfig FILE"
+        )
     }
 }

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+import Foundation
+import Operations
+
+/// The files that kubectl merges, in which the first to define something counts.
+///
+/// - Source: client-go `tools/clientcmd`, `ModifyConfig`.
+struct KubectlConfiguration {
+    private let files: [KubeconfigFile]
+
+    init(path: String) { files = [KubeconfigFile(path: path)] }
+
+    /// The files in `KUBECONFIG`, or else `~/.kube/config`; `nil` without a home directory.
+    init?(environment: [String: String]) {
+        var paths: [String] = []
+        for path in (environment["KUBECONFIG"] ?? "").split(separator: ":").map(String.init) where !paths.contains(path)
+        {
+            paths.append(path)
+        }
+        if paths.isEmpty, let home = environment["HOME"], !home.isEmpty { paths = [home + "/.kube/config"] }
+        guard !paths.isEmpty else { return nil }
+        files = paths.map(KubeconfigFile.init)
+    }
+
+    /// The name of the current context; `nil` if there is none, or no file can be used.
+    var currentContext: String? {
+        files.lazy.compactMap { try? $0.read(toWrite: false).currentContext }.first { !$0.isEmpty }
+    }
+
+    /// Who a context signs in as.
+    enum User {
+        /// The certificate in the credentials.
+        case admin
+        /// An entry that exists.
+        case named(String)
+        /// Whoever it is now.
+        case unchanged
+    }
+
+    /// Sets the fields by which a cluster is reached, and makes its context the current one.
+    func set(_ credentials: AdminCredentials, as name: String, user: User, clock: any Clock<Duration>) async throws {
+        let primary = files.firstIndex(where: \.exists) ?? files.count - 1
+        files[primary].createDirectory()
+        try await change(by: clock) { configs in
+            func owner(_ section: Kubeconfig.Section, _ name: String) -> Int? {
+                configs.firstIndex { $0.has(section, name) }
+            }
+            func set(_ section: Kubeconfig.Section, _ fields: KeyValuePairs<String, String?>) {
+                let index = owner(section, name) ?? primary
+                configs[index].set(section, name, fields)
+            }
+            // kubectl refuses an entry that has both a file and data, or that checks no certificate but has a CA.
+            set(
+                .cluster,
+                [
+                    "certificate-authority-data": Self.data(credentials.authorities), "server": credentials.server,
+                    "tls-server-name": credentials.serverName, "certificate-authority": nil,
+                    "insecure-skip-tls-verify": nil,
+                ]
+            )
+            let isNew = owner(.context, name) == nil
+            set(.context, ["cluster": name])
+            switch user {
+            case .admin:
+                set(.context, ["user": name])
+                set(
+                    .user,
+                    [
+                        "client-certificate-data": Self.data(credentials.certificate),
+                        "client-key-data": Self.data(credentials.privateKey), "client-certificate": nil,
+                        "client-key": nil,
+                    ]
+                )
+            case .named(let user):
+                guard owner(.user, user) != nil else {
+                    throw CommandFailure(
+                        "--user: the kubeconfig has no user \(user)",
+                        remedy: "add it with kubectl config set-credentials"
+                    )
+                }
+                set(.context, ["user": user])
+            case .unchanged:
+                if isNew, owner(.user, name) != nil { set(.context, ["user": name]) }
+            }
+            configs[primary].currentContext = name
+        }
+    }
+
+    /// Removes the cluster, context and user of a name, and the current context if it is that one.
+    func remove(_ name: String, clock: any Clock<Duration>) async throws {
+        try await change(by: clock) { configs in
+            for section in Kubeconfig.Section.allCases {
+                if let index = configs.firstIndex(where: { $0.has(section, name) }) {
+                    configs[index].remove(section, name)
+                }
+            }
+            for index in configs.indices where configs[index].currentContext == name {
+                configs[index].currentContext = ""
+            }
+        }
+    }
+
+    /// Writes the files that a change has made different, and holds the locks of all, taken in kubectl's order.
+    private func change(by clock: any Clock<Duration>, _ change: (inout [Kubeconfig]) throws -> Void) async throws {
+        var locks: [String] = []
+        defer { for lock in locks { unlink(lock) } }
+        var locked: Set<String> = []
+        for file in files.sorted(by: { $0.path < $1.path }) where locked.insert(Self.place(of: file)).inserted {
+            if let lock = try await file.lock(by: clock) { locks.append(lock) }
+        }
+        var configs = try files.map { try $0.read(toWrite: true) }
+        let before = try configs.map { try $0.text() }
+        try change(&configs)
+        for (index, text) in try configs.map({ try $0.text() }).enumerated() where text != before[index] {
+            try files[index].write(text)
+        }
+    }
+
+    /// The same for two spellings of a path, which share their lock.
+    private static func place(of file: KubeconfigFile) -> String {
+        let url = URL(fileURLWithPath: file.path)
+        return url.deletingLastPathComponent().resolvingSymlinksInPath().path + "/" + url.lastPathComponent
+    }
+
+    private static func data(_ pem: String) -> String { Data(pem.utf8).base64EncodedString() }
+}
