@@ -13,20 +13,20 @@ struct AWSOptions: ParsableArguments {
     )
     var controlPlaneSize: String?
     @Option(help: "On AWS: the networks allowed to reach the API server, comma-separated; defaults to 0.0.0.0/0.")
-    var adminAccess: String?
+    var adminAccess: [String] = []
     @Option(help: "On AWS: the networks allowed to reach the machines by SSH, comma-separated; defaults to none.")
-    var sshAccess: String?
+    var sshAccess: [String] = []
 
     func apply(to template: inout ClusterTemplate) throws {
         let given = [
             "--node-size": nodeSize, "--control-plane-size": controlPlaneSize,
-            "--admin-access": adminAccess, "--ssh-access": sshAccess,
+            "--admin-access": adminAccess.commaSeparated, "--ssh-access": sshAccess.commaSeparated,
         ]
         guard try template.isAWS(given) else { return }
         template.machineTypes[.node] = nodeSize
         template.machineTypes[.controlPlane] = controlPlaneSize
-        template.adminAccess = (adminAccess ?? "0.0.0.0/0").split(separator: ",").map(String.init)
-        template.sshAccess = (sshAccess ?? "").split(separator: ",").map(String.init)
+        template.adminAccess = adminAccess.isEmpty ? ["0.0.0.0/0"] : adminAccess.items
+        template.sshAccess = sshAccess.items
     }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Clouds
 import ClusterAPI
 import Core
 import Operations
@@ -21,7 +22,7 @@ struct CreateClusterCommand: ContextCommand {
     )
     var cloud: String?
     @Option(help: "Zones for the machines, comma-separated; defaults to all zones of the cloud.")
-    var zones: String?
+    var zones: [String] = []
     @Option(help: "The number of worker machines.")
     var nodeCount = 2
     @Option(
@@ -29,26 +30,7 @@ struct CreateClusterCommand: ContextCommand {
         help: "The number of control-plane machines, each with an etcd member: 1, 3 or 5; defaults to 1."
     )
     var controlPlaneCount: Int?
-    @Option(
-        help: """
-            The Kubernetes release; defaults to \(KubernetesVersion.standard.description), or to the newest in the \
-            assets.lock.json of a file:// repository. On the local cloud, any other --file-repository gives 1.20.2.
-            """
-    )
-    var kubernetesVersion: String?
-    @Option(help: "The etcd release, such as 3.5.26.")
-    var etcdVersion: String?
-    @Option(
-        help: """
-            The URL to download Kubernetes from, with the layout of the official release site; defaults to \
-            $KOPSLITE_RELEASES, then to that site.
-            """
-    )
-    var fileRepository: String?
-    @Option(help: "docker or containerd; defaults to docker before Kubernetes 1.24.")
-    var containerRuntime: String?
-    @Option(help: "What sets up kubelet and the control plane: nodeup (the default) or kubeadm.")
-    var bootstrapper: String?
+    @OptionGroup var software: SoftwareOptions
     @Option(
         name: .customLong("network-cidr"),
         help: "The network of the machines; required on bare metal, otherwise the first free one."
@@ -65,21 +47,18 @@ struct CreateClusterCommand: ContextCommand {
     var image: String?
     @OptionGroup var aws: AWSOptions
     @OptionGroup var topology: TopologyOptions
-    @Option(help: "The pod network: kubenet, or cni to install one yourself.")
-    var networking = "kubenet"
-    @Option(
-        name: .customLong("preload-image"),
-        help: "An image from the file repository to load on every worker at boot; may be repeated."
-    )
-    var preloadImages: [String] = []
     @OptionGroup var machines: MachineOptions
     @OptionGroup var fields: FieldOptions
+    @OptionGroup var scope: UpdateTargetOptions
     @Flag(help: "Print the spec without writing anything; requires -o yaml or -o json.")
     var dryRun = false
     @Option(name: [.short, .long], help: "The format of --dry-run: yaml or json.")
     var output: OutputFormat?
     @Flag(name: [.short, .long], help: "Build the cluster right away.")
     var yes = false
+
+    /// As in kops, a template is written without --yes, since it creates nothing yet.
+    private var isBuilding: Bool { yes || scope.awsTarget != nil }
 
     func run(in context: CommandContext) async throws {
         let name = try nameOption.resolve(clusterName, in: context)
@@ -90,8 +69,9 @@ struct CreateClusterCommand: ContextCommand {
         var template = try template(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
         let repository = try state.repository(in: context)
         _ = try objects(of: template, in: repository)
+        _ = try template.isAWS(["--target \(scope.target)": scope.awsTarget?.name])
         let credentials = try machines.credentials(of: template.cluster, in: context)
-        if !dryRun, template.cluster.isAWS { try context.checkAWSStore(of: repository, isBuilding: yes) }
+        if !dryRun, template.cluster.isAWS { try context.checkAWSStore(of: repository, isBuilding: isBuilding) }
         if !dryRun { try state.createDirectory(in: context) }
         if template.chosenNetwork == nil { template.takenNetworks = try await repository.networks(besides: name) }
         let objects = try objects(of: template, in: repository) + credentials
@@ -100,10 +80,12 @@ struct CreateClusterCommand: ContextCommand {
         try await context.beginKeyring(for: declaration, in: repository)
         _ = try await declaration.create(in: repository.store, now: context.world.now)
         context.console.line("Cluster configuration has been created.")
-        guard yes else { return suggest(name, context.console) }
+        guard isBuilding else { return suggest(name, context.console) }
         context.console.line()
         let resolved = try await repository.resolved(name)
-        try await context.update(UpdateRequest(repository: repository, cluster: resolved), isConfirmed: true)
+        var request = UpdateRequest(repository: repository, cluster: resolved)
+        (request.leavesMachines, request.awsTarget) = (scope.leavesMachines, scope.awsTarget)
+        try await context.update(request, isConfirmed: true)
     }
 
     /// The specs after --set and --unset, if they are valid.
@@ -116,40 +98,17 @@ struct CreateClusterCommand: ContextCommand {
     }
 
     private func template(name: String, mirror: String?) throws -> ClusterTemplate {
-        let firstZone = String((zones ?? "").prefix { $0 != "," })
+        let firstZone = zones.items.first ?? ""
         let cloud = cloud ?? (CloudCatalog.aws.hasZone(firstZone) ? CloudCatalog.aws : .local).name
         guard let catalog = CloudCatalog.named(cloud) else {
             let refusal = CloudCatalog.refusal(of: cloud)
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
         }
         var template = ClusterTemplate(name: name, cloud: catalog)
-        let version = kubernetesVersion.flatMap { KubernetesVersion($0) }
-        if let kubernetesVersion, version == nil {
-            throw CommandFailure(
-                "--kubernetes-version: \"\(kubernetesVersion)\" is not a release",
-                remedy: "use one such as \(KubernetesVersion.standard)"
-            )
-        }
-        guard let podNetwork = NetworkingSpec(name: networking) else {
-            let isKnown = NetworkingSpec.names.contains(networking)
-            throw CommandFailure(
-                "--networking: \"\(networking)\" is \(isKnown ? "not supported by this version" : "not a pod network")",
-                remedy: NetworkingSpec.remedy
-            )
-        }
-        if let fileRepository, !ClusterCheck.isFileRepository(fileRepository) {
-            throw CommandFailure(
-                ClusterCheck.badFileRepository(fileRepository, at: SpecPath("--file-repository")).description
-            )
-        }
         template.zones = try zones(of: catalog)
         template.nodeCount = try checkedNodeCount()
         template.controlPlaneCount = try checkedControlPlaneCount()
-        template.containerRuntime = try runtime()
-        template.bootstrapper = try chosenBootstrapper()
-        template.networking = podNetwork
-        template.choose(kubernetes: version, etcd: etcdVersion, repository: fileRepository, mirror: mirror)
-        template.preloadImages = preloadImages
+        try software.apply(to: &template, mirror: mirror)
         try machines.apply(to: &template.machines)
         template.chosenNetwork = try chosenNetwork()
         template.apiAddress = apiAddress
@@ -160,10 +119,10 @@ struct CreateClusterCommand: ContextCommand {
     }
 
     private func zones(of catalog: CloudCatalog) throws -> [String] {
-        if zones == nil, catalog == .aws {
+        if zones.isEmpty, catalog == .aws {
             throw CommandFailure("--cloud aws requires --zones", remedy: "name one, such as us-east-1c")
         }
-        guard let zones else { return catalog.zones }
+        guard let zones = zones.commaSeparated else { return catalog.zones }
         let names = zones.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
         for (number, zone) in names.enumerated() {
             guard catalog.hasZone(zone) else {
@@ -208,25 +167,6 @@ struct CreateClusterCommand: ContextCommand {
             )
         }
         return controlPlaneCount
-    }
-
-    private func runtime() throws -> ContainerRuntime? {
-        guard let containerRuntime else { return nil }
-        guard let runtime = ContainerRuntime(rawValue: containerRuntime) else {
-            throw CommandFailure(
-                "--container-runtime: \"\(containerRuntime)\" is not a container runtime",
-                remedy: "use docker or containerd"
-            )
-        }
-        return runtime
-    }
-
-    private func chosenBootstrapper() throws -> Bootstrapper? {
-        guard let bootstrapper else { return nil }
-        guard let chosen = Bootstrapper(rawValue: bootstrapper) else {
-            throw CommandFailure("--bootstrapper: \"\(bootstrapper)\" is unknown", remedy: "use nodeup or kubeadm")
-        }
-        return chosen
     }
 
     private func suggest(_ name: String, _ console: Console) {

@@ -23,6 +23,8 @@ struct DeleteInstanceGroupCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Delete the instance groups.")
     var yes = false
+    @Flag(help: "Delete the machines without draining them; etcd members still leave first.")
+    var cloudonly = false
     @OptionGroup var scope: TargetOption
     @OptionGroup var rollback: RollbackOption
     @OptionGroup var digests: DigestOption
@@ -37,6 +39,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
             try await repository.noteDeletion(ofGroups: groups, of: name, by: context.world.author)
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
+            request.skipsDrain = cloudonly
             request.acceptsRollback = rollback.acceptRollback
             request.allowsDowngrade = rollback.allowDowngrade
             digests.apply(to: &request)

@@ -12,6 +12,7 @@ struct GetCommand: ParsableCommand {
             GetClusters.self, GetInstanceGroups.self, GetAll.self, GetAssets.self, GetKeypairs.self, GetSecrets.self,
             GetTimings.self,
             GetDrift.self, GetInstances.self, GetMachineDeployments.self, GetMachineSets.self, GetMachines.self,
+            GetSSHPublicKeys.self,
         ],
         defaultSubcommand: GetAll.self
     )
@@ -26,26 +27,29 @@ struct GetClusters: ContextCommand {
 
     @Argument(help: "The clusters to show; defaults to that of --name, or else to all.")
     var names: [String] = []
+    @Flag(help: "Show the spec with all defaults; it is for reading, not for replace.")
+    var full = false
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
+    @OptionGroup var shape: ListOption
 
     func run(in context: CommandContext) async throws {
+        let printer = try shape.printer(for: output, in: context)
         let repository = try state.repository(in: context)
         let all = try await repository.names()
-        guard !all.isEmpty else { throw repository.noClusters() }
+        guard !all.isEmpty || shape.list else { throw repository.noClusters() }
         let chosen = nameOption.name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
         let names = names.isEmpty && !chosen.isEmpty ? [chosen] : names
         var clusters: [Cluster] = []
         for name in names.isEmpty ? all : names {
             do {
-                clusters.append(try await repository.existing(name))
+                clusters.append(try await full ? repository.resolved(name).cluster : repository.existing(name))
             } catch let failure as CommandFailure where names.isEmpty && all.count > 1 {
                 for line in CommandFailure.lines(of: failure) { context.console.note("warning: \(line)") }
             }
         }
-        let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
             return try printer.documents(clusters.map(APIObject.cluster), format: output)
         }
@@ -66,13 +70,14 @@ struct GetInstanceGroups: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
+    @OptionGroup var shape: ListOption
 
     func run(in context: CommandContext) async throws {
+        let printer = try shape.printer(for: output, in: context)
         let repository = try state.repository(in: context)
         let cluster = try await repository.existing(try nameOption.resolve(nil, in: context))
         let all = try await repository.groups(of: cluster.metadata.name)
         let groups = try select(from: all, in: cluster)
-        let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
             return try printer.documents(groups.map(APIObject.instanceGroup), format: output)
         }
@@ -80,7 +85,7 @@ struct GetInstanceGroups: ContextCommand {
     }
 
     private func select(from all: [InstanceGroup], in cluster: Cluster) throws -> [InstanceGroup] {
-        guard !all.isEmpty else {
+        guard !all.isEmpty || shape.list else {
             throw CommandFailure(
                 "no instance groups found in \(cluster.metadata.name)",
                 remedy: "create them with kopslite create -f FILE"
@@ -103,12 +108,13 @@ struct GetAll: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
+    @OptionGroup var shape: ListOption
 
     func run(in context: CommandContext) async throws {
+        let printer = try shape.printer(for: output, in: context)
         let repository = try state.repository(in: context)
         let cluster = try await repository.existing(try nameOption.resolve(clusterName, in: context))
         let groups = try await repository.groups(of: cluster.metadata.name)
-        let printer = ObjectPrinter(console: context.console)
         guard output == .table else {
             let keys = try await repository.sshCredentials(of: cluster.metadata.name).map(APIObject.sshCredential)
             return try printer.documents(

@@ -51,6 +51,7 @@ struct MachineQuery: ParsableArguments {
     @OptionGroup var state: StateOption
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
+    @OptionGroup var shape: ListOption
 
     func showGroups(as kind: CAPIKind, in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
@@ -84,7 +85,8 @@ struct MachineQuery: ParsableArguments {
     }
 
     private func show(_ documents: [JSONValue], or table: Table, in context: CommandContext) throws {
+        let printer = try shape.printer(for: output, in: context)
         guard output != .table else { return context.console.output(table.text) }
-        try ObjectPrinter(console: context.console).documents(documents, format: output)
+        try printer.documents(documents, format: output)
     }
 }

@@ -7,6 +7,7 @@ enum KopsSpelling {
     /// Flags that may be followed by `=true` or `=false`, with what stands for false.
     private static let flags: [Substring: [String]] = [
         "--yes": [], "--force": [], "--dry-run": [], "--edit": ["--no-edit"], "--cloudonly": [], "--interactive": [],
+        "--bastion": [], "--full": [], "--list": [], "--detailed-exitcode": [],
         "--associate-public-ip": ["--no-associate-public-ip"], "--encrypt-etcd-storage": ["--no-encrypt-etcd-storage"],
     ]
 

@@ -7,23 +7,30 @@ import Operations
 /// The options of `create cluster` for machines and their volumes.
 struct MachineOptions: ParsableArguments {
     @Option(help: "Labels for all cloud resources, as KEY=VALUE, comma-separated.")
-    var cloudLabels: String?
+    var cloudLabels: [String] = []
     @Option(help: "On AWS: a file with the public key for SSH logins.")
     var sshPublicKey: String?
     @Option(help: "On AWS: the size of the workers' own disks, in GiB; defaults to 128.")
     var nodeVolumeSize: Int?
+    @Option(help: "The workers' image; defaults to --image.")
+    var nodeImage: String?
+    @Option(
+        name: [.customLong("control-plane-image"), .customLong("master-image")],
+        help: "The control plane's image; defaults to --image."
+    )
+    var controlPlaneImage: String?
     @Option(
         name: [.customLong("control-plane-volume-size"), .customLong("master-volume-size")],
         help: "On AWS: the size of the control plane's own disks, in GiB; defaults to 64."
     )
     var controlPlaneVolumeSize: Int?
     @Option(help: "On AWS: the IDs of further security groups for workers, comma-separated.")
-    var nodeSecurityGroups: String?
+    var nodeSecurityGroups: [String] = []
     @Option(
         name: [.customLong("control-plane-security-groups"), .customLong("master-security-groups")],
         help: "On AWS: the IDs of further security groups for the control plane, comma-separated."
     )
-    var controlPlaneSecurityGroups: String?
+    var controlPlaneSecurityGroups: [String] = []
     @Option(help: "On AWS: the tenancy of workers, default or dedicated.")
     var nodeTenancy: String?
     @Option(
@@ -40,13 +47,15 @@ struct MachineOptions: ParsableArguments {
 
     /// The values are checked as fields of the specs, and so is whether the cloud has them.
     func apply(to machines: inout MachineChoices) throws {
-        for label in (cloudLabels ?? "").split(separator: ",") {
-            let parts = label.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        for label in cloudLabels.items {
+            let parts = label.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(Self.unquoted)
             guard parts.count == 2 else {
                 throw CommandFailure("--cloud-labels: \"\(label)\" is not a label", remedy: "use KEY=VALUE")
             }
             machines.cloudLabels[parts[0]] = parts[1]
         }
+        machines.images[.node] = nodeImage
+        machines.images[.controlPlane] = controlPlaneImage
         machines.rootVolumeSizes[.node] = nodeVolumeSize
         machines.rootVolumeSizes[.controlPlane] = controlPlaneVolumeSize
         machines.groups[.node] = settings(securityGroups: nodeSecurityGroups, tenancy: nodeTenancy)
@@ -66,11 +75,16 @@ struct MachineOptions: ParsableArguments {
         return [.sshCredential(credential)]
     }
 
-    private func settings(securityGroups: String?, tenancy: String?) -> AWSSettings {
+    /// kops takes `Owner="John Doe", Team=x`.
+    private static func unquoted(_ field: Substring) -> String {
+        let text = field.drop { $0 == " " }
+        return String(text.wholeMatch(of: /"(.*)"/)?.1 ?? text)
+    }
+
+    private func settings(securityGroups: [String], tenancy: String?) -> AWSSettings {
         var settings = AWSSettings()
-        settings.values["additionalSecurityGroups"] = securityGroups.map {
-            .array($0.split(separator: ",").map { .string(String($0)) })
-        }
+        settings.values["additionalSecurityGroups"] =
+            securityGroups.isEmpty ? nil : .array(securityGroups.items.map(JSONValue.string))
         settings.values["associatePublicIp"] = associatePublicIp.map(JSONValue.bool)
         settings.values["tenancy"] = tenancy.map(JSONValue.string)
         return settings

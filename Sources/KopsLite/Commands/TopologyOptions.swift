@@ -14,6 +14,8 @@ struct TopologyOptions: ParsableArguments {
         help: "On AWS: public or internal; a private topology or several control planes get a public one by default."
     )
     var balancer: String?
+    @Option(name: .customLong("api-loadbalancer-class"), help: "On AWS: network, the only class of load balancer.")
+    var balancerClass: String?
     @Option(help: "On AWS: the kind of --dns-zone: public, private or none.")
     var dns: String?
     @Option(help: "On AWS: the name or ID of a hosted zone for the names of the load balancers.")
@@ -22,19 +24,19 @@ struct TopologyOptions: ParsableArguments {
         name: [.customLong("control-plane-zones"), .customLong("master-zones")],
         help: "The zones that get a control-plane machine, comma-separated; a subset of --zones."
     )
-    var controlPlaneZones: String?
+    var controlPlaneZones: [String] = []
     @Option(
         name: [.customLong("network-id"), .customLong("vpc")],
         help: "On AWS: an existing VPC; requires --network-cidr."
     )
     var networkID: String?
     @Option(help: "On AWS: existing subnets for the machines, comma-separated in the order of --zones.")
-    var subnets: String?
+    var subnets: [String] = []
     @Option(help: "On AWS: existing public subnets of a private topology, in the order of --zones.")
-    var utilitySubnets: String?
+    var utilitySubnets: [String] = []
 
     /// The zones that were chosen for the control plane.
-    var chosenZones: [String]? { controlPlaneZones?.split(separator: ",").map(String.init) }
+    var chosenZones: [String]? { controlPlaneZones.isEmpty ? nil : controlPlaneZones.items }
 
     func apply(to template: inout ClusterTemplate) throws {
         if let zones = chosenZones {
@@ -45,17 +47,24 @@ struct TopologyOptions: ParsableArguments {
         }
         let given = [
             "--topology": topology, "--bastion": bastion ? "" : nil, "--api-loadbalancer-type": balancer, "--dns": dns,
-            "--dns-zone": dnsZone, "--network-id": networkID, "--subnets": subnets, "--utility-subnets": utilitySubnets,
+            "--dns-zone": dnsZone, "--network-id": networkID, "--subnets": subnets.commaSeparated,
+            "--utility-subnets": utilitySubnets.commaSeparated, "--api-loadbalancer-class": balancerClass,
         ]
         guard try template.isAWS(given) else { return }
+        if let balancerClass, balancerClass.lowercased() != "network" {
+            throw CommandFailure(
+                "--api-loadbalancer-class: \"\(balancerClass)\" is not supported",
+                remedy: "use network"
+            )
+        }
         let isPrivate = try choice("--topology", topology) == TopologySpec.Exposure.private
-        if !isPrivate, let option = bastion ? "--bastion" : utilitySubnets.map({ _ in "--utility-subnets" }) {
+        if !isPrivate, let option = bastion ? "--bastion" : utilitySubnets.first.map({ _ in "--utility-subnets" }) {
             throw CommandFailure("\(option) is only for a private topology", remedy: "add --topology private")
         }
         if networkID != nil, template.chosenNetwork == nil {
             throw CommandFailure("--network-id requires --network-cidr", remedy: "name the network of that VPC")
         }
-        let needsBalancer = isPrivate || template.controlPlaneCount > 1 || dnsZone != nil
+        let needsBalancer = isPrivate || template.controlPlaneCount > 1 || dnsZone != nil || balancerClass != nil
         template.topology.isPrivate = isPrivate
         template.topology.hasBastion = bastion
         template.topology.balancer = try choice("--api-loadbalancer-type", balancer) ?? (needsBalancer ? .public : nil)
@@ -77,9 +86,9 @@ struct TopologyOptions: ParsableArguments {
         throw CommandFailure("\(option): \"\(text)\" is not supported", remedy: "use \(known)")
     }
 
-    private func ids(_ option: String, _ text: String?, for zones: [String]) throws -> [String] {
-        guard let ids = text?.split(separator: ",").map(String.init) else { return [] }
-        guard ids.count == zones.count else {
+    private func ids(_ option: String, _ values: [String], for zones: [String]) throws -> [String] {
+        let ids = values.items
+        guard values.isEmpty || ids.count == zones.count else {
             throw CommandFailure(
                 "\(option) does not have one subnet for each zone",
                 remedy: "list them in the order of --zones"

@@ -20,7 +20,7 @@ struct EtcdRestoreCommand: ContextCommand {
     @Option(help: "The backup to restore; defaults to the newest one that is not damaged.")
     var backup: String?
     @Option(help: "Members whose machine or disk will never come back, comma-separated.")
-    var lost: String = ""
+    var lost: [String] = []
     @Flag(help: "Cancel a restore that is still stopping members; they continue as before.")
     var abandon = false
     @Flag(name: [.short, .long], help: "Start the restore.")
@@ -30,8 +30,8 @@ struct EtcdRestoreCommand: ContextCommand {
         let place = try await options.place(in: context)
         let restore = EtcdRestore(of: place, in: context.world)
         if abandon { return try await abandon(restore, context) }
-        let lost = lost.split(separator: ",").map(String.init)
-        let plan = try await restore.plan(backup: backup, lost: lost, in: options.state.repository(in: context))
+
+        let plan = try await restore.plan(backup: backup, lost: lost.items, in: options.state.repository(in: context))
         show(plan, context)
         guard yes else { return context.console.line("Must specify --yes to restore") }
         try await restore.apply(plan)

@@ -7,6 +7,8 @@ import StateStore
 /// Prints clusters and instance groups.
 struct ObjectPrinter {
     let console: Console
+    /// Whether documents are printed as one list, whatever their number.
+    var isList = false
 
     /// Prints objects as they were declared, so that the same specs always give the same file.
     func documents(_ objects: [APIObject], format: OutputFormat) throws {
@@ -14,6 +16,7 @@ struct ObjectPrinter {
     }
 
     func documents(_ values: [JSONValue], format: OutputFormat) throws {
+        let values = isList ? [JSONValue.array(values)] : values
         switch format {
         case .json:
             let value = values.count == 1 ? values[0] : .array(values)

@@ -17,6 +17,7 @@ struct GetInstances: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
+    @OptionGroup var shape: ListOption
 
     private struct Row: Encodable {
         let id, status, roles, state, internalIP, instanceGroup: String
@@ -25,10 +26,11 @@ struct GetInstances: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
+        let printer = try shape.printer(for: output, in: context)
         let name = try nameOption.resolve(clusterName, in: context)
         let repository = try state.repository(in: context)
         let rows = try await planned(name, repository, context.world)
-        guard output == .table else { return try ObjectPrinter(console: context.console).value(rows, format: output) }
+        guard output == .table else { return try printer.value(rows, format: output) }
         let columns = [
             "ID", "STATUS", "ROLES", "STATE", "INTERNAL-IP", "INSTANCE-GROUP", "GENERATION", "COST", "REASON",
         ]

@@ -18,6 +18,7 @@ package struct ClusterTemplate {
     package var containerRuntime: ContainerRuntime?
     package var bootstrapper: Bootstrapper?
     package var networking = NetworkingSpec()
+    package var channel: String?
     package var fileRepository: String?
     package var preloadImages: [String] = []
     /// The machines' network, if the operator chose one.
@@ -66,6 +67,7 @@ package struct ClusterTemplate {
         spec.cloudProvider = cloud.name
         spec.containerRuntime = containerRuntime.map(RuntimeName.init)
         spec.bootstrapper = bootstrapper
+        spec.channel = channel ?? spec.channel
         spec.cloudLabels = machines.cloudLabels
         spec.encryptionConfig = true
         spec.etcdClusters = etcdClusters
@@ -143,6 +145,7 @@ package struct ClusterTemplate {
         guard !written.isBastion else { return InstanceGroup(name: group, cluster: name, spec: spec) }
         // Adding a host should not take an edit of its group.
         if cloud == .metal, role == .node { spec.maxSize = 1000 }
+        spec.image = machines.images[role] ?? spec.image
         spec.machineType = machineTypes[role]
         spec.rootVolumeSize = machines.rootVolumeSizes[role]
         spec.awsSettings = machines.groups[role] ?? AWSSettings()

@@ -4,6 +4,7 @@ package import ClusterAPI
 /// What a new cluster's machines and volumes have, other than the defaults.
 package struct MachineChoices {
     package var cloudLabels: [String: String] = [:]
+    package var images: [InstanceRole: String] = [:]
     /// In GiB.
     package var rootVolumeSizes: [InstanceRole: Int] = [:]
     /// The settings of each role's groups.

@@ -70,6 +70,7 @@ extension ClusterUpdate {
 
     /// Empties nodes, unless Kubernetes does not answer: machines can be deleted from a cluster that is down.
     private func drain(_ machines: [String], progress: (String) -> Void) async throws {
+        guard !request.skipsDrain else { return }
         let (elapsed, names) = (world.stopwatch(), machines.joined(separator: ", "))
         let (limit, patience) = (RolloutOptions().drainTimeout, Duration.seconds(30))
         var (drain, said) = (NodeDrain?.none, "")

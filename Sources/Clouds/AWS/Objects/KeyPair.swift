@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudClients
 import CloudObjects
-import ClusterAPI
+package import ClusterAPI
 import Core
 import Crypto
 import FoundationEssentials
@@ -20,9 +20,9 @@ struct KeyPair: AWSObject, Linkable {
 
     var attributes: [String: AttributeValue] { ["tags": tags.attribute] }
 
-    /// As in kops, with the fingerprint that `ssh-keygen -l -E md5` shows.
+    /// As in kops, with the key's fingerprint.
     static func name(of credential: SSHCredential, _ names: AWSNames) -> String {
-        names.keyPairPrefix + Insecure.MD5.hash(data: credential.keyBytes ?? []).map { [$0].hex }.joined(separator: ":")
+        names.keyPairPrefix + credential.fingerprint
     }
 
     static func all(in account: AWSAccount) async throws -> [Self] {
@@ -42,4 +42,9 @@ struct KeyPair: AWSObject, Linkable {
     func remove(in account: AWSAccount) async throws {
         try await account.ec2("DeleteKeyPair", ["KeyName": .string(name)])
     }
+}
+
+extension SSHCredential {
+    /// The fingerprint that `ssh-keygen -l -E md5` shows.
+    package var fingerprint: String { Insecure.MD5.hash(data: keyBytes ?? []).map { [$0].hex }.joined(separator: ":") }
 }

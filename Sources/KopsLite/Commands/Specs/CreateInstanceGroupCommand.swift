@@ -69,7 +69,7 @@ struct CreateInstanceGroupCommand: ContextCommand {
                 remedy: "change it with kopslite edit instancegroup \(group) --name \(name)"
             )
         }
-        let subnets = subnet.flatMap { $0.split(separator: ",").map(String.init) }
+        let subnets = subnet.items
         let template = ClusterTemplate.group(group, chosen, subnets: subnets.isEmpty ? nil : subnets, in: cluster)
         return try FieldEdit.apply(fields.edits(), to: .instanceGroup(template))
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Clouds
 import ClusterAPI
 import Operations
 
@@ -64,5 +65,36 @@ extension CommandContext {
     /// A cluster's credential with the public key in a file.
     func sshCredential(in file: String, of cluster: String) throws -> SSHCredential {
         SSHCredential(publicKey: String(decoding: try readFile(file), as: UTF8.self), cluster: cluster)
+    }
+}
+
+struct GetSSHPublicKeys: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "sshpublickeys",
+        abstract: "Show the public keys for SSH logins.",
+        aliases: ["sshpublickey", "ssh"]
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Option(name: [.short, .long], help: "table, yaml or json.")
+    var output: OutputFormat = .table
+    @OptionGroup var shape: ListOption
+
+    func run(in context: CommandContext) async throws {
+        let printer = try shape.printer(for: output, in: context)
+        let repository = try state.repository(in: context)
+        let name = try await repository.existing(try nameOption.resolve(clusterName, in: context)).metadata.name
+        let keys = try await repository.sshCredentials(of: name)
+        guard !keys.isEmpty || shape.list else {
+            throw CommandFailure(
+                "\(name) has no public key for SSH",
+                remedy: "add one with kopslite create sshpublickey \(name) -i FILE"
+            )
+        }
+        guard output == .table else { return try printer.documents(keys.map(APIObject.sshCredential), format: output) }
+        context.console.output(Table(["ID"], rows: keys.map { [$0.fingerprint] }).text)
     }
 }
