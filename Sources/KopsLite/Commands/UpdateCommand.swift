@@ -22,6 +22,10 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
+    @Option(name: [.short, .long], help: "Without --yes: print the plan as json or yaml.")
+    var output: OutputFormat = .table
+    @Flag(help: "Without --yes: exit with 2 if the plan has changes, and with 0 if it has none.")
+    var detailedExitcode = false
     @OptionGroup var approval: PlanOption
     @OptionGroup var scope: UpdateTargetOptions
     @OptionGroup var rollback: RollbackOption
@@ -32,6 +36,9 @@ struct UpdateClusterCommand: ContextCommand {
 
     func validate() throws {
         try approval.check(isConfirmed: yes)
+        if yes, let option = detailedExitcode ? "--detailed-exitcode" : output == .table ? nil : "-o" {
+            throw ValidationError("\(option) is for a plan, and not valid with --yes")
+        }
         if wait != nil, !yes { throw ValidationError("--wait requires --yes") }
         if kubeconfig.hasUser, scope.target != .direct {
             throw ValidationError(
@@ -57,13 +64,26 @@ struct UpdateClusterCommand: ContextCommand {
         rollback.apply(to: &request)
         digests.apply(to: &request)
         let export = kubeconfig.hasUser ? try kubeconfig.export(in: context) : nil
-        let plan = try await context.update(request, isConfirmed: yes)
-        if !yes, !plan.isEmpty { context.console.line(PlanOption.advice(for: plan, arguments: context.arguments)) }
-        if yes { try await export?.runWhenPossible(for: cluster, in: repository, context) }
+        guard yes else { return try await preview(request, context) }
+        try await context.update(request, isConfirmed: true)
+        try await export?.runWhenPossible(for: cluster, in: repository, context)
         guard let wait else { return }
         let head = try await FollowProgress.wait(for: cluster, in: repository, within: wait.duration, context.world) {
             context.console.note($0)
         }
         if let head { context.console.line("Every machine has applied generation \(head).") }
+    }
+
+    private func preview(_ request: UpdateRequest, _ context: CommandContext) async throws {
+        var report = context
+        // Warnings still reach standard error.
+        if output != .table { report.console.rawOutput = { _ in } }
+        let plan = try await report.update(request, isConfirmed: false)
+        if output != .table { try ObjectPrinter(console: context.console).documents([plan.document], format: output) }
+        guard !plan.isEmpty else { return }
+        report.console.line(
+            PlanOption.advice(for: plan, arguments: context.arguments.filter { !$0.hasPrefix("--detailed-exitcode") })
+        )
+        if detailedExitcode { throw CommandFailure(reasons: [], exitCode: 2) }
     }
 }

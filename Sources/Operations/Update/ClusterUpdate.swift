@@ -120,6 +120,7 @@ public struct ClusterUpdate: Sendable {
             desired: (desired.objects, wanted),
             removal: removal,
             found: found,
+            location: await found?.location(),
             scope: request.scope
         )
     }

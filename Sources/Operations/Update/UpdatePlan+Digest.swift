@@ -29,7 +29,7 @@ extension UpdatePlan {
             Change($0.key, to: .digest($0.value.sha256, bytes: $0.value.count))
         }
         let disruptions: [String] = rollout?.groups.flatMap(\.disruptions).sorted() ?? []
-        let circumstances: [String: String] = [
+        var circumstances: [String: String] = [
             "store": desired.cloud.store,
             "scope": scope,
             "replaced generation": "\(standing.place.number) \(standing.place.manifest ?? "")",
@@ -37,6 +37,7 @@ extension UpdatePlan {
             "order": removal.order.joined(separator: "\n"),
             "rolling update": disruptions.joined(separator: "\n"),
         ]
+        circumstances["location"] = location?.description
         let others: [Change] = circumstances.sorted { $0.key < $1.key }.map { Change($0.key, to: .text($0.value)) }
         let entries = changes.sorted() + [PlanEntry(.create, "input", changes: objects + others)]
         return Plan(entries: entries.map(\.approval))

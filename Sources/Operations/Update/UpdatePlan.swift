@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import CloudObjects
-import Clouds
+public import Clouds
 import ClusterAPI
 import StateStore
 
@@ -25,6 +25,8 @@ public struct UpdatePlan {
     let removal: MachineRemoval
     /// What the cloud had; `nil` if the request leaves it alone.
     let found: (any CloudSnapshot)?
+    /// The account and region that the changes are for; `nil` if the cloud has none.
+    public let location: CloudLocation?
     /// The request's ``UpdateRequest/scope``.
     let scope: String
     /// The rolling update that is approved together with the changes; `nil` if none follows them.
