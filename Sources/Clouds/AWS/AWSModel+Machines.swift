@@ -50,7 +50,7 @@ extension AWSModel {
             .adding(group.spec.role.isBastion ? [AWSNames.bastionTag: "1"] : own)
         let template = try launchTemplate(name, of: group, tags)
         let scaling = addingWarmPool(of: group, to: try autoscalingGroup(name, of: group, tags))
-        return [template, draining(scaling, of: group)]
+        return [template, draining(scaling, of: group).describingNodes(of: group.spec)]
     }
 
     private func launchTemplate(_ name: String, of group: InstanceGroup, _ tags: Tags) throws -> LaunchTemplate {

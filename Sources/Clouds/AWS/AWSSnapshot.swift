@@ -167,7 +167,7 @@ struct AWSSnapshot: CloudSnapshot {
         // Also for a template, since this refuses what must not be changed.
         let direct = try target(declared: declared, found: found, retaining: desired.retained)
         if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }
-        guard let files = try cloud.target.files(for: resources, of: model.spec, in: account) else {
+        guard let files = try cloud.target.files(for: resources, of: model, in: account) else {
             return (direct, nil, resources.compactMap { $0 as? AutoscalingGroup })
         }
         let untemplated = objects.filter { $0 is KeySecret || $0 is DiscoveryStore }

@@ -22,8 +22,7 @@ package enum AWSTarget: Sendable {
     }
 
     /// The template for some resources; `nil` if there is none to write.
-    func files(for resources: [any AWSResource], of spec: ClusterSpec, in account: AWSAccount) throws -> TemplateFiles?
-    {
+    func files(for resources: [any AWSResource], of model: AWSModel, in account: AWSAccount) throws -> TemplateFiles? {
         let (region, mark) = (account.client.region, "Written by kopslite for the cluster \(account.names.cluster);")
         switch self {
         case .direct: return nil
@@ -31,8 +30,9 @@ package enum AWSTarget: Sendable {
             let files = try TerraformResource.files(
                 of: resources.flatMap { $0.terraform(in: region) },
                 in: region,
-                for: spec,
-                mark: mark
+                for: model.spec,
+                mark: mark,
+                outputs: TerraformOutputs(of: model, among: resources)
             )
             return TemplateFiles(directory: directory, main: TerraformResource.file, mark: mark, files: files)
         case .cloudFormation(let directory):

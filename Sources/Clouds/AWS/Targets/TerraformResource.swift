@@ -45,17 +45,18 @@ struct TerraformResource {
         of resources: [Self],
         in region: String,
         for spec: ClusterSpec,
-        mark: String
+        mark: String,
+        outputs: TerraformOutputs = TerraformOutputs()
     ) throws -> [String: [UInt8]] {
         var arguments = spec.terraformProviderArguments.mapValues { HCL.text($0) }
         arguments["region"] = HCL.text(region)
         let provider = HCL.map(["source": "hashicorp/aws", "version": ">= 5.0.0"])
-        let blocks = try resources.keyed { ("\($0.mode) \"\($0.type)\" \"\($0.name)\"", $0.body) }
+        let blocks = try (resources + outputs.sources).keyed { ("\($0.mode) \"\($0.type)\" \"\($0.name)\"", $0.body) }
         let paragraphs =
             [
                 ["# \(mark) do not edit."], HCL.lines("terraform", ["required_providers": .block(["aws": provider])]),
                 HCL.lines("provider \"aws\"", arguments),
-            ] + blocks.sorted { $0.key < $1.key }.map { HCL.lines($0.key, $0.value) }
+            ] + outputs.paragraphs + blocks.sorted { $0.key < $1.key }.map { HCL.lines($0.key, $0.value) }
         let text = paragraphs.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n")
         return resources.reduce(into: [file: Array(text.utf8)]) { $0.merge($1.files) { $1 } }
     }
