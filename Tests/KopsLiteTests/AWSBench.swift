@@ -37,7 +37,10 @@ final class AWSWire: HTTPClient {
     }
 
     private let state = Mutex(State())
-    private let curl = CurlClient()
+    private let route = Mutex<any HTTPClient>(CurlClient())
+
+    /// Puts something between the program and moto.
+    func reroute(through client: any HTTPClient) { route.withLock { $0 = client } }
 
     func inject(_ faults: Faults) { state.withLock { ($0.faults, $0.struck, $0.listings) = (faults, [], [:]) } }
 
@@ -66,7 +69,7 @@ final class AWSWire: HTTPClient {
         func strikes(_ fault: String) -> Bool { state.withLock { $0.struck.insert(fault + action).inserted } }
         if action == faults.denied { return Self.refusal(403, "UnauthorizedOperation") }
         if faults.throttles, strikes("throttle") { return Self.refusal(400, "Throttling") }
-        let response = try await curl.send(request)
+        let response = try await route.withLock { $0 }.send(request)
         if Self.isWrite(action) {
             guard faults.losesResponses, strikes("loss") else { return response }
             if faults.timesOut { throw FetchError(.transient, code: "timeout", "\(action) timed out") }

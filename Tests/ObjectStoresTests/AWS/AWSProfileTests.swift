@@ -141,11 +141,11 @@ struct AWSProfileTests {
         try await withHomes(shapes) { homes in
             for environment in homes {
                 var context = StoreContext(http: CurlClient(), environment: environment)
-                #expect(
-                    try await Self.key(in: context) == "configure export-credentials --profile ops --format process"
-                )
+                let asked = try await Self.key(in: context)
+                #expect(asked == "configure export-credentials --profile ops --format process")
                 context.environment["PATH"] = "/nowhere"
-                #expect(try await Self.key(in: context) == "error")
+                let refused = try await Self.key(in: context)
+                #expect(refused == "error")
             }
         }
     }
