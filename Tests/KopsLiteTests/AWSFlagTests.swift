@@ -64,7 +64,7 @@ struct AWSFlagTests {
         }
         var anonymous = bench
         anonymous.variables["KOPS_CLUSTER_NAME"] = ""
-        #expect(try await anonymous.succeed("get clusters --list -o json").hasPrefix("[]"))
+        #expect(try await anonymous.succeed("get clusters --list -o json").filter { !$0.isWhitespace } == "[]")
         try await bench.succeed("create cluster --zones us-east-1a")
         for (what, number) in [("clusters", 1), ("ig nodes", 1), ("ig", 2), ("all", 3), ("sshpublickeys", 0)] {
             #expect(try await count(what) == number)

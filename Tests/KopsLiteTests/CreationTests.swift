@@ -27,7 +27,7 @@ struct CreationTests {
             requests.withLock { $0.append(request) }
             if actions == ["CreateVolume"] { throw FetchError(.transient, code: "timeout", "no response") }
             let tags =
-                "<item><key>Name</key><value>a</value></item>"
+                "<item><key>kopslite.io/cluster/demo</key><value>a</value></item>"
                 + "<item><key>KubernetesCluster</key><value>demo</value></item>"
             let address = "<item><allocationId>eipalloc-1</allocationId><tagSet>\(tags)</tagSet></item>"
             let xml = "<Response><addressesSet>\(actions.count < 3 ? "" : address)</addressesSet></Response>"

@@ -2,8 +2,16 @@
 
 extension [String] {
     /// The values of a comma-separated option that may be repeated, as if it had been given once; `nil` if it was not.
-    var commaSeparated: String? { isEmpty ? nil : joined(separator: ",") }
+    ///
+    /// An item that an earlier value has is left out.
+    var commaSeparated: String? {
+        guard !isEmpty else { return nil }
+        let all = reduce(into: [Substring]()) { all, value in
+            all += value.split(separator: ",", omittingEmptySubsequences: false).filter { !all.contains($0) }
+        }
+        return all.joined(separator: ",")
+    }
 
     /// The items in all values of such an option.
-    var items: [String] { flatMap { $0.split(separator: ",").map(String.init) } }
+    var items: [String] { commaSeparated?.split(separator: ",").map(String.init) ?? [] }
 }

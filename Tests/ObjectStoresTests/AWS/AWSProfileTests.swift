@@ -52,10 +52,10 @@ struct AWSProfileTests {
         ),
         Shape(key: "by helper", config: keys("profile ops") + helper),
         Shape(key: "by helper.ops", config: role("ops", "source_profile = tool") + "[profile tool]\n" + helper),
-        Shape(key: "jwt.ops", config: role("ops", token)),
-        Shape(key: "jwt.ci.ops", config: role("ops", "source_profile = ci") + role("ci", token)),
+        Shape(key: "oidc.ops", config: role("ops", token)),
+        Shape(key: "oidc.ci.ops", config: role("ops", "source_profile = ci") + role("ci", token)),
         Shape(
-            key: "jwt.pod",
+            key: "oidc.pod",
             credentials: keys("ops"),
             variables: [
                 "AWS_WEB_IDENTITY_TOKEN_FILE": "HOME/token", "AWS_ROLE_ARN": "arn:aws:iam::210987654321:role/pod",
@@ -99,7 +99,7 @@ struct AWSProfileTests {
         func filled(_ text: String) -> String { text.replacing("HOME", with: home).replacing("SERVER", with: server) }
         let script = #"printf '{"Version": 1, "AccessKeyId": "%s", "SecretAccessKey": "s"}' "$*""#
         let files = [
-            ".aws/config": shape.config, ".aws/credentials": shape.credentials, "token": "jwt",
+            ".aws/config": shape.config, ".aws/credentials": shape.credentials, "token": "oidc",
             "print keys": "#!/bin/sh\n\(script)\n", "aws": "#!/bin/sh\n\(script)\n",
         ]
         try FileManager.default.createDirectory(atPath: "\(home)/.aws", withIntermediateDirectories: true)
@@ -154,9 +154,9 @@ struct AWSProfileTests {
         try await withHomes([Shape(key: nil, config: Self.role("ops", Self.token))]) { homes in
             let time = Mutex(Date())
             let context = StoreContext(http: CurlClient(), environment: homes[0], now: { time.withLock { $0 } })
-            #expect(try await Self.key(in: context) == "jwt.ops")
+            #expect(try await Self.key(in: context) == "oidc.ops")
             try Data("newer".utf8).write(to: URL(filePath: "\(homes[0]["HOME"] ?? "")/token"))
-            #expect(try await Self.key(in: context) == "jwt.ops")
+            #expect(try await Self.key(in: context) == "oidc.ops")
             time.withLock { $0 += 3400 }
             #expect(try await Self.key(in: context) == "newer.ops")
         }
