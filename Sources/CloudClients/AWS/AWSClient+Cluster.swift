@@ -30,7 +30,7 @@ extension AWSClient {
     /// The resources of EC2 that a cluster has created, or that others have marked as used by it.
     package func marked(_ cluster: String, _ set: String, _ action: String) async throws -> [AWSAnswer] {
         let keys = [AWSNames(cluster).identityTag, AWSNames(cluster).ownershipTag]
-        return try await list(set, .ec2, action, .ec2Filters(["tag-key": keys]))
+        return try await list(set, .ec2, action, .ec2Filters(["tag-key": ["k*.io/cluster/\(cluster)"]]))
             .filter { found in keys.contains { found.tags[$0] != nil } }
     }
 

@@ -75,8 +75,12 @@ struct RollingUpdateClusterCommand: ContextCommand {
         let plan = try await update.plan()
         console.output(plan.table)
         console.line()
-        for group in plan.groups where group.machines.count < group.spec.spec.minSize ?? 0 {
-            console.note("warning: \(group.name) lacks machines; see kopslite validate cluster \(name)")
+        let short = plan.groups.filter { $0.machines.count < $0.spec.spec.minSize ?? 0 }
+        let failures = short.isEmpty ? [:] : await update.launchFailures()
+        for group in short {
+            console.note(
+                "warning: \(group.name) lacks machines; \(failures[group.name] ?? "see kopslite validate cluster \(name)")"
+            )
         }
         guard !plan.isEmpty else { return console.line("No rolling-update required.") }
         console.line(plan.text)

@@ -33,3 +33,10 @@ package struct GroupShortage: Sendable, Equatable {
     /// What an operator is told.
     package var text: String { failure ?? "the cloud is still launching its machines" }
 }
+
+extension RollingUpdate {
+    /// Why the cloud cannot launch the machines of some groups, by group; empty if it does not say.
+    package func launchFailures() async -> [String: String] {
+        (try? await launcher.autoscaling?.groups(of: cluster.name).launchFailures) ?? [:]
+    }
+}
