@@ -3,6 +3,8 @@ SHELL := /bin/bash
 KOPSLITE_CACHE ?= /var/cache/kopslite
 export KOPSLITE_CACHE
 
+export KOPSLITE_COMMIT ?= $(shell git rev-parse --short=12 HEAD 2> /dev/null || echo unknown)
+
 SCHEDULES ?= 100000
 # Debug information takes long to compile; for a debugger, set DEBUG_INFO=-g.
 DEBUG_INFO ?= -gnone

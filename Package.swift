@@ -12,6 +12,10 @@ let strict: [SwiftSetting] = [
 let testingSearchPath: [SwiftSetting] =
     Context.environment["SWIFT_SHARED_MODULES"].map { [.unsafeFlags(["-I", $0])] } ?? []
 
+// `make` names the commit, since SwiftPM keeps the result of this file until its environment changes.
+let commit =
+    Context.environment["KOPSLITE_COMMIT"] ?? Context.gitInformation?.currentCommit.prefix(12).description ?? "unknown"
+
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let asn1: Target.Dependency = .product(name: "SwiftASN1", package: "swift-asn1")
 let collections: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
@@ -53,6 +57,7 @@ let package = Package(
         .library(name: "NodeTasks", targets: ["NodeTasks"]),
         .library(name: "EtcdManager", targets: ["EtcdManager"]),
         .library(name: "Addons", targets: ["Addons"]),
+        .library(name: "AddonManager", targets: ["AddonManager"]),
         .library(name: "Operations", targets: ["Operations"]),
     ],
     dependencies: [
@@ -72,6 +77,7 @@ let package = Package(
         .systemLibrary(name: "CLinux"),
         .systemLibrary(name: "CMalloc"),
         .systemLibrary(name: "CSystemd", pkgConfig: "libsystemd", providers: [.apt(["libsystemd-dev"])]),
+        .target(name: "CCommit", cSettings: [.define("KOPSLITE_COMMIT", to: commit)]),
         library("Core", [crypto]),
         library("HTTP", ["CCurl", "Core", crypto, system]),
         library("ClusterAPI", ["Core"]),
@@ -113,6 +119,7 @@ let package = Package(
         library("KubeAPI", ["Core", "HTTP"]),
         library("Eviction", ["Core", "KubeAPI"]),
         library("Addons", ["Core", "HTTP", "KubeAPI"]),
+        library("AddonManager", ["Addons", "KubeAPI"]),
         library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
         library(
             "Operations",
@@ -151,7 +158,8 @@ let package = Package(
         program(
             "KopsLite",
             [
-                "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI", "StateStore",
+                "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI",
+                "StateStore",
                 argumentParser, subprocess, system, yams,
             ]
         ),

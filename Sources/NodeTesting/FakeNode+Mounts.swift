@@ -43,7 +43,11 @@ extension FakeNode {
             throw Self.missing(mount.path)
         }
         let old = machine.mounts[last].options
-        machine.mounts[last].options = shown(MountFlags(shown: old).applying(mount.options), old)
+        let names = mount.options.filter { $0.contains("=") }.map { $0.prefix { $0 != "=" } + "=" }
+        let data =
+            old.filter { option in !names.contains { option.hasPrefix($0) } }
+            + mount.options.filter { $0.contains("=") }
+        machine.mounts[last].options = shown(MountFlags(shown: old).applying(mount.options), data)
     }
 
     /// A bind mount has the device of its source, the source's directory as root, and at first the source's flags.

@@ -21,6 +21,7 @@ extension BootConfig {
                 hint: "user-data creates it, or `nodeup join`" + (otherwise.map { "; \($0)" } ?? "")
             )
         }
+        try StoredFormat.check((try? await node.read(file)) ?? [], of: file)
         let boot: BootFile
         do {
             boot = try JSONDecoder().decode(BootFile.self, from: Data(try await node.read(file)))

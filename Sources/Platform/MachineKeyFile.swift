@@ -18,6 +18,7 @@ public struct MachineKeyFile: AuthenticationKeys {
     public func read() async throws -> MachineKey? {
         let path = FilePath(MachineKey.path)
         guard try await node.status(of: path) != nil else { return nil }
+        try StoredFormat.check((try? await node.read(path)) ?? [], of: path)
         guard let key = try? JSONDecoder().decode(MachineKey.self, from: Data(try await node.read(path))) else {
             throw Failure(.permanent, code: "machine-key-damaged", "\(path) cannot be parsed", hint: Self.remedy)
         }

@@ -62,7 +62,8 @@ public struct StoreMarker: Codable, Sendable, Equatable {
                 StoreRefusal(
                     code: "store-newer",
                     url: store.url,
-                    reason: "its format is \(format), but this program only supports formats up to \(currentFormat)",
+                    reason:
+                        "it was written by a newer kopslite: it has format \(format), but this release reads format \(currentFormat)",
                     hint: "use the kopslite release that wrote it, or a newer one"
                 )
             )

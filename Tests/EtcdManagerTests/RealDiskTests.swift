@@ -126,7 +126,7 @@ struct RealDiskTests {
             let entry: [UInt8] = [0, 0, 0, 0, 0x83, 0, 0, 0, 0, 8, 0, 0, 0, 0, 1, 0]
             let file = try FileDescriptor.open(FilePath(bench.device), .writeOnly)
             try file.closeAfter {
-                try file.writeAll(toAbsoluteOffset: 446, entry)
+                try file.writeAll(toAbsoluteOffset: 446, entry + [UInt8](repeating: 0, count: 48))
                 try file.writeAll(toAbsoluteOffset: 510, [0x55, 0xAA])
             }
             let before = try await bench.node.sha256(of: bench.directory.appending("image"))

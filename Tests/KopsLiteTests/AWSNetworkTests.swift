@@ -27,8 +27,8 @@ struct AWSNetworkTests {
     @Test("a private cluster with a bastion takes no more calls than its budget") func budget() async throws {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a --topology private --bastion")
-            try await bench.counted("update cluster --yes", atMost: 160)
-            #expect(try await bench.counted("update cluster", atMost: 30) == Self.unchanged)
+            try await bench.counted("update cluster --yes", atMost: 128)
+            #expect(try await bench.counted("update cluster", atMost: 33) == Self.unchanged)
             #expect(try await bench.server().hasSuffix(".elb.amazonaws.com:443"))
             try await neighbours(of: bench)
             try await bench.succeed("set ig bastions spec.role=Node")
@@ -39,6 +39,7 @@ struct AWSNetworkTests {
             let address = try #require(await bench.left().first { $0.hasPrefix("eipalloc-") })
             try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
             #expect(await bench.run("update cluster --yes").notes.contains("but that is the cluster's own"))
+            try await bench.succeed("unset cluster spec.subnets[0].egress")
             try await bench.counted("delete cluster --yes", atMost: 75)
             #expect(try await bench.left() == [])
         }

@@ -13,15 +13,31 @@ import Testing
     private static let corpus = ProcessInfo.processInfo.environment["KOPS_CORPUS"].map { "\($0)/../terraform" }
 
     /// What only kops writes, by the start of `TYPE.NAME`, with the reasons.
-    private static let onlyKops: [String: [String]] = [:]
+    private static let onlyKops: [String: [String]] = [
+        "update signs and writes the state itself": ["aws_s3_object."],
+        "draining has to be asked for": ["aws_autoscaling_lifecycle_hook.", "aws_cloudwatch_event_", "aws_sqs_queue."],
+        "kops' test passes a key that the file lacks": ["aws_key_pair."],
+        "a cluster needs no hosted zone, and the file names none": ["aws_route53_record."],
+        "no route for IPv6 without an ipv6CIDR": ["aws_route.route-__"],
+        "other names": renamed,
+    ]
+    /// Rules differ as well, since etcd has other ports.
+    private static let renamed = [
+        "aws_route.", "aws_security_group_rule.", "aws_lb.", "aws_lb_listener.", "aws_route_table_association.",
+        "aws_vpc_ipv4_cidr_block_association.",
+    ]
     /// What only kopslite writes.
-    private static let onlyOurs: [String: [String]] = [:]
+    private static let onlyOurs: [String: [String]] = [
+        "workers read the state store themselves": ["aws_iam_role_policy.nodes-"],
+        "no transit gateway can be attached to a VPC that is new": ["aws_eip.", "aws_nat_gateway."],
+        "other names": renamed,
+    ]
 
-    /// The fields that kopslite refuses, none of which decides a resource's name.
+    /// The fields that kopslite refuses, or in which the files differ from a real cluster.
     private static let refused = [
         "authentication", "cloudControllerManager", "serviceOIDCProvider", "target", "kubeControllerManager",
         "kubeAPIServer", "kubeScheduler",
-        "configBase", "kubernetesVersion",
+        "nodeTerminationHandler",
     ]
 
     @Test(.enabled(if: corpus != nil, "KOPS_CORPUS names no folder"), arguments: ["minimal-aws", "complex"])
@@ -60,7 +76,9 @@ import Testing
     /// The specs with what moto and the test's file repository have.
     private static func runnable(_ text: String) throws -> String {
         let text = real(text).replacing(/image: \S+/, with: "image: 136693071363/debian-13-amd64-*")
-            .replacing(/machineType: \S+/, with: "machineType: t3.medium").replacing(/\n *- pl-\d+/, with: "")
+            .replacing(/machineType: \S+/, with: "machineType: t3.medium").replacing(/\n *egress: tgw-\d+/, with: "")
+            // AWS does not mix private ranges in a VPC.
+            .replacing(" 10.1.", with: " 172.21.").replacing(" 10.2.", with: " 172.22.")
         let documents = try YamlDocument.all(in: text, file: "kops.yaml").map { document in
             var value = document.value
             guard value["kind"] == "Cluster" else { return value }

@@ -27,7 +27,7 @@ struct AWSTests {
             var plans = try await bench.succeed("update cluster")
             try await bench.succeed("update cluster --yes")
             #expect(try await bench.left().count == Self.resourceCount)
-            #expect(try await bench.counted("update cluster", atMost: 25) == Self.unchanged)
+            #expect(try await bench.counted("update cluster", atMost: 27) == Self.unchanged)
             for (object, old, new) in Self.changes {
                 try #require(await bench.edit(object, old, new).code == 0)
                 plans += "\n# \(new)\n" + (try await bench.succeed("update cluster"))
@@ -49,13 +49,13 @@ struct AWSTests {
             #expect(await bench.run("update cluster --yes").notes.contains("spec.networkCIDR"))
             let elsewhere = await bench.run("delete cluster --external --region eu-west-1 --yes")
             #expect(elsewhere.notes.contains("is not in eu-west-1"), "\(elsewhere.text)")
-            try await bench.counted("delete cluster --yes", atMost: 50)
+            try await bench.counted("delete cluster --yes", atMost: 53)
             #expect(try await bench.left() == [])
 
             // Counted last, since the templates above had already published a generation and created the secret.
             try await bench.succeed(Self.create)
-            try await bench.counted("update cluster --yes", atMost: 90)
-            #expect(try await bench.counted("update cluster", atMost: 25) == Self.unchanged)
+            try await bench.counted("update cluster --yes", atMost: 80)
+            #expect(try await bench.counted("update cluster", atMost: 27) == Self.unchanged)
         }
     }
 

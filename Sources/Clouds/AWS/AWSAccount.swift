@@ -63,14 +63,14 @@ actor AWSAccount {
         where isThere: @Sendable (AWSAnswer) -> Bool = { _ in true }
     ) async throws -> [(name: String, id: String, found: AWSAnswer)] {
         let listed = try await client.marked(names.cluster, set, action).filter(isThere).sorted { $0[id] < $1[id] }
-        let resources = listed.filter { !borrowed.contains($0[id]) }.map { found in
+        let resources = listed.map { found in
             // The machines' own disks have the names of their groups.
             let isDisk = kind == EBSVolume.kind && !EBSVolume.isForEtcd(found.tags, names)
             return TaggedResource(
                 kind: kind,
                 id: found[id],
                 found: found,
-                identity: isDisk ? nil : names.identity(of: found)
+                identity: isDisk || borrowed.contains(found[id]) ? nil : names.identity(of: found)
             )
         }
         listings[kind] = resources

@@ -64,10 +64,11 @@ extension AWSModel {
     }
 
     private var workerRules: [Rule] {
-        let stated = spec.kubeAPIServer["serviceNodePortRange"]?.argument.split(separator: "-").compactMap { Int($0) }
-        let ports = stated.flatMap { $0.count == 2 ? $0 : nil } ?? [30000, 32767]
+        let ports = spec.nodePorts
         let services = spec.nodePortAccess.flatMap { network in
-            ["tcp", "udp"].map { Rule(transport: $0, from: ports[0], to: ports[1], source: .network(network)) }
+            ["tcp", "udp"].map {
+                Rule(transport: $0, from: ports.lowerBound, to: ports.upperBound, source: .network(network))
+            }
         }
         return commonRules + services + [Rule(transport: "-1", source: .group(names.role(.node)))]
     }

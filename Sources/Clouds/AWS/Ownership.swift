@@ -6,6 +6,8 @@ import Core
 /// security group.
 struct Ownership {
     static let targetTag = "kopslite.io/target"
+    /// The ``StoredFormat`` of all the cluster's tags.
+    private static let formatTag = "kopslite.io/format"
     private static let storeTag = "kopslite.io/store"
 
     /// The ID or name of the resource; `nil` if nothing that counts exists yet.
@@ -29,6 +31,7 @@ struct Ownership {
     /// Throws unless kopslite has created the resources, for a state store and with a target, where these are given.
     func check(store: String?, target: AWSTarget?) throws {
         guard let resource else { return }
+        try StoredFormat.check(format: tags[Self.formatTag].flatMap { Int($0) }, of: resource)
         guard let owner = tags[Self.targetTag] else {
             throw Failure(
                 .permanent,

@@ -78,6 +78,7 @@ enum LocalJSON {
     /// - Throws: ``Failure`` `local-record-damaged`.
     static func decode<Value: Decodable>(_ type: Value.Type, from path: FilePath) throws -> Value? {
         guard let bytes = try path.contents() else { return nil }
+        try StoredFormat.check(bytes, of: path)
         do {
             return try JSONDecoder().decode(type, from: Data(bytes))
         } catch {

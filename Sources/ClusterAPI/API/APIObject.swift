@@ -19,6 +19,14 @@ public enum APIObject: Sendable, Equatable {
     ///
     /// - Throws: ``SpecError`` with every problem.
     public init(document: JSONValue) throws(SpecError) {
+        try self.init(tolerating: document)
+        if let malformation { throw malformation }
+    }
+
+    /// Decodes a document whose spec may have unknown fields and wrong types, which ``ClusterCheck`` then reports.
+    ///
+    /// - Throws: ``SpecError`` if it is not clear which object it is.
+    package init(tolerating document: JSONValue) throws(SpecError) {
         guard case .object = document else {
             throw SpecError(
                 subject: "document",
@@ -30,8 +38,48 @@ public enum APIObject: Sendable, Equatable {
             "\(kind.isEmpty ? "object" : kind) \(document["metadata"]?["name"]?.scalarText ?? "without a name")"
         var problems: [SpecProblem] = []
         let object = Self.decoded(document, kind: kind, into: &problems)
-        guard let object, problems.isEmpty else { throw SpecError(subject: subject, problems: problems) }
+        guard let object, problems.isEmpty else {
+            throw SpecError(subject: subject, problems: problems + (object?.malformation?.problems ?? []))
+        }
+        if case .sshCredential = object, let error = object.malformation { throw error }
         self = object
+    }
+
+    /// What kops' API does not allow in the spec; `nil` if there is nothing.
+    package var malformation: SpecError? {
+        let written =
+            switch self {
+            case .cluster(let object): object.written
+            case .instanceGroup(let object): object.written
+            case .sshCredential(let object): object.written
+            }
+        return written.malformed.isEmpty ? nil : SpecError(subject: subject, problems: written.malformed)
+    }
+
+    /// The object's name in a ``SpecError``, such as `InstanceGroup nodes`.
+    package var subject: String {
+        switch self {
+        case .cluster: "\(Cluster.kind) \(metadata.name)"
+        case .instanceGroup: "\(InstanceGroup.kind) \(metadata.name)"
+        case .sshCredential: "\(SSHCredential.kind) \(metadata.name)"
+        }
+    }
+
+    /// The problems of a document's fields that kops' API does not have.
+    package static func unknownFields(in document: JSONValue) -> [SpecProblem] {
+        do {
+            _ = try APIObject(document: document)
+            return []
+        } catch {
+            return error.problems.filter { $0.message == Schema.unknownMessage }
+        }
+    }
+
+    /// What `metadata.resourceVersion` has to be for a file to replace this object.
+    package var resourceVersion: String {
+        var plain = self
+        plain.metadata.resourceVersion = nil
+        return String(((try? plain.document.encoded()) ?? []).sha256.prefix(16))
     }
 
     private static func decoded(_ document: JSONValue, kind: String, into problems: inout [SpecProblem]) -> Self? {

@@ -69,8 +69,8 @@ public struct KubeDNSSpec: Sendable, Equatable {
 extension KubeDNSSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("domain", &domain)
-        // There is no add-on for kube-dns.
-        fields.fixed("provider", "CoreDNS")
+        // CoreDNS serves the same names as kube-dns, and runs for either.
+        fields.fixed("provider", "CoreDNS", "KubeDNS")
         fields.field("replicas", &replicas)
         fields.field("serverIP", &serverIP)
         fields.field("upstreamNameservers", &upstreamNameservers)

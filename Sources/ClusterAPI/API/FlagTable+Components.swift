@@ -84,6 +84,7 @@ extension FlagTable {
     )
 
     private static let proxy = table(
+        bool: ["masqueradeAll": "masquerade-all"],
         text: [
             "ipvsMinSyncPeriod": "ipvs-min-sync-period", "ipvsScheduler": "ipvs-scheduler",
             "ipvsSyncPeriod": "ipvs-sync-period", "metricsBindAddress": "metrics-bind-address",

@@ -12,7 +12,7 @@ public struct ObjectMeta: Sendable, Equatable {
     public var creationTimestamp: String?
     /// kops' count of the object's changes; kept unchanged.
     public var generation: Int?
-    /// Accepted in files that were exported with it, and never stored.
+    /// The state of the object that a file was made from, and that alone it may replace; it is never stored.
     public var resourceVersion: String?
 
     /// The label with the name of the object's cluster.

@@ -26,11 +26,13 @@ public struct SSHCredential: Sendable, Equatable {
     public var document: JSONValue { encoded }
 
     /// The key's line, without its line break.
-    package var line: String { spec.publicKey.split(whereSeparator: \.isNewline).joined(separator: " ") }
+    package var line: String {
+        spec.publicKey.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline).joined(separator: " ")
+    }
 
     /// The key in the encoding of RFC 4253; `nil` unless it is a single public key of a type that EC2 takes.
     package var keyBytes: [UInt8]? {
-        let words = line.split(separator: " ").map(String.init)
+        let words = line.split(whereSeparator: \.isWhitespace).map(String.init)
         guard spec.publicKey.split(whereSeparator: \.isNewline).count == 1, words.count > 1,
             ["ssh-ed25519", "ssh-rsa"].contains(words[0]), let bytes = Data(base64Encoded: words[1]), bytes.count > 50,
             bytes.dropFirst(4).starts(with: words[0].utf8)

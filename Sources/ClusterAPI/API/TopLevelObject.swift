@@ -19,14 +19,16 @@ protocol TopLevelObject {
 struct Written: Sendable, Equatable {
     /// The document; `nil` if the object was not decoded from one.
     var document: JSONValue?
-    /// The fields and values that are valid but not supported here.
+    /// The fields and values that cannot be used here.
     var problems: [SpecProblem] = []
+    /// Those of them that kops' API does not allow either.
+    var malformed: [SpecProblem] = []
 
     static func == (_: Self, _: Self) -> Bool { true }
 }
 
 extension TopLevelObject {
-    /// Decodes a document; unsupported fields are recorded in ``written`` and do not count as problems.
+    /// Decodes a document; whatever is wrong with its spec is recorded in ``written`` and does not count as a problem.
     static func read(_ document: JSONValue, into problems: inout [SpecProblem]) -> Self {
         var object = Self()
         var (version, kind, spec) = (APIVersion(), Self.kind, JSONValue.null)
@@ -39,11 +41,15 @@ extension TopLevelObject {
         problems += fields.problems
         guard spec != .null else { return object }
         let path = SpecPath("spec")
-        problems += Schema.kops.problems(of: spec, as: Self.schema, at: path)
-        guard problems.isEmpty else { return object }
+        var document = document
+        spec = EarlierSpelling.migrated(spec)
+        document["spec"] = spec
+        let malformed = Schema.kops.problems(of: spec, as: Self.schema, at: path)
         var unsupported: [SpecProblem] = []
-        if let read = Spec.decoded(from: spec, at: path, into: &unsupported) { object.spec = read }
-        object.written = Written(document: document, problems: unsupported)
+        let effective = IdleFields.removing(from: spec, ofType: Self.schema)
+        if let read = Spec.decoded(from: effective, at: path, into: &unsupported) { object.spec = read }
+        unsupported.removeAll { problem in malformed.contains { problem.path.parts.starts(with: $0.path.parts) } }
+        object.written = Written(document: document, problems: malformed + unsupported, malformed: malformed)
         return object
     }
 

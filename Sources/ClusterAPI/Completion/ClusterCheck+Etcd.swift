@@ -21,7 +21,7 @@ extension ClusterCheck {
             problems += nameProblems(of: etcd, isRepeated: isRepeated, at: here.key("name"))
             problems += memberProblems(of: etcd, at: here.key("etcdMembers"))
             problems += versionProblems(of: etcd, at: here.key("version"))
-            problems += backupProblems(of: etcd, at: here.key("backups"))
+
             problems += etcd.rangeProblems(at: here)
         }
         if !cluster.spec.etcdClusters.isEmpty, main == nil {
@@ -68,20 +68,6 @@ extension ClusterCheck {
             )
         }
         return problems
-    }
-
-    /// The location of backups can be stated, but not changed.
-    private func backupProblems(of etcd: EtcdClusterSpec, at path: SpecPath) -> [SpecProblem] {
-        guard let store, let stated = etcd.backups?.backupStore else { return [] }
-        let expected = "\(store)/\(cluster.metadata.name)/etcd/\(etcd.name)/backups"
-        guard stated != expected else { return [] }
-        return [
-            SpecProblem(
-                path.key("backupStore"),
-                "backups are not stored at \(stated)",
-                remedy: "remove it, or use \(expected) in the state store"
-            )
-        ]
     }
 
     private func versionProblems(of etcd: EtcdClusterSpec, at path: SpecPath) -> [SpecProblem] {

@@ -16,7 +16,7 @@ public struct ClusterCheck: Sendable {
     /// - Parameters:
     ///   - cluster: The declared cluster.
     ///   - groups: The instance groups known so far.
-    ///   - store: The state store's URL, which `configBase` and similar fields must match; `nil` to skip that check.
+    ///   - store: The state store's URL, which `configBase` and similar fields are compared with; `nil` to skip that.
     public init(cluster: Cluster, groups: [InstanceGroup], store: String?) {
         self.cluster = cluster
         self.groups = groups.sorted { $0.metadata.name < $1.metadata.name }
@@ -28,7 +28,7 @@ public struct ClusterCheck: Sendable {
     public func all() -> [SpecError] {
         var errors = separate()
         guard isUnderstood else { return errors }
-        let together = combinedProblems() + etcdGroupProblems()
+        let together = (combinedProblems() + etcdGroupProblems()).besides(cluster.unsupportedFields)
         guard !together.isEmpty else { return errors }
         if let first = errors.first, first.subject == subject {
             errors[0] = SpecError(subject: subject, problems: first.problems + together)
@@ -41,10 +41,12 @@ public struct ClusterCheck: Sendable {
     /// The problems of each object by itself, while others may still be missing.
     public func separate() -> [SpecError] {
         // The other fields can only be checked for a supported cloud.
-        if let problem = cloudProblem { return [SpecError(subject: subject, problems: [problem])] }
+        if let problem = cloudProblem {
+            return [SpecError(subject: subject, problems: cluster.written.malformed + [problem])]
+        }
         var errors: [SpecError] = []
         let unsupported = cluster.unsupportedFields
-        let problems = unsupported.isEmpty ? clusterProblems() : unsupported
+        let problems = unsupported + (unsupported.leaveTheRestInDoubt ? [] : clusterProblems().besides(unsupported))
         if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
         for group in groups {
             let problems = GroupCheck(group: group, cluster: cluster).problems()
@@ -56,18 +58,19 @@ public struct ClusterCheck: Sendable {
 
     private func clusterProblems() -> [SpecProblem] {
         let all: [[SpecProblem]] = [
-            identityProblems(), storeProblems(), networkProblems(), subnetProblems(), settingProblems(),
+            identityProblems(), networkProblems(), subnetProblems(), settingProblems(),
             accessProblems(), fileProblems(), etcdProblems(), metalProblems(), awsProblems(), emulationProblems(),
             full.rollingUpdate?.problems() ?? [], flagProblems(), awsSettingProblems(), cluster.bootstrapperProblems,
             addonProblems(), issuerProblems(), ContainerdCheck.problems(of: cluster.spec.containerd, in: cluster.spec),
             egressProxyProblems(),
         ]
-        return all.flatMap { $0 }
+        let problems = all.flatMap { $0 }
+        return problems + cluster.document.controlCharacters().besides(problems)
     }
 
     private var isUnderstood: Bool {
-        cloudProblem == nil && cluster.unsupportedFields.isEmpty
-            && groups.allSatisfy { cluster.unsupportedFields(of: $0).isEmpty }
+        cloudProblem == nil && !cluster.unsupportedFields.leaveTheRestInDoubt
+            && groups.allSatisfy { !cluster.unsupportedFields(of: $0).leaveTheRestInDoubt }
     }
 
     private var subject: String { "Cluster \(cluster.metadata.name)" }
@@ -113,24 +116,6 @@ public struct ClusterCheck: Sendable {
             "\"\(name)\" is not a valid cluster name",
             remedy: "use a lower-case DNS name with a dot, such as demo.example.com"
         )
-    }
-
-    private func storeProblems() -> [SpecProblem] {
-        // The options of a store's URL say how to reach it, and are no part of a path in it.
-        guard let store = store?.split(separator: "?").first else { return [] }
-        let base = "\(store)/\(cluster.metadata.name)"
-        let stated = [
-            ("configBase", cluster.spec.configBase, base), ("keyStore", cluster.spec.keyStore, base + "/pki"),
-            ("secretStore", cluster.spec.secretStore, base + "/secrets"),
-        ]
-        return stated.compactMap { name, value, expected in
-            guard let value, value != expected else { return nil }
-            return SpecProblem(
-                spec.key(name),
-                "\(value) is not in the state store \(store)",
-                remedy: "remove it, or use \(expected)"
-            )
-        }
     }
 
     private func settingProblems() -> [SpecProblem] {

@@ -61,3 +61,10 @@ extension ClusterSpec {
         return resources
     }
 }
+
+extension ClusterSpec {
+    /// The ports that Services of the type NodePort can have.
+    package var nodePorts: ClosedRange<Int> {
+        kubeAPIServer["serviceNodePortRange"].flatMap { GoText.ports($0.argument) } ?? 30000...32767
+    }
+}

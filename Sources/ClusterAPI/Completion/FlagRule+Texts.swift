@@ -8,9 +8,11 @@ extension FlagRule {
     static let ofTexts: [String: FlagRule] = [
         "authorizationMode": one(of: "AlwaysAllow", "Webhook"), "cpuManagerPolicy": one(of: "none", "static"),
         "topologyManagerPolicy": one(of: "none", "best-effort", "restricted", "single-numa-node"),
-        "proxyMode": one(of: "iptables", "ipvs", "nftables", "userspace"), "auditLogFormat": one(of: "json", "legacy"),
-        "ipvsScheduler": one(of: "rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "mh", "fo", "ovf"),
-        "tlsMinVersion": one(of: "VersionTLS10", "VersionTLS11", "VersionTLS12", "VersionTLS13"),
+        "proxyMode": one(of: "iptables", "ipvs", "nftables", "userspace").orEmpty,
+        "auditLogFormat": one(of: "json", "legacy"),
+        "ipvsScheduler": one(of: "rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "mh", "fo", "ovf")
+            .orEmpty,
+        "tlsMinVersion": one(of: "VersionTLS10", "VersionTLS11", "VersionTLS12", "VersionTLS13").orEmpty,
         "enforceNodeAllocatable": FlagRule("none, or a list of pods, system-reserved and kube-reserved") { text in
             let known = one(of: "pods", "system-reserved", "kube-reserved")
             return text == "none" || text.split(separator: ",").allSatisfy { known.accepts(String($0)) }
@@ -49,8 +51,10 @@ extension FlagRule {
     )
 
     /// What Debian or rpm allow; apt reads a hyphen at either end as an instruction.
-    static let packageName = FlagRule("the name of a package, such as nfs-common") { text in
-        consists(text.prefix(1), of: "") && consists(text, of: "+-._:") && !text.hasSuffix("-")
+    static let packageName = FlagRule("the name of a package, such as nfs-common or jq=1.6-2.1") { text in
+        let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+        return consists(text.prefix(1), of: "") && consists(parts[0], of: "+-._:") && !text.hasSuffix("-")
+            && parts.dropFirst().allSatisfy { consists($0.prefix(1), of: "") && consists($0, of: "+-._:~") }
     }
 
     /// sysctl.conf(5) reads some first characters as comments or options.

@@ -14,6 +14,9 @@ struct FlagRule: Sendable {
         self.accepts = accepts
     }
 
+    /// The rule for a flag whose component takes the empty text for its default.
+    var orEmpty: FlagRule { FlagRule(wanted) { [accepts] in $0.isEmpty || accepts($0) } }
+
     /// The problems of the flags in a section of a spec, such as `kubelet`; lists and maps are checked part by part.
     static func problems(of flags: [String: FlagValue], in section: String) -> [SpecProblem] {
         let type = Schema.kops.types["cluster"]?[section]?.type ?? section
@@ -107,11 +110,7 @@ struct FlagRule: Sendable {
         ["true", "True", "TRUE", "t", "T", "1", "false", "False", "FALSE", "f", "F", "0"].contains(text)
     }
 
-    private static let portRange = FlagRule("a range of ports such as 30000-32767") { text in
-        let ends = text.split(separator: "-", omittingEmptySubsequences: false)
-        guard ends.count == 2, let first = UInt16(ends[0]), let last = UInt16(ends[1]) else { return false }
-        return first > 0 && first <= last
-    }
+    private static let portRange = FlagRule("a range of ports such as 30000-32767") { GoText.ports($0) != nil }
 
     /// Only IPv4 is checked, and the empty text turns the server off.
     private static let address = FlagRule("an address such as 127.0.0.1 or 127.0.0.1:10249") { text in

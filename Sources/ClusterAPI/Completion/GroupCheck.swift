@@ -7,7 +7,9 @@ struct GroupCheck {
 
     func problems() -> [SpecProblem] {
         let unsupported = cluster.unsupportedFields(of: group)
-        guard unsupported.isEmpty else { return unsupported }
+        guard !unsupported.leaveTheRestInDoubt, !cluster.unsupportedFields.leaveTheRestInDoubt else {
+            return unsupported
+        }
         let all: [[SpecProblem]] = [
             identityProblems(), sizeProblems(), placeProblems(), taintProblems(), labelProblems(),
             cluster.problems(ofCloudLabels: group.spec.cloudLabels), launchProblems(), rollingUpdateProblems(),
@@ -18,7 +20,8 @@ struct GroupCheck {
             FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
             ContainerdCheck.problems(of: group.spec.containerd, in: cluster.spec),
         ]
-        return all.flatMap { $0 }
+        let problems = unsupported + all.flatMap { $0 }.besides(unsupported)
+        return problems + group.document.controlCharacters().besides(problems)
     }
 
     private var spec: SpecPath { SpecPath("spec") }

@@ -42,7 +42,7 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// - Parameters:
     ///   - cluster: The declared cluster.
     ///   - groups: All instance groups of the cluster.
-    ///   - store: The state store's URL, which `configBase` and similar fields must match; `nil` to skip that check.
+    ///   - store: The state store's URL, or `nil`; it has no effect on the result.
     /// - Throws: ``InvalidCluster`` with every problem.
     public init(_ cluster: Cluster, groups: [InstanceGroup], store: String?) throws(InvalidCluster) {
         let errors = ClusterCheck(cluster: cluster, groups: groups, store: store).all()

@@ -39,3 +39,27 @@ public struct SpecError: Error, Sendable, Equatable, CustomStringConvertible {
     /// One line per problem.
     public var description: String { problems.map { "\(subject): \($0)" }.joined(separator: "\n") }
 }
+
+extension [SpecProblem] {
+    /// Whether one of these problems of decoding has left a field without the value that other checks go by.
+    var leaveTheRestInDoubt: Bool {
+        let foundations = [
+            "cloudProvider", "kubernetesVersion", "networkCIDR", "nonMasqueradeCIDR", "subnets", "etcdClusters", "role",
+            "zones",
+        ]
+        return contains { problem in
+            guard problem.path.parts.count > 1 else { return true }
+            let isExtra = problem.message == Schema.unknownMessage || problem.message == "is not supported"
+            return !isExtra && foundations.contains { problem.path.parts[1] == .key($0) }
+        }
+    }
+
+    /// The problems that do not merely follow from others, at the same field or at one around it.
+    func besides(_ others: [SpecProblem]) -> [SpecProblem] {
+        filter { problem in
+            let parts = problem.path.parts
+            return parts.count < 2
+                || !others.contains { $0.path.parts.starts(with: parts) || parts.starts(with: $0.path.parts) }
+        }
+    }
+}

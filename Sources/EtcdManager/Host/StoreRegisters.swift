@@ -22,6 +22,7 @@ public struct StoreRegisters: Registers {
     public func read<Value>(_ slot: Slot<Value>) async throws -> Held<Value>? {
         let object = try await reaching(slot.path) { store, key in try await store.read(key) }
         guard let object else { return nil }
+        try StoredFormat.check(object.bytes, of: "etcd/\(etcdCluster)/\(slot.path)")
         // A damaged record means that a cluster existed, so it must never be mistaken for a missing one.
         guard let value = try? JSONDecoder().decodeBounded(Value.self, from: object.bytes),
             (value as? MemberReport)?.hasPlainAddresses != false

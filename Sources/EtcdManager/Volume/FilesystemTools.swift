@@ -98,7 +98,7 @@ public struct FilesystemPrograms: FilesystemTools {
         for offset in [0, max(0, size - 1 << 20)] {
             let place = ["of=\(device)", "seek=\(offset)", "oflag=seek_bytes"]
             try await runner.run(
-                Command("dd", ["if=/dev/zero", "bs=1M", "count=1", "conv=notrunc,fsync"] + place),
+                Command("dd", ["if=/dev/zero", "bs=\(min(size, 1 << 20))", "count=1", "conv=notrunc,fsync"] + place),
                 failing: "format-failed",
                 .transient,
                 hint: "see dmesg for disk errors"

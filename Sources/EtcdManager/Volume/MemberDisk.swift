@@ -193,7 +193,9 @@ public struct MemberDisk: Sendable {
     /// The volume's last owner according to the note on it; `nil` if that cannot be parsed.
     private func note() async throws -> VolumeClaims.Holder? {
         guard try await node.status(of: notePath) != nil else { return nil }
-        return try? JSONDecoder().decode(VolumeClaims.Holder.self, from: Data(try await node.read(notePath)))
+        guard let bytes = try? await node.read(notePath) else { return nil }
+        try StoredFormat.check(bytes, of: notePath)
+        return try? JSONDecoder().decode(VolumeClaims.Holder.self, from: Data(bytes))
     }
 
     private func note(_ holder: VolumeClaims.Holder) async throws {

@@ -146,7 +146,9 @@ public struct MemberVolume: Sendable {
     private func note() async throws -> VolumeNote? {
         guard try await node.status(of: notePath) != nil else { return nil }
         do {
-            let note = try VolumeNote(decoding: try await node.read(notePath))
+            let bytes = try await node.read(notePath)
+            try StoredFormat.check(bytes, of: notePath)
+            let note = try VolumeNote(decoding: bytes)
             if case .disk(let disk) = source { try disk.check(note) }
             return note
         } catch let error as DecodingError {

@@ -71,6 +71,7 @@ public struct VolumeMounter: Sendable {
     ///   (permanent).
     public func inspect(_ device: FilePath) async throws -> Contents {
         let found = try await status(of: device)
+        if found.isReadOnly, found.mayBeNoise { throw readOnly(device) }
         let contents = try contents(of: device, found)
         if found.isReadOnly { throw readOnly(device) }
         return contents

@@ -17,6 +17,7 @@ struct CreateCommand: ContextCommand {
     // ArgumentParser passes a parent's options to its subcommands only if both declare them in groups of the same
     // names.
     @OptionGroup var input: FilenameOption
+    @OptionGroup var validation: ValidateOption
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
 
@@ -28,14 +29,17 @@ struct CreateCommand: ContextCommand {
             )
         }
         let repository = try state.repository(in: context)
-        let file = try DeclarationFile(input.filenames, read: context.readFile)
+        let file = try DeclarationFile(input.filenames, validation: validation.mode, read: context.readFile)
         let declarations = try file.declarations(only: nameOption.name)
         try state.createDirectory(in: context)
-        for declaration in declarations { try await file.check(declaration, in: repository) }
+        try await file.check(all: declarations, in: repository, context.console)
         for declaration in declarations {
             try await context.beginKeyring(for: declaration, in: repository)
             let world = context.world
-            for outcome in try await declaration.create(in: repository.store, now: world.now, by: world.author) {
+            let outcomes = try await repository.writingMany {
+                try await declaration.create(in: repository.store, now: world.now, by: world.author)
+            }
+            for outcome in outcomes {
                 context.console.line("\(outcome.isWritten ? "Created" : "Unchanged") \(outcome.reference)")
             }
         }

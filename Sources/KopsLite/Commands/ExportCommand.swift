@@ -27,7 +27,7 @@ struct ExportKubeconfigCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let export = try kubeconfig.export(in: context)
         try await export.run(for: cluster, in: repository, context)
     }

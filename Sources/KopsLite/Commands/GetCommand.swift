@@ -45,13 +45,13 @@ struct GetClusters: ContextCommand {
         var clusters: [Cluster] = []
         for name in names.isEmpty ? all : names {
             do {
-                clusters.append(try await full ? repository.resolved(name).cluster : repository.existing(name))
+                clusters.append(try await full ? repository.resolvedToInspect(name).cluster : repository.existing(name))
             } catch let failure as CommandFailure where names.isEmpty && all.count > 1 {
                 for line in CommandFailure.lines(of: failure) { context.console.note("warning: \(line)") }
             }
         }
         guard output == .table else {
-            return try printer.documents(clusters.map(APIObject.cluster), format: output)
+            return try printer.stored(clusters.map(APIObject.cluster), format: output)
         }
         printer.clusters(clusters)
     }
@@ -79,7 +79,7 @@ struct GetInstanceGroups: ContextCommand {
         let all = try await repository.groups(of: cluster.metadata.name)
         let groups = try select(from: all, in: cluster)
         guard output == .table else {
-            return try printer.documents(groups.map(APIObject.instanceGroup), format: output)
+            return try printer.stored(groups.map(APIObject.instanceGroup), format: output)
         }
         printer.groups(groups, of: cluster)
     }
@@ -117,7 +117,7 @@ struct GetAll: ContextCommand {
         let groups = try await repository.groups(of: cluster.metadata.name)
         guard output == .table else {
             let keys = try await repository.sshCredentials(of: cluster.metadata.name).map(APIObject.sshCredential)
-            return try printer.documents(
+            return try printer.stored(
                 [.cluster(cluster)] + groups.map(APIObject.instanceGroup) + keys,
                 format: output
             )

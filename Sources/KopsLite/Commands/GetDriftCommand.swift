@@ -23,7 +23,7 @@ struct GetDrift: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let view = DriftView(
             declared: cluster.machines.map(\.name),
             board: try await DriftBoard.read(of: cluster.name, in: repository.store),

@@ -62,7 +62,13 @@ struct MachineQuery: ParsableArguments {
             let replicas = group.completed(in: cluster).spec.minSize ?? 0
             return [group.metadata.name, group.roleName, "\(replicas)", group.machineType]
         }
-        let documents = groups.map { CAPIDocuments(of: cluster).document(of: $0, as: kind) }
+        let documents = groups.map { group in
+            var document = CAPIDocuments(of: cluster).document(of: group, as: kind)
+            if output == .json {
+                document["metadata"]?["resourceVersion"] = .string(APIObject.instanceGroup(group).resourceVersion)
+            }
+            return document
+        }
         try show(documents, or: Table(["NAME", "ROLE", "REPLICAS", "MACHINETYPE"], rows: rows), in: context)
     }
 

@@ -19,7 +19,7 @@ struct GetTimings: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
         let ready = try await readyTimes(of: cluster, repository, context)
         let machines = try await context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)

@@ -1,5 +1,6 @@
-// SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+// SPDX-License-Identifier: Apache-2.0
+import CCommit
 import Core
 import Operations
 
@@ -92,7 +93,12 @@ extension String {
 }
 
 struct VersionCommand: ContextCommand {
-    static let configuration = CommandConfiguration(commandName: "version", abstract: "Print the version.")
+    static let configuration = CommandConfiguration(
+        commandName: "version",
+        abstract: "Print the version and its commit."
+    )
 
-    func run(in context: CommandContext) async throws { context.console.line("kopslite \(Release.version)") }
+    func run(in context: CommandContext) async throws {
+        context.console.line("kopslite \(Release.version) (git-\(String(cString: kopslite_commit())))")
+    }
 }

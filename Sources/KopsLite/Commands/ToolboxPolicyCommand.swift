@@ -33,7 +33,7 @@ struct ToolboxPolicy: ContextCommand {
             throw CommandFailure("there is no role \(role)", remedy: "use control-plane or node")
         }
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let known = cluster.machines.first { $0.names.contains(machine ?? "") }
         // A host needs its credentials before it is enrolled.
         let isNewHost = cluster.isMetal && known == nil && DNSName.isLabel(machine ?? "")

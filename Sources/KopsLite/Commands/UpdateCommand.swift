@@ -56,7 +56,7 @@ struct UpdateClusterCommand: ContextCommand {
                 context.console.note(line)
             }
         }
-        let cluster = try await repository.resolved(name)
+        let cluster = try await repository.resolvedToUpdate(name)
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
         request.awsTarget = scope.awsTarget

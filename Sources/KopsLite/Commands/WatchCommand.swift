@@ -37,7 +37,7 @@ struct WatchClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let cloud = try? context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
         var screen = WatchScreen(console: context.console)
         let elapsed = context.world.stopwatch()

@@ -11,13 +11,9 @@ struct Kubeconfig {
     ///
     /// - Throws: ``CommandFailure`` if the text is not a kubeconfig.
     init(text: String, file: String) throws {
-        do {
-            let nodes = try YamlDocument.nodes(in: text)
-            guard nodes.count <= 1 else { throw Self.damaged(file) }
-            root = nodes.first ?? Self.empty
-        } catch let error as YamlError {
-            throw YamlDiagnostic(file: file, text: text).failure(for: error)
-        }
+        let nodes = try YamlDocument.nodes(in: text, file: file)
+        guard nodes.count <= 1 else { throw Self.damaged(file) }
+        root = nodes.first ?? Self.empty
         if root.tag == Tag(.null) { root = Self.empty }
         guard case .mapping(let mapping) = root else { throw Self.damaged(file) }
         for list in Section.allCases.map(\.list) {

@@ -15,6 +15,16 @@ struct ObjectPrinter {
         try documents(objects.map(\.document), format: format)
     }
 
+    /// Prints stored objects; in JSON, which scripts edit, each has the version that it may replace.
+    func stored(_ objects: [APIObject], format: OutputFormat) throws {
+        let shown = objects.map { object in
+            var shown = object
+            if format == .json { shown.metadata.resourceVersion = object.resourceVersion }
+            return shown
+        }
+        try documents(shown, format: format)
+    }
+
     func documents(_ values: [JSONValue], format: OutputFormat) throws {
         let values = isList ? [JSONValue.array(values)] : values
         switch format {

@@ -28,6 +28,7 @@ struct UpdateReport {
         for line in try await StoreAudit(of: update.cluster, in: update.repository).weaknesses() {
             console.note("warning: \(line)")
         }
+        for warning in update.specWarnings { console.note("warning: \(warning)") }
         for line in RuntimeAge.warnings(for: update.cluster) { console.note("warning: \(line)") }
         // Scripts compare the output of an empty plan as a whole.
         if let location = plan.location { plan.isEmpty ? console.note("\(location)") : console.line("\(location)\n") }

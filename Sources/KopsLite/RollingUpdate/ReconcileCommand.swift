@@ -36,7 +36,7 @@ struct ReconcileClusterCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
-        var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        var request = UpdateRequest(repository: repository, cluster: try await repository.resolvedToUpdate(name))
         request.expectedPlan = approval.expectPlan
         request.isPreview = !yes
         rollback.apply(to: &request)

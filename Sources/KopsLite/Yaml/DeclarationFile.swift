@@ -19,9 +19,13 @@ struct DeclarationFile {
     /// The files as command-line options, without the first `-f`.
     private let source: String
     private let entries: [Entry]
+    /// The position of each entry, by cluster and subject.
+    private let places: [[String]: Int]
+    /// A line for each unknown field that was left out.
+    private(set) var omissions: [String] = []
 
     /// Reads files; the path `-` means standard input.
-    init(_ paths: [String], read: (String) throws -> [UInt8]) throws {
+    init(_ paths: [String], validation: ValidateOption.Mode = .strict, read: (String) throws -> [UInt8]) throws {
         var lines: [String] = []
         var entries: [Entry] = []
         let files = paths.map { $0 == "-" ? "standard input" : $0 }
@@ -39,15 +43,33 @@ struct DeclarationFile {
             for document in documents {
                 do throws(SpecError) {
                     let translation = try CAPITranslation(document.value)
-                    let object =
-                        if let translation { translation.object } else { try APIObject(document: document.value) }
+                    var value = document.value
+                    for problem in validation == .strict || translation != nil ? [] : APIObject.unknownFields(in: value)
+                    {
+                        value = value.removing(problem.path)
+                        if validation == .warn {
+                            omissions.append(
+                                "\(file):\(document.line(of: problem.path)): \(problem.path): unknown field, which is left out"
+                            )
+                        }
+                    }
+                    let object = if let translation { translation.object } else { try APIObject(tolerating: value) }
                     entries.append(Entry(object: object, document: document, file: file, translation: translation))
                 } catch {
                     lines += Self.lines(of: error, document, file: file)
                 }
             }
         }
-        guard lines.isEmpty else { throw CommandFailure(reasons: lines) }
+        guard lines.isEmpty else {
+            let others = entries.flatMap { entry in
+                entry.object.malformation.map { Self.lines(of: $0, entry.document, file: entry.file) } ?? []
+            }
+            throw Self.refusal(lines + others)
+        }
+        places = Dictionary(entries.enumerated().map { ([$1.object.clusterName ?? "", $1.object.subject], $0) }) {
+            first,
+            _ in first
+        }
         self.file = files.joined(separator: ", ")
         source = paths.joined(separator: " -f ")
         self.entries = entries
@@ -61,30 +83,16 @@ struct DeclarationFile {
     func declarations(only: String?) throws -> [Declaration] {
         var names: [String] = []
         var objects: [String: [APIObject]] = [:]
-        for entry in entries {
-            let object = entry.object
-            let label = SpecPath("metadata", "labels").key(ObjectMeta.clusterLabel)
-            guard let name = object.clusterName else {
-                throw failure(entry, SpecProblem(label, "is missing", remedy: "set it to the cluster's name"))
+        var lines: [String] = []
+        for (place, entry) in entries.enumerated() {
+            if let problem = problem(of: entry.object, at: place, only: only) {
+                lines.append("\(entry.file):\(entry.document.line(of: problem.path)): \(problem)")
+            } else if let name = entry.object.clusterName {
+                if objects[name] == nil { names.append(name) }
+                objects[name, default: []].append(entry.object)
             }
-            let path: SpecPath = if case .cluster = object { SpecPath("metadata", "name") } else { label }
-            if let only, name != only {
-                throw failure(entry, SpecProblem(path, "is \(name), but the command names \(only)"))
-            }
-            guard DNSName.isClusterName(name) else { throw failure(entry, ClusterCheck.badName(name, at: path)) }
-            if objects[name]?.contains(where: { $0.reference == object.reference }) == true {
-                throw failure(
-                    entry,
-                    SpecProblem(
-                        SpecPath("metadata", "name"),
-                        "\(object.reference) is declared twice",
-                        remedy: "keep one"
-                    )
-                )
-            }
-            if objects[name] == nil { names.append(name) }
-            objects[name, default: []].append(object)
         }
+        guard lines.isEmpty else { throw Self.refusal(lines) }
         return names.map { name in
             Declaration(clusterName: name, objects: objects[name] ?? [], source: source, isShared: names.count > 1)
         }
@@ -101,7 +109,29 @@ struct DeclarationFile {
         let errors = try await declaration.errors(in: repository)
         var reasons = errors.flatMap { error in lines(of: error, in: declaration.clusterName) }
         if reasons.isEmpty { reasons = try await otherVersions(than: declaration, in: repository) }
-        guard reasons.isEmpty else { throw CommandFailure(reasons: reasons, details: declaration.advice(for: errors)) }
+        guard reasons.isEmpty else { throw Self.refusal(reasons, details: declaration.advice(for: errors)) }
+    }
+
+    /// Checks the specs of all clusters, and prints the warnings if none has a problem.
+    func check(all declarations: [Declaration], in repository: ClusterRepository, _ console: Console) async throws {
+        var failures: [CommandFailure] = []
+        for declaration in declarations {
+            do { try await check(declaration, in: repository) } catch let failure as CommandFailure {
+                failures.append(failure)
+            }
+        }
+        guard failures.isEmpty else {
+            throw Self.refusal(failures.flatMap(\.reasons), details: failures.flatMap(\.details))
+        }
+        var warnings = omissions
+        for cluster in declarations.compactMap(\.cluster) {
+            let problems = ClusterCheck(cluster: cluster, groups: [], store: repository.store.url).warnings()
+            warnings += lines(
+                of: SpecError(subject: APIObject.cluster(cluster).subject, problems: problems),
+                in: cluster.metadata.name
+            )
+        }
+        for warning in warnings { console.note("warning: \(warning)") }
     }
 
     /// A line for each template of Cluster API that names another release than its cluster.
@@ -117,15 +147,26 @@ struct DeclarationFile {
         }
     }
 
-    private func failure(_ entry: Entry, _ problem: SpecProblem) -> CommandFailure {
-        CommandFailure("\(entry.file):\(entry.document.line(of: problem.path)): \(problem)")
+    private func problem(of object: APIObject, at place: Int, only: String?) -> SpecProblem? {
+        let label = SpecPath("metadata", "labels").key(ObjectMeta.clusterLabel)
+        guard let name = object.clusterName else {
+            return SpecProblem(label, "is missing", remedy: "set it to the cluster's name")
+        }
+        let path: SpecPath = if case .cluster = object { SpecPath("metadata", "name") } else { label }
+        if let only, name != only { return SpecProblem(path, "is \(name), but the command names \(only)") }
+        guard DNSName.isClusterName(name) else { return ClusterCheck.badName(name, at: path) }
+        guard places[[name, object.subject]] != place else { return nil }
+        return SpecProblem(SpecPath("metadata", "name"), "\(object.reference) is declared twice", remedy: "keep one")
+    }
+
+    /// More lines than these would only hide the first.
+    private static func refusal(_ lines: [String], details: [String] = []) -> CommandFailure {
+        let rest = lines.count > 100 ? ["only the first 100 of \(lines.count) problems are shown"] : []
+        return CommandFailure(reasons: Array(lines.prefix(100)), details: rest + details)
     }
 
     private func lines(of error: SpecError, in cluster: String) -> [String] {
-        let entry = entries.first { entry in
-            let kind = entry.object.document["kind"]?.string ?? ""
-            return "\(kind) \(entry.object.metadata.name)" == error.subject && entry.object.clusterName == cluster
-        }
+        let entry = places[[cluster, error.subject]].map { entries[$0] }
         guard let entry else { return error.problems.map { "\(file): \(error.subject): \($0)" } }
         return Self.lines(of: entry.translation?.locating(error) ?? error, entry.document, file: entry.file)
     }

@@ -85,6 +85,7 @@ struct KubeProxyAddon {
         case "ipvs-min-sync-period": return ("ipvs", "minSyncPeriod", text)
         case "ipvs-scheduler": return ("ipvs", "scheduler", text)
         case "ipvs-sync-period": return ("ipvs", "syncPeriod", text)
+        case "masquerade-all": return ("iptables", "masqueradeAll", .bool(value == "true"))
         case "metrics-bind-address": return (nil, "metricsBindAddress", text)
         case "proxy-mode": return (nil, "mode", text)
         default:

@@ -79,8 +79,8 @@ enum Declare {
     }
 
     /// A package, in any version.
-    static func package(_ name: String, after: [TaskID] = []) -> any NodeTask {
-        PackageTask(name, id: .package(name), after: after)
+    static func package(_ name: String, version: String? = nil, after: [TaskID] = []) -> any NodeTask {
+        PackageTask(name, version: version, id: .package(name), after: after)
     }
 
     /// A unit that is started now and at every boot.

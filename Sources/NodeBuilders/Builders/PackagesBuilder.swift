@@ -14,12 +14,16 @@ struct PackagesBuilder: NodeBuilder {
             Self.everywhere + (context.isControlPlane ? ["e2fsprogs"] : [])
             + (context.config.hasNetworkService ? ["iproute2"] : [])
         let runtime = RuntimeBuilder.packages(context)
-        let names = Set(needed + context.config.packages).subtracting(runtime).sorted()
+        // A package may be written as `jq=1.6-2.1`.
+        let stated = context.config.packages.map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
+        let versions = Dictionary(stated.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }
+        let names = Set(needed + stated.compactMap(\.first)).subtracting(runtime).sorted()
         // kubelet starts without these, so they are installed after the runtime, in a separate transaction. e2fsprogs,
         // which protokube needs, is installed together with the runtime.
         return names.map { name in
             Declare.package(
                 name,
+                version: versions[name],
                 after: name == "e2fsprogs" ? RuntimeBuilder.preparations(context) : runtime.map { .package($0) }
             )
         }

@@ -26,7 +26,9 @@ public struct RunHistory: Sendable {
     /// - Throws: ``Failure`` if the journal cannot be read.
     public init?(on node: any NodeReader, isLive: (Int32) -> Bool) async throws {
         guard try await node.status(of: RunJournal.path)?.kind == .regular else { return nil }
-        entries = JournalEntry.parse(try await node.read(RunJournal.path))
+        let bytes = try await node.read(RunJournal.path)
+        try StoredFormat.check(Array(bytes.prefix { $0 != UInt8(ascii: "\n") }), of: RunJournal.path)
+        entries = JournalEntry.parse(bytes)
         guard case .began(_, _, let pid, _)? = entries.first else { return nil }
         self.isLive = isLive(pid)
     }

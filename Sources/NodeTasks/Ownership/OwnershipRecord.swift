@@ -10,7 +10,7 @@ import SystemPackage
 ///
 /// - Shape: text with the list's name, followed by sorted lines of a sign and an ownership key: `+` created and
 ///   declared, `-` created but no longer declared, `=` declared but found there. For what was created, the digest of its
-///   trace and the keys of what it needs may follow, separated by tabs.
+///   trace and the keys of what it needs may follow, separated by tabs. A later format has `format N` as its second line.
 struct OwnershipRecord: Equatable {
     struct Mark: Equatable {
         var isCreated: Bool
@@ -55,6 +55,10 @@ struct OwnershipRecord: Equatable {
         guard try await node.status(of: path)?.kind == .regular else { return nil }
         var lines = try await node.read(path).split(separator: UInt8(ascii: "\n"))[...]
         guard let list = lines.popFirst() else { return nil }
+        if let line = lines.first, line.starts(with: "format ".utf8) {
+            try StoredFormat.check(format: Int(String(decoding: line.dropFirst(7), as: UTF8.self)), of: path)
+            lines.removeFirst()
+        }
         var record = OwnershipRecord(list: String(decoding: list, as: UTF8.self))
         for line in lines {
             // JSON has no tabs within a line.

@@ -9,8 +9,8 @@ public import SystemPackage
 ///
 /// - Shape: `mount` {`device`, `path`, `filesystem`, `options`, `ensure`}; `device` is a path, or a word such as
 ///   `tmpfs`.
-/// - On an existing mount, flags such as `nosuid` stay unless `options` include their opposite. Other options, such as
-///   `size=10m`, take effect only when it is mounted.
+/// - On an existing mount, flags such as `nosuid` stay unless `options` include their opposite. A tmpfs also gets its
+///   `size` and `nr_inodes`. Other options take effect only when it is mounted.
 /// - If anything else is mounted on the path, that is a conflict: mounting over it could lose what is written there.
 public struct MountTask: DeclaredTask {
     /// The mounts on the path.
@@ -23,6 +23,8 @@ public struct MountTask: DeclaredTask {
         var device: ByteString
         /// The mounted device, with links resolved.
         var mountedDevice: ByteString
+        /// `nil` unless it is a tmpfs.
+        var limits: TmpfsLimits?
     }
 
     /// Effects on a mount.
@@ -113,7 +115,8 @@ public struct MountTask: DeclaredTask {
             mount: shown,
             hidden: mounts.dropLast().map(\.source),
             device: try await device(mount.source, on: node),
-            mountedDevice: try await device(shown.source, on: node)
+            mountedDevice: try await device(shown.source, on: node),
+            limits: shown.filesystem == "tmpfs" ? try await TmpfsLimits(on: node) : nil
         )
     }
 
@@ -146,7 +149,7 @@ public struct MountTask: DeclaredTask {
                 hint: "unmount it, or declare another path"
             )
         }
-        return Remount(found.mount, declared: mount.options).map { [.remount($0)] } ?? []
+        return Remount(found.mount, declared: mount.options, limits: found.limits).map { [.remount($0)] } ?? []
     }
 
     /// Applies one step.

@@ -2,7 +2,7 @@
 import Convergence
 import NodeOS
 
-/// Changes the flags and propagation of an existing mount; flags that are not declared stay.
+/// Changes the flags and propagation of an existing mount, and the limits of a tmpfs; flags that are not declared stay.
 ///
 /// Other options belong to the file system, which may report them differently or not at all, so they are applied only
 /// when mounting.
@@ -13,14 +13,15 @@ public struct Remount: Sendable, Equatable {
     private let to: [String]
 
     /// `nil` if the mount is already as declared.
-    init?(_ found: MountEntry, declared: [String]) {
+    init?(_ found: MountEntry, declared: [String], limits: TmpfsLimits? = nil) {
+        let resized = limits?.changes(of: found, declared: declared) ?? []
         let flags = MountFlags(shown: found.options)
         let propagation = declared.filter { MountPropagation(option: $0) != nil }.suffix(1).filter { option in
             MountPropagation(option: option).map(found.propagation.satisfies) == false
         }
-        from = flags.words + propagation.map { _ in found.propagation.rawValue }
-        to = flags.applying(declared).words + propagation
-        options = declared.filter(MountFlags.isFlag) + propagation
+        from = flags.words + propagation.map { _ in found.propagation.rawValue } + resized.map(\.from)
+        to = flags.applying(declared).words + propagation + resized.map(\.to)
+        options = declared.filter(MountFlags.isFlag) + propagation + resized.map(\.to)
         if from == to { return nil }
     }
 

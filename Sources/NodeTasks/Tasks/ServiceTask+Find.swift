@@ -142,10 +142,12 @@ extension ServiceTask {
             let install = try await install(unit, on: node)
             // The state of a unit that has another name by a link, and is not enabled by those that its file asks for.
             if install.hasRules { return .disabled }
-            guard enabled == true else { return state }
+            guard ensure == .present, enabled != false else { return state }
             for other in install.also {
                 let other = UnitFileState(rawValue: try await node.unit(named: other).file) ?? .bad
-                if other.remedy(enabled: nil) == .enable { return state }
+                // Unless it is asked for, a unit that does not exist is no reason to try again at every run.
+                let isPassedOver = other == .indirect || enabled == nil && [.missing, .bad].contains(other)
+                if !isPassedOver, other.remedy(enabled: nil) == .enable { return state }
             }
             return .enabled
         default: return state

@@ -37,8 +37,8 @@ enum UnitFileState: String, CaseIterable, Sendable {
         case .disabled, .linked, .linkedRuntime: (.enable, .enable, .nothing)
         // The attempt makes systemd explain why it is impossible.
         case .missing, .bad: (.enable, .enable, .nothing)
-        // Enables other units instead, which must be asked for explicitly.
-        case .indirect: (.enable, .nothing, .nothing)
+        // Its `Also=` enables other units instead.
+        case .indirect: (.enable, .enable, .nothing)
         case .static, .generated, .transient, .alias, .masked, .maskedRuntime: (.refuse, .nothing, .nothing)
         }
     }

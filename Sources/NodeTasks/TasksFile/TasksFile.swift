@@ -43,6 +43,9 @@ public enum TasksFile {
             let document = try JSONDecoder().decode(TasksDocument.self, from: Data(bytes))
             try refuseDuplicates(document)
             return document.tasks.map(\.task)
+        } catch DecodingError.dataCorrupted(let context) where context.codingPath.isEmpty {
+            let reason = "not valid JSON" + (JSONSyntax.fault(in: bytes).map { ": \($0)" } ?? "")
+            throw failure(InvalidValue(path: [], reason: reason), file: file)
         } catch {
             throw failure(error, file: file)
         }
@@ -87,7 +90,7 @@ public enum TasksFile {
         case DecodingError.keyNotFound(let key, let context): return (context.codingPath + [key], "missing")
         case DecodingError.dataCorrupted(let context):
             // The decoder's message may quote the file, and with it a secret.
-            return (context.codingPath, context.codingPath.isEmpty ? "not valid JSON" : "is out of range")
+            return (context.codingPath, "is out of range")
         default: return ([], "cannot be read")
         }
     }
@@ -96,10 +99,10 @@ public enum TasksFile {
         switch type {
         case is String.Type: "a string"
         case is Bool.Type: "true or false"
-        case is any BinaryInteger.Type: "a whole number"
+        case is any BinaryInteger.Type, is Double.Type: "a whole number"
         case is [String: Any].Type: "an object"
         case is [Any].Type: "a list"
-        default: "\(type)".hasPrefix("Array") ? "a list" : "another type"
+        default: "\(type)".hasPrefix("Array") ? "a list" : "an object"
         }
     }
 

@@ -33,6 +33,7 @@ extension BootConfig {
     }
 
     private func decode<Value: Decodable>(_ bytes: [UInt8]) throws -> Value {
+        try StoredFormat.check(bytes, of: "the node configuration")
         do {
             return try JSONDecoder().decode(Value.self, from: Data(bytes))
         } catch {

@@ -60,6 +60,7 @@ struct MachineSecrets {
 
     private func read<Value: Decodable>(_ name: String) async throws -> Value {
         let bytes = try await bytes(name)
+        try StoredFormat.check(bytes, of: "the secret \(name)")
         do {
             return try JSONDecoder().decode(Value.self, from: Data(bytes))
         } catch {

@@ -16,7 +16,9 @@ struct SealedInputs {
     /// The sealed inputs, for callers that must not change the machine.
     static func read(from node: any NodeReader) async throws -> NodeInputs? {
         guard try await node.status(of: NodeInputs.path) != nil else { return nil }
-        return try? JSONDecoder().decode(NodeInputs.self, from: Data(try await node.read(NodeInputs.path)))
+        guard let bytes = try? await node.read(NodeInputs.path) else { return nil }
+        try StoredFormat.check(bytes, of: NodeInputs.path)
+        return try? JSONDecoder().decode(NodeInputs.self, from: Data(bytes))
     }
 
     /// The sealed inputs, for a command of nodeup's that cannot work without them.

@@ -87,6 +87,7 @@ struct Baseline: Codable, Equatable {
     /// The baseline; `nil` on a machine that has not joined with `nodeup join`.
     static func read(on node: any NodeReader) async throws -> Baseline? {
         guard try await node.status(of: path) != nil else { return nil }
+        try StoredFormat.check((try? await node.read(path)) ?? [], of: path)
         guard var baseline = try? JSONDecoder().decode(Self.self, from: Data(try await node.read(path))) else {
             throw Failure(
                 .permanent,

@@ -8,7 +8,10 @@ struct INIFile {
 
     /// A file that cannot be read is empty.
     init(at path: String) {
-        let text = String(decoding: (try? Data(contentsOf: URL(filePath: path))) ?? Data(), as: UTF8.self)
+        self.init(String(decoding: (try? Data(contentsOf: URL(filePath: path))) ?? Data(), as: UTF8.self))
+    }
+
+    init(_ text: String) {
         var (section, indentation) = (String?.none, Int.max)
         for raw in text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline) {
             let (line, depth) = (Self.trimmed(raw), raw.prefix(while: \.isWhitespace).count)
@@ -24,6 +27,8 @@ struct INIFile {
                 indentation = value.isEmpty ? depth : .max
             }
         }
+        guard let common = sections.removeValue(forKey: "DEFAULT") else { return }
+        sections = sections.mapValues { $0.merging(common) { own, _ in own } }
     }
 
     private static func trimmed(_ text: Substring) -> String {

@@ -30,6 +30,7 @@ struct AppliedRecord {
     init(of spec: StoreKey, in store: any StateStore) async throws {
         let key = try ClusterLayout(clusterName: spec.parts[0]).applied(to: spec)
         let stored = try await store.read(key)
+        try StoredFormat.check(stored?.bytes ?? [], of: key)
         self.key = key
         self.stored = stored
         content = if let stored { try? JSONDecoder().decode(Content.self, from: Data(stored.bytes)) } else { Content() }

@@ -79,9 +79,9 @@ extension ClusterRepository {
             try await refuseLostGroup(besides: declared, of: name)
         } catch let loss as CommandFailure {
             guard let past = try? await PastGeneration(generations(of: name).current()) else { throw loss }
-            return try await withHosts(past.resolved(name, store: store.url))
+            return try await withHosts(past.resolvedToInspect(name, store: store.url))
         }
-        return try await resolved(name)
+        return try await resolvedToInspect(name)
     }
 
     /// The highest generation that this operator has seen, machines report or the store has, if it is beyond a number.

@@ -33,7 +33,12 @@ public struct ClusterRepository: Sendable {
     public func cluster(_ name: String) async throws -> Cluster? {
         let key = try ClusterLayout(clusterName: name).cluster()
         guard let document = try await document(at: key) else { return nil }
-        return try reading(key) { () throws(SpecError) in try Cluster(document: document) }
+        return try reading(key) { () throws(SpecError) in
+            guard case .cluster(let cluster) = try APIObject(tolerating: document) else {
+                return try Cluster(document: document)
+            }
+            return cluster
+        }
     }
 
     /// Whether a cluster has a spec, even a damaged one.
@@ -62,11 +67,17 @@ public struct ClusterRepository: Sendable {
     public func groups(of name: String, except replaced: [String] = []) async throws -> [InstanceGroup] {
         var groups: [InstanceGroup] = []
         let layout = ClusterLayout(clusterName: name)
-        let skipped = replaced.compactMap { try? layout.instanceGroup($0) }
+        let skipped = Set(replaced.compactMap { try? layout.instanceGroup($0) })
         for (key, object) in try await store.read(store.list(layout.instanceGroups()).filter { !skipped.contains($0) })
         {
             let document = try await document(in: object, at: key)
-            groups.append(try reading(key) { () throws(SpecError) in try InstanceGroup(document: document) })
+            let group = try reading(key) { () throws(SpecError) in
+                guard case .instanceGroup(let group) = try APIObject(tolerating: document) else {
+                    return try InstanceGroup(document: document)
+                }
+                return group
+            }
+            groups.append(group)
         }
         return groups.sorted { $0.metadata.name < $1.metadata.name }
     }
@@ -114,6 +125,15 @@ public struct ClusterRepository: Sendable {
         }
         try await changeSightings(of: name) { $0.deletedFrom = store.url }
         try keyringPlace(of: name).own?.retire()
+    }
+
+    /// Runs writes of many objects, which this machine then remembers all at once.
+    package func writingMany<Value>(_ writes: () async throws -> Value) async throws -> Value {
+        await authenticated.keys.setDeferring(true)
+        let result: Result<Value, any Error>
+        do { result = .success(try await writes()) } catch { result = .failure(error) }
+        await authenticated.keys.setDeferring(false)
+        return try result.get()
     }
 
     package func keyringPlace(of name: String) -> KeyringLocation {

@@ -169,7 +169,8 @@ extension ClusterRepository {
     package func networks(besides name: String) async throws -> [IPv4CIDR] {
         var networks: [IPv4CIDR] = []
         for other in try await names() where other != name {
-            guard let cluster = try await cluster(other) else { continue }
+            // A spec that cannot be read must not block the others.
+            guard let cluster = try? await cluster(other) else { continue }
             if let network = cluster.completed(with: []).spec.networkCIDR { networks.append(network) }
         }
         return networks

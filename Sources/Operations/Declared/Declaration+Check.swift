@@ -8,7 +8,7 @@ extension Declaration {
         // What is replaced is not parsed, so that a damaged spec can be.
         let cluster = if let cluster { cluster } else { try await repository.existing(clusterName) }
         // The specs of planned clouds are kept until a version supports them.
-        if CloudCatalog.isPlanned(cluster.spec.cloudProvider) { return [] }
+        if CloudCatalog.isPlanned(cluster.spec.cloudProvider) { return all.compactMap(\.malformation) }
         var groups = groups
         var keys = others.compactMap { if case .sshCredential(let key) = $0 { key } else { nil } }
         if try await repository.hasSpec(clusterName) {

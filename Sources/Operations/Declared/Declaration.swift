@@ -16,11 +16,14 @@ package struct Declaration: Sendable {
     let source: String?
     /// Whether the files also declare other clusters, which may exist already.
     let isShared: Bool
+    /// The `resourceVersion` of each object that has one, by its reference.
+    let versions: [String: String]
 
     package init(clusterName: String, objects: [APIObject], source: String? = nil, isShared: Bool = false) {
         self.clusterName = clusterName
         self.source = source
         self.isShared = isShared
+        versions = objects.reduce(into: [:]) { $0[$1.reference] = $1.metadata.resourceVersion }
         let objects = objects.map { object in
             var object = object
             object.metadata.resourceVersion = nil

@@ -67,7 +67,9 @@ package struct Replacement {
             if found == nil, record.hasFiles, !record.isDeleted(by: author) {
                 conflicts.append("\(object.reference): they deleted it")
             }
-            let base = force == .everything ? nil : record.base(for: author)
+            let version = files.versions[object.reference].flatMap { $0.isEmpty ? nil : $0 }
+            if let version, force != .everything { try refuse(object, madeFrom: version, unlessOver: found) }
+            let base = force == .everything || version != nil ? nil : record.base(for: author)
             let merge = try add(object, from: base, over: found, at: key)
             let foreign = merge.conflicts.filter { !record.isOwn($0, of: author) }
             conflicts += foreign.map { "\(object.reference): \($0.line)" }
@@ -115,7 +117,7 @@ package struct Replacement {
 
     /// The declared groups that files with a whole cluster lack; they stay.
     package func unmentionedGroups() async throws -> [String] {
-        let named = merged.groups.map(\.metadata.name)
+        let named = Set(merged.groups.map(\.metadata.name))
         // Files that only add groups do not claim to be complete.
         guard merged.cluster != nil, outcomes.count(where: { $0.action != .create }) > 1 else { return [] }
         return try await repository.groups(of: clusterName).map(\.metadata.name).filter { !named.contains($0) }
@@ -124,7 +126,9 @@ package struct Replacement {
     /// Writes all objects or none, and only over the versions that were merged.
     ///
     /// Records come last: one that is behind causes a conflict at worst, but one that is ahead would drop the change.
-    package func apply() async throws { try await ObjectChanges(specs + records).apply(in: repository.store) }
+    package func apply() async throws {
+        try await repository.writingMany { try await ObjectChanges(specs + records).apply(in: repository.store) }
+    }
 
     /// Adds an object, and returns its merge; without a base, or over a damaged spec, it is taken as it is.
     private mutating func add(
@@ -136,7 +140,7 @@ package struct Replacement {
         let ours = object.document
         let theirs = found.flatMap(Self.document)
         let merge = ThreeWayMerge(base: base ?? theirs ?? ours, ours: ours, theirs: theirs ?? ours)
-        let result = try APIObject(document: merge.merged)
+        let result = try APIObject(tolerating: merge.merged)
         let bytes = try result.document.encoded()
         objects.append(result)
         specs.append(ObjectChanges.Write(key: key, before: found, after: bytes))
@@ -155,9 +159,19 @@ package struct Replacement {
         return merge
     }
 
+    /// A file with a `resourceVersion` replaces that state alone; to write it a second time changes nothing.
+    private func refuse(_ object: APIObject, madeFrom version: String, unlessOver found: StoredObject?) throws {
+        let current = found.flatMap(Self.document).flatMap { try? APIObject(tolerating: $0) }
+        guard current?.resourceVersion != version, current?.document != object.document else { return }
+        throw CommandFailure(
+            "\(object.reference) has been \(found == nil ? "deleted" : "changed") since the file was made from it; nothing was written",
+            remedy: "get it again and repeat your change, or remove metadata.resourceVersion from the file"
+        )
+    }
+
     /// `nil` if the spec is damaged or forged.
     private static func document(in spec: StoredObject) -> JSONValue? {
-        try? APIObject(document: JSONValue(parsing: spec.bytes)).document
+        try? APIObject(tolerating: JSONValue(parsing: spec.bytes)).document
     }
 
     /// What is kept from the store passes for the author's own, so it has to be authentic and not an old copy.

@@ -42,7 +42,7 @@ package struct ClusterDump {
         await files.gather("the plan") { try await addPlan(to: &$0) }
         await files.gather("the validation") { try await addValidation(to: &$0) }
         await files.gather("the nodes") { files in
-            let api = try await world.kubeAPI(of: repository.resolved(name), in: repository)
+            let api = try await world.kubeAPI(of: repository.resolvedToInspect(name), in: repository)
             files.contents["nodes.json"] = try await api.get("/api/v1/nodes").encoded()
         }
         await files.gather("the cloud") { try await addCloud(to: &$0, skipsMachines: skipsMachines) }
@@ -157,7 +157,11 @@ package struct ClusterDump {
     }
 
     private func addValidation(to files: inout DumpFiles) async throws {
-        let report = try await ValidationReport.validating(repository.resolved(name), in: repository, world: world)
+        let report = try await ValidationReport.validating(
+            repository.resolvedToInspect(name),
+            in: repository,
+            world: world
+        )
         let parts = [("problem", report.problems), ("warning", report.warnings), ("leftover", report.leftovers)]
         let lines = parts.flatMap { title, problems in problems.map { "\(title): \($0.kind) \($0.name): \($0.message)" }
         }

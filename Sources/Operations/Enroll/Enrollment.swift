@@ -1,8 +1,9 @@
-// SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
 import Core
 import EtcdManager
 import Foundation
+// SPDX-License-Identifier: Apache-2.0
+import ObjectStores
 import StateStore
 
 /// Adds a machine to a bare-metal cluster.
@@ -96,7 +97,10 @@ public struct Enrollment: Sendable {
         boot.minimumGeneration = generation.number
         boot.egressProxy = try await NodeConfig("nodes/\(host.group).json", in: generation).egressProxy
         let files = MachineCredentials(environment: world.environment)
-        let access = withCredentials ? try credentials ?? files.bytes(for: machine) : nil
+        let given = try credentials.map {
+            try CredentialExtract.file(for: repository.store.url, from: $0, named: "the file of --credentials")
+        }
+        let access = withCredentials ? try given ?? files.bytes(for: machine, store: repository.store.url) : nil
         // nodeup reads documents of up to 1 MiB.
         guard access?.count ?? 0 <= 512 << 10 else {
             throw CommandFailure(

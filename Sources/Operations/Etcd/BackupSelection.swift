@@ -35,7 +35,7 @@ struct BackupSelection {
 
     /// Why a backup cannot be restored; `nil` if no reason is known.
     func objection(to backup: StoredBackup) -> CommandFailure? {
-        if let flaw = backup.flaw { return CommandFailure("damaged: [\(flaw.code)] \(flaw)") }
+        if let flaw = backup.flaw { return CommandFailure("\(flaw.isNewer ? "" : "damaged: ")[\(flaw.code)] \(flaw)") }
         if backup.name.description == refused { return CommandFailure("its restore was refused") }
         if let identity, backup.record?.source.identity != identity {
             return CommandFailure("it belongs to a cluster other than \(identity)")

@@ -60,16 +60,29 @@ struct PastGeneration: Sendable {
         try await Self.resolved(declared, cluster, store: url)
     }
 
+    /// The same without the fields that this release refuses, for whoever does not publish them again.
+    func resolvedToInspect(_ cluster: String, store url: String) async throws -> ResolvedCluster {
+        try await Self.repository(of: declared, cluster, url).resolvedToInspect(cluster)
+    }
+
     static func resolved(
         _ specs: [String: [UInt8]],
         _ cluster: String,
         store url: String
     ) async throws -> ResolvedCluster {
+        try await repository(of: specs, cluster, url).resolved(cluster)
+    }
+
+    private static func repository(
+        of specs: [String: [UInt8]],
+        _ cluster: String,
+        _ url: String
+    ) async throws -> ClusterRepository {
         let store = MemoryStore(url: url)
         for (name, bytes) in specs {
             try await store.write(bytes, to: StoreKey("\(cluster)/\(name)"), when: .absent)
         }
-        return try await ClusterRepository(store: store).resolved(cluster)
+        return ClusterRepository(store: store)
     }
 
     /// Decides which current specs to delete.

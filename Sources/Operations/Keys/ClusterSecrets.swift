@@ -101,6 +101,7 @@ package struct ClusterSecrets {
             guard let found = try await secrets.read(name, of: .controlPlane, with: keyring.key(of: .admin)) else {
                 return revisions[name] == nil ? .missing : .lost(nil)
             }
+            try StoredFormat.check(found.bytes, of: place)
             guard let keyset = try? JSONDecoder().decode(Keyset.self, from: Data(found.bytes)) else {
                 throw StoreError.corrupt(key: place, reason: "it is not a keyset in JSON")
             }

@@ -13,15 +13,12 @@ extension KeyringLocation {
         )
     }
 
-    /// A new keyring would sign whatever they say.
-    var refusalOfPlainSpecs: CommandFailure {
-        let name = layout.clusterName
-        return CommandFailure(
-            "the specs of \(name) were not written with a keyring, so anybody who can write to \(store.url) may have written them",
-            remedy:
-                "if an older release has declared the cluster, save what get all -o yaml prints, check it, delete the cluster,"
-                + " and declare it again with create -f"
-        )
+    /// Whether an earlier release has declared the cluster without a keyring, and nobody has updated it.
+    func hasOnlyPlainSpecs() async throws -> Bool {
+        guard file != nil || own != nil, try await available() == nil, try await isBeforeFirstUpdate() else {
+            return false
+        }
+        return try await !hasAuthenticatedSpec()
     }
 
     func refusal(ofFormer path: String) -> CommandFailure {

@@ -34,10 +34,7 @@ package struct KeyringLocation: Sendable {
     ///   ``CommandFailure`` if the store offers one.
     func load() async throws -> Found? {
         if let found = try await read() { return found }
-        if try await isBeforeFirstUpdate(), try await !hasAuthenticatedSpec() {
-            if path != nil, try await store.read(layout.cluster()) != nil { throw refusalOfPlainSpecs }
-            return nil
-        }
+        if try await isBeforeFirstUpdate(), try await !hasAuthenticatedSpec() { return nil }
         // It may have been created since the first read.
         if let found = try await read() { return found }
         if file == nil, try await store.read(layout.keyring()) != nil { throw try refusalOfStoredKeyring() }
@@ -73,14 +70,19 @@ package struct KeyringLocation: Sendable {
         guard file == nil else { return nil }
         guard own == nil else { return try await ofMovedStore() }
         return try await store.read(layout.keyring()).map { object in
-            Found(keyring: try Keyring(decoding: object.bytes, for: layout.clusterName), version: object.version)
+            Found(keyring: try decode(object.bytes, at: description), version: object.version)
         }
     }
 
     private func read(at path: String) throws -> Found? {
         try PrivateFile(path).read().map {
-            Found(keyring: try Keyring(decoding: $0, for: layout.clusterName), path: path)
+            Found(keyring: try decode($0, at: path), path: path)
         }
+    }
+
+    private func decode(_ bytes: [UInt8], at place: String) throws -> Keyring {
+        try StoredFormat.check(bytes, of: place)
+        return try Keyring(decoding: bytes, for: layout.clusterName)
     }
 
     /// The keyring that has written the cluster's specs while the store had another URL.
@@ -170,7 +172,7 @@ package struct KeyringLocation: Sendable {
                 remedy: "there is nothing to move"
             )
         }
-        var stored = try Keyring(decoding: object.bytes, for: layout.clusterName)
+        var stored = try decode(object.bytes, at: "\(store.url)/\(layout.keyring())")
         guard isGenuine(stored) else { return [] }
         stored.revision = (stored.revision ?? 0) + 1
         let kept = try read(at: path)?.keyring ?? write(new: stored, to: path)

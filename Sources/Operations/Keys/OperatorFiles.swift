@@ -68,6 +68,7 @@ struct OperatorFiles: Sendable {
 
     private func load<Value: Decodable>(_ file: PrivateFile) throws -> Value? {
         guard let bytes = try file.read() else { return nil }
+        try StoredFormat.check(bytes, of: file.path)
         guard let value = try? JSONDecoder().decode(Value.self, from: Data(bytes)) else {
             throw CommandFailure(
                 "\(file.path) is damaged, so an old copy of the store would not be recognized",

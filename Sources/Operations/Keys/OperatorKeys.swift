@@ -16,6 +16,9 @@ actor OperatorKeys: AuthenticationKeys {
     /// What was known of each object before this program last changed it.
     private var replaced: [StoreKey: Sightings.Sighting] = [:]
 
+    /// The changes that have yet to be written to the operator's file; `nil` while each is written at once.
+    private var deferred: [OwnChange]?
+
     init(store: any StateStore, keyringFile: String?, directory: String?) {
         self.directory = directory
         self.store = store
@@ -66,22 +69,36 @@ actor OperatorKeys: AuthenticationKeys {
     }
 
     func note(_ change: OwnChange) {
-        let cluster = change.key.parts[0]
-        guard let keyring = known[cluster] else { return }
-        var sighting = Sightings.Sighting(stamp: change.stamp, generation: change.generation)
-        if change.isRemoval { sighting.isRemoved = true }
-        // Machines come and go by the thousand, and their reports say by themselves whether they are stale.
-        let isForgotten = change.isRemoval && change.key.parts[1] == "status"
-        try? location(of: cluster).own?.changeSightings(for: keyring) {
-            // A cluster that is written to has been restored, so an empty store no longer shows that it was deleted.
-            $0.deletedFrom = nil
-            replaced[change.key] = $0.objects[change.key.description]
-            $0.objects[change.key.description] = isForgotten ? nil : sighting
+        if deferred == nil { remember([change]) } else { deferred?.append(change) }
+    }
+
+    /// Starts or stops collecting changes, so that the file of all of them is not written again for each one.
+    func setDeferring(_ isDeferring: Bool) {
+        remember(deferred ?? [])
+        deferred = isDeferring ? [] : nil
+    }
+
+    private func remember(_ changes: [OwnChange]) {
+        for (cluster, changes) in Dictionary(grouping: changes, by: { $0.key.parts[0] }) {
+            guard let keyring = known[cluster] else { continue }
+            try? location(of: cluster).own?.changeSightings(for: keyring) { sightings in
+                // A cluster that is written to has been restored, so an empty store no longer shows that it was deleted.
+                sightings.deletedFrom = nil
+                for change in changes {
+                    var sighting = Sightings.Sighting(stamp: change.stamp, generation: change.generation)
+                    if change.isRemoval { sighting.isRemoved = true }
+                    // Machines come and go by the thousand, and their reports say by themselves whether they are stale.
+                    let isForgotten = change.isRemoval && change.key.parts[1] == "status"
+                    replaced[change.key] = sightings.objects[change.key.description]
+                    sightings.objects[change.key.description] = isForgotten ? nil : sighting
+                }
+            }
         }
     }
 
     /// Remembers what was known before the last change of an object, which has been taken back.
     func forgetChange(at key: StoreKey) {
+        setDeferring(deferred != nil)
         guard let keyring = known[key.parts[0]] else { return }
         try? location(of: keyring.cluster).own?.changeSightings(for: keyring) {
             $0.objects[key.description] = replaced[key]

@@ -26,7 +26,7 @@ struct MachineLauncher: Sendable {
             throw standing.fault ?? GenerationError.notPublished(cluster: name)
         }
         let published = try await PastGeneration(generation)
-        var cluster = try await repository.withHosts(published.resolved(name, store: repository.store.url))
+        var cluster = try await repository.withHosts(published.resolvedToInspect(name, store: repository.store.url))
         let provider = cluster.cluster.spec.cloudProvider
         let cloud = try world.cloud(named: provider, deletingFor: repository)
         let groups = try await (cloud as? any Autoscaling)?.groups(of: name)

@@ -83,6 +83,7 @@ extension ClusterRepository {
     func lastRollout(of name: String) async throws -> (record: RolloutRecord, version: ObjectVersion)? {
         let key = try ClusterLayout(clusterName: name).rollout()
         guard let object = try await store.read(key) else { return nil }
+        try StoredFormat.check(object.bytes, of: key)
         var damaged = RolloutRecord()
         damaged.interruption = "\(key) is damaged"
         return ((try? JSONDecoder().decodeBounded(RolloutRecord.self, from: object.bytes)) ?? damaged, object.version)

@@ -1,6 +1,8 @@
-// SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+// SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
+import ObjectStores
 
 /// Credentials for the store, for machines whose cloud provides none.
 ///
@@ -14,13 +16,14 @@ struct MachineCredentials {
     /// A machine's credentials; `nil` if no directory is set.
     ///
     /// - Throws: ``CommandFailure`` if the directory has none for the machine.
-    func bytes(for machine: ResolvedMachine) throws -> [UInt8]? {
-        try file(for: machine).flatMap { try PrivateFile($0).read() }
+    func bytes(for machine: ResolvedMachine, store: String) throws -> [UInt8]? {
+        guard let path = try file(for: machine), let bytes = try PrivateFile(path).read() else { return nil }
+        return try CredentialExtract.file(for: store, from: bytes, named: path)
     }
 
     /// The file with a machine's credentials.
     ///
-    /// - Throws: As ``bytes(for:)``.
+    /// - Throws: As ``bytes(for:store:)``.
     func file(for machine: ResolvedMachine) throws -> String? {
         guard let directory, !directory.isEmpty else { return nil }
         let names = [machine.name, machine.group, machine.role.rawValue]

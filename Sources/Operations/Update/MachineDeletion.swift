@@ -27,7 +27,7 @@ package struct MachineDeletion {
         remains = MachineLeftovers(
             clusterName: cluster,
             store: repository.store,
-            kubeAPI: { try await world.kubeAPI(of: repository.resolved(cluster), in: repository) },
+            kubeAPI: { try await world.kubeAPI(of: repository.resolvedToInspect(cluster), in: repository) },
             clock: world.clock,
             now: world.now
         )
@@ -36,7 +36,7 @@ package struct MachineDeletion {
         let isKnown = if isThere { true } else { try await remains.exist(of: machine) }
         guard isKnown else { return nil }
         // If the spec cannot be read, assume that the machine is declared.
-        let resolved = try? await repository.resolved(cluster).naming(launched)
+        let resolved = try? await repository.resolvedToInspect(cluster).naming(launched)
         let others = Set(launched.map(\.name)).subtracting([machine])
         isTwin = resolved?.absentTwins(beside: others).contains(machine) ?? false
         isDeclared = !isTwin && resolved?.machines.contains { $0.names.contains(machine) } ?? true

@@ -87,7 +87,7 @@ struct MachineRenderer {
         if let key = keys[machine.name] {
             files.append(ConfidentialFile(path: MachineKey.path, bytes: try key.encoded()))
         }
-        if let bytes = try credentials.bytes(for: machine) {
+        if let bytes = try credentials.bytes(for: machine, store: store) {
             files.append(ConfidentialFile(path: BootConfig.credentialsPath, bytes: bytes))
         }
         return files

@@ -12,6 +12,8 @@ struct PublishedEndpoints {
     let addresses: MachineAddresses
     /// The port of API servers; `nil` if no generation is left to say it.
     private let port: Int?
+    /// Whether machines of a release from before signatures may remain.
+    private let hasOlderMachines: Bool
 
     /// Reads and verifies the records.
     ///
@@ -32,15 +34,17 @@ struct PublishedEndpoints {
         signed = found.filter { $1.isSigned(for: $0, by: keys) }
         addresses = MachineAddresses(store: repository.store, layout: layout)
         port = configs.first?.network.apiPort
+        hasOlderMachines = !configs.isEmpty && configs.allSatisfy { $0.hasMachineKeys != true }
     }
 
     /// The records that control planes have published.
     ///
-    /// The protokube of an older release does not sign its record, which then has to have the machine's known address.
+    /// The protokube of an older release does not sign its record, which then has to have the machine's known address
+    /// if the store has those.
     func authentic() async throws -> [String: EndpointRecord] {
         guard signed.isEmpty, !records.isEmpty else { return signed }
         let known = try await addresses.all()
-        return records.filter { known[$0] == $1.address && $1.port == port }
+        return records.filter { (known[$0] == $1.address || known.isEmpty && hasOlderMachines) && $1.port == port }
     }
 
     /// Only workers' configurations name the keys, and the store may withhold those.

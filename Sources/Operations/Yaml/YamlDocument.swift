@@ -1,6 +1,7 @@
-// SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 package import Core
+// SPDX-License-Identifier: Apache-2.0
+import Foundation
 package import Yams
 
 /// One document in a file, with the line numbers of its values.
@@ -13,22 +14,20 @@ package struct YamlDocument {
     /// - Parameters:
     ///   - text: YAML 1.1, which includes JSON.
     ///   - file: The name of the text for messages.
-    ///   - isManifest: Whether numbers are read as kubectl does, for which `0644` and `0.50` are not text.
+    ///   - isManifest: Whether values are read as kubectl does, for which `0644`, `0.50` and `y` are not text.
     /// - Returns: The documents in their order.
     /// - Throws: ``CommandFailure`` with the file, the line and, for a duplicate key, its path.
     package static func all(in text: String, file: String, isManifest: Bool = false) throws -> [YamlDocument] {
         do {
             // `get -o json` prints several objects as a list.
-            let objects = try nodes(in: text).flatMap { node in
+            let objects = try nodes(in: text, file: file).flatMap { node in
                 node.sequence.flatMap { $0.first?.mapping == nil ? nil : Array($0) } ?? [node]
             }
-            var reader = NodeReading(isManifest: isManifest, textSize: text.utf8.count)
+            let reader = NodeReading(isManifest: isManifest)
             return try objects.compactMap { node in
-                let value = try reader.document(node)
+                let value = try reader.value(node)
                 return value == .null ? nil : YamlDocument(value: value, node: node)
             }
-        } catch let error as YamlError {
-            throw YamlDiagnostic(file: file, text: text).failure(for: error)
         } catch let error as NodeReading.Refusal {
             throw CommandFailure("\(file):\(error.line): \(error.reason)")
         }
@@ -40,12 +39,18 @@ package struct YamlDocument {
     }
 
     /// The documents as the parser has them, for a text that is to be changed and written again.
-    package static func nodes(in text: String) throws -> [Node] {
+    package static func nodes(in text: String, file: String) throws -> [Node] {
         // Some editors start files with a byte order mark.
-        let parser = try Parser(yaml: text.first == "\u{FEFF}" ? String(text.dropFirst()) : text)
-        var nodes: [Node] = []
-        while let node = try parser.nextRoot() { nodes.append(node) }
-        return nodes
+        let text = text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
+        try YamlOutline.check(text, file: file)
+        do {
+            let parser = try Parser(yaml: text)
+            var nodes: [Node] = []
+            while let node = try parser.nextRoot() { nodes.append(node) }
+            return nodes
+        } catch let error as YamlError {
+            throw YamlDiagnostic(file: file, text: text).failure(for: error)
+        }
     }
 
     /// The line number of a path, or of its closest existing part; the first line is 1.
@@ -69,56 +74,36 @@ package struct YamlDocument {
     }
 }
 
-/// Converts nodes to values, with limits on their number and size so that aliases cannot exhaust memory.
+/// Converts nodes to values; ``YamlOutline`` has limited their number and depth.
 private struct NodeReading {
     struct Refusal: Error {
         let line: Int
         let reason: String
     }
 
-    private let isManifest: Bool
-    /// The nodes that the current document may still have.
-    private var rest = 0
-    /// The bytes that all documents together may still have, of which a text without aliases never runs out.
-    private var room: Int
+    let isManifest: Bool
 
-    init(isManifest: Bool, textSize: Int) {
-        self.isManifest = isManifest
-        room = 2 * textSize + (1 << 20)
-    }
-
-    mutating func document(_ node: Node) throws -> JSONValue {
-        rest = 50_000
-        return try value(node, depth: 0)
-    }
-
-    private mutating func value(_ node: Node, depth: Int) throws -> JSONValue {
-        rest -= 1
-        room -= 1 + (node.scalar?.string.utf8.count ?? 0)
+    func value(_ node: Node) throws -> JSONValue {
         let line = node.mark?.line ?? 1
-        guard rest > 0, room > 0, depth < 100 else {
-            throw Refusal(line: line, reason: "the document is too large or too deeply nested")
-        }
         switch node {
         case .scalar(let scalar):
-            if isManifest, let number = Self.number(scalar, tag: node.tag) { return number }
+            if isManifest, let value = try Self.manifestValue(scalar, tag: node.tag) { return value }
             return Self.value(scalar, tag: node.tag)
-        case .sequence(let sequence): return .array(try sequence.map { try value($0, depth: depth + 1) })
+        case .sequence(let sequence): return .array(try sequence.map { try value($0) })
         case .mapping(let mapping):
             var members: [String: JSONValue] = [:]
             for (key, member) in mapping where key.tag == Tag(.merge) {
-                members.merge(try merged(member, depth: depth, line: line)) { first, _ in first }
+                members.merge(try merged(member, line: line)) { first, _ in first }
             }
             var own: Set<String> = []
             for (key, member) in mapping where key.tag != Tag(.merge) {
-                guard let name = key.scalar?.string else {
+                guard let name = try name(key) else {
                     throw Refusal(line: key.mark?.line ?? line, reason: "a key must be text, not a list or a map")
                 }
                 guard own.insert(name).inserted else {
                     throw Refusal(line: key.mark?.line ?? line, reason: "\"\(name)\" is given twice; keep one")
                 }
-                room -= name.utf8.count
-                members[name] = try value(member, depth: depth + 1)
+                members[name] = try value(member)
             }
             return .object(members)
         case .alias: throw Refusal(line: line, reason: "an alias has no anchor")
@@ -127,8 +112,8 @@ private struct NodeReading {
 
     /// The members that `<<` merges: those of one map, or of several, where the first takes precedence (YAML 1.1, merge
     /// keys).
-    private mutating func merged(_ node: Node, depth: Int, line: Int) throws -> [String: JSONValue] {
-        switch try value(node, depth: depth + 1) {
+    private func merged(_ node: Node, line: Int) throws -> [String: JSONValue] {
+        switch try value(node) {
         case .object(let members): return members
         case .array(let maps):
             return try maps.reduce(into: [:]) { members, map in
@@ -141,6 +126,24 @@ private struct NodeReading {
 
     private static func noMap(_ line: Int) -> Refusal {
         Refusal(line: line, reason: "<< requires a map or a list of maps")
+    }
+
+    /// For kubectl, the key `on` is `true`.
+    private func name(_ key: Node) throws -> String? {
+        guard isManifest, key.scalar != nil, case .bool(let flag) = try value(key) else { return key.scalar?.string }
+        return "\(flag)"
+    }
+
+    /// What kubectl reads in another way than kops.
+    private static func manifestValue(_ scalar: Node.Scalar, tag: Tag) throws -> JSONValue? {
+        if scalar.style == .plain, ["y", "Y", "n", "N"].contains(scalar.string) {
+            return .bool(scalar.string.lowercased() == "y")
+        }
+        guard tag == Tag(.binary) else { return number(scalar, tag: tag) }
+        guard let bytes = Data(base64Encoded: scalar.string.filter { !$0.isWhitespace }) else {
+            throw Refusal(line: scalar.mark?.line ?? 1, reason: "the value of !!binary is not base64")
+        }
+        return .string(String(decoding: bytes, as: UTF8.self))
     }
 
     /// A number of YAML 1.1 in any notation but base 60, which Kubernetes takes for text.

@@ -29,6 +29,7 @@ struct NodeState: Sendable {
         }
         let bytes = try await node.read(NodeInputs.path)
         if let parsed = parsed.value, parsed.bytes == bytes { return parsed.inputs }
+        try StoredFormat.check(bytes, of: NodeInputs.path)
         let inputs: NodeInputs
         do {
             inputs = try JSONDecoder().decode(NodeInputs.self, from: Data(bytes))

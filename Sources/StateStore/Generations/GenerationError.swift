@@ -6,7 +6,7 @@ public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible
     case notPublished(cluster: String)
     /// The head cannot be decoded.
     case headUnreadable(cluster: String, reason: String)
-    /// A newer release wrote the head.
+    /// A newer release wrote the head or the manifest.
     case newer(cluster: String, format: Int)
     /// The head belongs to another cluster.
     case foreign(cluster: String, found: String)
@@ -99,7 +99,7 @@ public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible
         case .notPublished(let cluster): "cluster \(cluster) has no published generation"
         case .headUnreadable(let cluster, let reason): "the head of cluster \(cluster) cannot be read: \(reason)"
         case .newer(let cluster, let format):
-            "cluster \(cluster) uses format \(format), but this program only supports formats up to"
+            "cluster \(cluster) was written by a newer kopslite: it has format \(format), but this release reads format"
                 + " \(GenerationHead.currentFormat)"
         case .foreign(let cluster, let found): "the head of cluster \(cluster) belongs to cluster \(found)"
         case .unsigned(let cluster, let generation):

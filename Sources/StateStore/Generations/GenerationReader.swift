@@ -140,6 +140,7 @@ public struct GenerationReader: Sendable {
             )
         }
         guard found == digest else { throw mismatch("sha256 \(found)") }
+        try refuseNewer(object.bytes)
         // The digest matches, so anything wrong from here on was published that way.
         guard let manifest = try? JSONDecoder().decode(GenerationManifest.self, from: Data(object.bytes)) else {
             throw mismatch("something other than a manifest")
@@ -150,13 +151,17 @@ public struct GenerationReader: Sendable {
         return Generation(manifest: manifest, digest: digest, store: store, layout: layout)
     }
 
-    private func decode(_ bytes: [UInt8]) throws -> GenerationHead {
+    private func refuseNewer(_ bytes: [UInt8]) throws {
         struct Format: Decodable { let format: Int }
+        guard let format = try? JSONDecoder().decode(Format.self, from: Data(bytes)).format,
+            format > GenerationHead.currentFormat
+        else { return }
+        throw GenerationError.newer(cluster: layout.clusterName, format: format)
+    }
+
+    private func decode(_ bytes: [UInt8]) throws -> GenerationHead {
+        try refuseNewer(bytes)
         let data = Data(bytes)
-        if let format = try? JSONDecoder().decode(Format.self, from: data).format, format > GenerationHead.currentFormat
-        {
-            throw GenerationError.newer(cluster: layout.clusterName, format: format)
-        }
         guard let head = try? JSONDecoder().decode(GenerationHead.self, from: data) else {
             throw unreadable("not valid JSON of a head (\(bytes.count) bytes)")
         }

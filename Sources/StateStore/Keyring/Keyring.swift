@@ -1,5 +1,6 @@
-// SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
+// SPDX-License-Identifier: Apache-2.0
+import Core
 import Crypto
 public import FoundationEssentials
 
@@ -25,6 +26,12 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
     public var requiresMachineKeys: Bool?
     /// Counts changes of the keys, so that an outdated copy is noticed; `nil` before the first.
     public var revision: Int?
+    /// The members that only a later release knows, which are written back as they are.
+    private var unknown: [String: JSONValue] = [:]
+
+    private enum CodingKeys: String, CodingKey {
+        case cluster, signing, recovery, readers, retired, pending, requiresCodes, requiresMachineKeys, revision
+    }
 
     /// Creates the keyring of a new cluster.
     public init(cluster: String, notAfter: Date) {
@@ -56,10 +63,15 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
         }
         guard keyring.cluster == cluster else { throw .foreign(cluster: cluster, found: keyring.cluster) }
         self = keyring
+        unknown = ((try? JSONValue(parsing: bytes))?.object ?? [:]).filter { CodingKeys(rawValue: $0.key) == nil }
     }
 
     /// The keyring's JSON.
-    public func encoded() throws -> [UInt8] { try encodeForStore(self) }
+    public func encoded() throws -> [UInt8] {
+        let bytes = try encodeForStore(self)
+        guard !unknown.isEmpty, let known = try JSONValue(parsing: bytes).object else { return bytes }
+        return try encodeForStore(known.merging(unknown) { own, _ in own })
+    }
 
     /// The keys that machines trust.
     public var trust: [TrustedKey] {

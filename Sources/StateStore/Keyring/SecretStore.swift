@@ -77,6 +77,7 @@ public struct SecretStore: Sendable {
         let place = try layout.secret(name, for: reader)
         guard let object = try await store.read(place) else { return nil }
         if object.isRejected { throw StoreError.corrupt(key: place.description, reason: StoredObject.rejection) }
+        try StoredFormat.check(object.bytes, of: place)
         guard let sealed = try? JSONDecoder().decode(SealedSecret.self, from: Data(object.bytes)), sealed.format == 1
         else { throw StoreError.corrupt(key: place.description, reason: "not valid JSON of a sealed secret") }
         return Found(

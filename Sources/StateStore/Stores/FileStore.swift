@@ -15,6 +15,7 @@ public struct FileStore: StateStore {
     public let directory: FilePath
     private let lockTimeout: Duration
     private let clock: any Clock<Duration>
+    private let swept = SweptDirectories()
     /// Down to `<cluster>/status/<machine>` empty directories stay, since machines may have them mounted.
     private static let keptDepth = 3
 
@@ -110,7 +111,7 @@ public struct FileStore: StateStore {
         defer { parent.unlock() }
         return try reporting(key) { () throws -> Bool in
             // The lock makes this the only writer, so any temporary files were left by a crash.
-            try parent.removeTemporaryFiles()
+            if swept.isDue(place.parents) { swept.note(place.parents, entries: try parent.removeTemporaryFiles()) }
             if condition != .always {
                 try condition.check(key, found: try stored(place.name, in: parent)?.version)
             }

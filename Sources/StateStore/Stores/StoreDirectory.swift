@@ -193,8 +193,13 @@ struct StoreDirectory: ~Copyable {
     }
 
     /// Removes the temporary files of crashed writers.
-    borrowing func removeTemporaryFiles() throws {
-        for name in try names() where name.hasPrefix(Self.temporaryPrefix) { unlinkat(descriptor, name, 0) }
+    ///
+    /// - Returns: How many entries the directory had.
+    @discardableResult
+    borrowing func removeTemporaryFiles() throws -> Int {
+        let names = try names()
+        for name in names where name.hasPrefix(Self.temporaryPrefix) { unlinkat(descriptor, name, 0) }
+        return names.count
     }
 
     /// All names except `.` and `..`, unsorted.

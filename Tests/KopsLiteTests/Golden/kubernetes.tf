@@ -13,6 +13,94 @@ provider "aws" {
   region = "us-east-1"
 }
 
+locals {
+  cluster_name                 = "demo.example.com"
+  master_autoscaling_group_ids = [aws_autoscaling_group.control-plane-us-east-1c-masters-demo-example-com.id]
+  master_security_group_ids    = [aws_security_group.masters-demo-example-com.id]
+  masters_role_arn             = aws_iam_role.masters-demo-example-com.arn
+  masters_role_name            = aws_iam_role.masters-demo-example-com.name
+  node_autoscaling_group_ids   = [aws_autoscaling_group.nodes-demo-example-com.id]
+  node_security_group_ids      = [aws_security_group.nodes-demo-example-com.id]
+  node_subnet_ids              = [aws_subnet.us-east-1c-demo-example-com.id]
+  nodes_role_arn               = aws_iam_role.nodes-demo-example-com.arn
+  nodes_role_name              = aws_iam_role.nodes-demo-example-com.name
+  region                       = "us-east-1"
+  route_table_public_id        = aws_route_table.demo-example-com.id
+  subnet_us-east-1c_id         = aws_subnet.us-east-1c-demo-example-com.id
+  vpc_cidr_block               = aws_vpc.demo-example-com.cidr_block
+  vpc_id                       = aws_vpc.demo-example-com.id
+  vpc_ipv6_cidr_block          = aws_vpc.demo-example-com.ipv6_cidr_block
+  vpc_ipv6_cidr_length         = try(tonumber(split("/", local.vpc_ipv6_cidr_block)[1]), null)
+}
+
+output "cluster_name" {
+  value = local.cluster_name
+}
+
+output "master_autoscaling_group_ids" {
+  value = local.master_autoscaling_group_ids
+}
+
+output "master_security_group_ids" {
+  value = local.master_security_group_ids
+}
+
+output "masters_role_arn" {
+  value = local.masters_role_arn
+}
+
+output "masters_role_name" {
+  value = local.masters_role_name
+}
+
+output "node_autoscaling_group_ids" {
+  value = local.node_autoscaling_group_ids
+}
+
+output "node_security_group_ids" {
+  value = local.node_security_group_ids
+}
+
+output "node_subnet_ids" {
+  value = local.node_subnet_ids
+}
+
+output "nodes_role_arn" {
+  value = local.nodes_role_arn
+}
+
+output "nodes_role_name" {
+  value = local.nodes_role_name
+}
+
+output "region" {
+  value = local.region
+}
+
+output "route_table_public_id" {
+  value = local.route_table_public_id
+}
+
+output "subnet_us-east-1c_id" {
+  value = local.subnet_us-east-1c_id
+}
+
+output "vpc_cidr_block" {
+  value = local.vpc_cidr_block
+}
+
+output "vpc_id" {
+  value = local.vpc_id
+}
+
+output "vpc_ipv6_cidr_block" {
+  value = local.vpc_ipv6_cidr_block
+}
+
+output "vpc_ipv6_cidr_length" {
+  value = local.vpc_ipv6_cidr_length
+}
+
 resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-com" {
   capacity_rebalance    = false
   load_balancers        = []
@@ -103,6 +191,12 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
   }
 
   tag {
+    key                 = "k8s.io/cluster-autoscaler/node-template/label/kops.k8s.io/instancegroup"
+    propagate_at_launch = true
+    value               = "nodes"
+  }
+
+  tag {
     key                 = "k8s.io/role/node"
     propagate_at_launch = true
     value               = "1"
@@ -148,6 +242,7 @@ resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
     "k8s.io/etcd/events"                     = "c/c"
     "k8s.io/role/master"                     = "1"
     "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
+    "kopslite.io/cluster/demo.example.com"   = "c.etcd-events.demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"
   }
@@ -168,6 +263,7 @@ resource "aws_ebs_volume" "c-etcd-main-demo-example-com" {
     "k8s.io/etcd/main"                       = "c/c"
     "k8s.io/role/master"                     = "1"
     "kops.k8s.io/instancegroup"              = "control-plane-us-east-1c"
+    "kopslite.io/cluster/demo.example.com"   = "c.etcd-main.demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"
   }
@@ -229,6 +325,7 @@ resource "aws_internet_gateway" "demo-example-com" {
   tags = {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "demo.example.com"
+    "kopslite.io/cluster/demo.example.com"   = "demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"
   }
@@ -261,6 +358,7 @@ resource "aws_launch_template" "control-plane-us-east-1c-masters-demo-example-co
     http_endpoint               = "enabled"
     http_put_response_hop_limit = 1
     http_tokens                 = "required"
+    instance_metadata_tags      = "disabled"
   }
 
   network_interfaces {
@@ -320,6 +418,7 @@ resource "aws_launch_template" "nodes-demo-example-com" {
     http_endpoint               = "enabled"
     http_put_response_hop_limit = 1
     http_tokens                 = "required"
+    instance_metadata_tags      = "disabled"
   }
 
   network_interfaces {
@@ -364,6 +463,7 @@ resource "aws_route_table" "demo-example-com" {
   tags = {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "demo.example.com"
+    "kopslite.io/cluster/demo.example.com"   = "demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "kubernetes.io/kops/role"                = "public"
     "team"                                   = "a"
@@ -383,6 +483,7 @@ resource "aws_security_group" "masters-demo-example-com" {
   tags = {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "masters.demo.example.com"
+    "kopslite.io/cluster/demo.example.com"   = "masters.demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"
   }
@@ -396,6 +497,7 @@ resource "aws_security_group" "nodes-demo-example-com" {
   tags = {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "nodes.demo.example.com"
+    "kopslite.io/cluster/demo.example.com"   = "nodes.demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"
   }
@@ -491,6 +593,7 @@ resource "aws_subnet" "us-east-1c-demo-example-com" {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "us-east-1c.demo.example.com"
     "SubnetType"                             = "Public"
+    "kopslite.io/cluster/demo.example.com"   = "us-east-1c.demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "kubernetes.io/role/elb"                 = "1"
     "team"                                   = "a"
@@ -503,6 +606,7 @@ resource "aws_vpc" "demo-example-com" {
   tags = {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "demo.example.com"
+    "kopslite.io/cluster/demo.example.com"   = "demo.example.com"
     "kopslite.io/store"                      = "s3://state/team"
     "kopslite.io/target"                     = "terraform"
     "kubernetes.io/cluster/demo.example.com" = "owned"
@@ -517,6 +621,7 @@ resource "aws_vpc_dhcp_options" "demo-example-com" {
   tags = {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "demo.example.com"
+    "kopslite.io/cluster/demo.example.com"   = "demo.example.com"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"
   }

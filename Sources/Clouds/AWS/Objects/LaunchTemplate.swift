@@ -54,6 +54,7 @@ struct LaunchTemplate: AWSObject {
     var diskTags: Tags?
     /// Whether it was found with a network interface that would outlive its machine.
     var keepsInterface = false
+    var interfaceIndex = "0"
 
     var attributes: [String: AttributeValue] {
         [
@@ -70,6 +71,7 @@ struct LaunchTemplate: AWSObject {
     private var allOptions: AttributeValue {
         guard case .map(var values) = options.attribute else { return options.attribute }
         if hasIPv6Address { values["Ipv6AddressCount"] = .text("1") }
+        if interfaceIndex != "0" { values["DeviceIndex"] = .text(interfaceIndex) }
         if keepsInterface { values["DeleteOnTermination"] = .text("false") }
         return .map(values)
     }
@@ -138,7 +140,8 @@ struct LaunchTemplate: AWSObject {
                     diskTags: Tags(
                         data.list("tagSpecificationSet").first { $0["resourceType"] == "volume" }?.tags ?? [:]
                     ),
-                    keepsInterface: interfaces.first?["deleteOnTermination"] == "false"
+                    keepsInterface: interfaces.first?["deleteOnTermination"] == "false",
+                    interfaceIndex: interfaces.first?["deviceIndex"] ?? "0"
                 )
             )
         }

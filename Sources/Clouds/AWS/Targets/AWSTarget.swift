@@ -37,6 +37,14 @@ package enum AWSTarget: Sendable {
             return TemplateFiles(directory: directory, main: TerraformResource.file, mark: mark, files: files)
         case .cloudFormation(let directory):
             let members = try resources.flatMap { $0.cloudFormation(in: region) }.keyed { ($0.name, $0.document) }
+            if let text = JSONValue.object(members).texts.filter({ $0.contains("{{resolve:") }).min() {
+                throw Failure(
+                    .permanent,
+                    code: "target-lacks",
+                    "CloudFormation would resolve \"\(text.prefix(80))\" as a dynamic reference",
+                    hint: "remove {{resolve: from the spec, or use another target"
+                )
+            }
             let template: JSONValue = [
                 "AWSTemplateFormatVersion": "2010-09-09", "Description": "\(mark) do not edit.",
                 "Resources": .object(members),

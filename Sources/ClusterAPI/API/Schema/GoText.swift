@@ -38,6 +38,16 @@ enum GoText {
         return (rest.first == "e" || rest.first == "E") && Int(rest.dropFirst()) != nil ? Double(text) : nil
     }
 
+    /// Parses `FIRST-LAST`, `FIRST+OFFSET` or a single port (Kubernetes, `net.PortRange`).
+    static func ports(_ text: String) -> ClosedRange<Int>? {
+        let ends = text.split(omittingEmptySubsequences: false) { $0 == "-" || $0 == "+" }.map {
+            UInt16($0).map(Int.init)
+        }
+        guard ends.count <= 2, let first = ends[0], let second = ends[ends.count - 1] else { return nil }
+        let last = text.contains("+") ? first + second : second
+        return first > 0 && first <= last && last <= 65535 ? first...last : nil
+    }
+
     /// Removes leading digits with at most one decimal point; `nil` if they are not a number.
     private static func takeNumber(from text: inout Substring) -> Double? {
         let number = text.prefix { $0.isASCII && $0.isNumber || $0 == "." }

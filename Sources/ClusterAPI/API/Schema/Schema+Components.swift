@@ -75,7 +75,7 @@ extension Schema {
                 proxyMode
             int conntrackMaxPerCore conntrackMin logLevel
             quantity cpuLimit cpuRequest memoryLimit memoryRequest
-            bool enabled
+            bool enabled masqueradeAll
             map featureGates
             texts ipvsExcludeCidrs
             duration ipvsMinSyncPeriod ipvsSyncPeriod

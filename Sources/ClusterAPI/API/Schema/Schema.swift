@@ -6,7 +6,7 @@ package import Core
 /// The schema is independent of clouds: any valid document can be stored and shown, and ``ClusterCheck`` reports the
 /// fields that are not supported.
 ///
-/// - Source: kops `pkg/apis/kops/v1alpha2`; `bootstrapper`, `mirrors`, `sealed` and `encrypted` are additions of this
+/// - Source: kops `pkg/apis/kops/v1alpha2`; `bootstrapper`, `mirrors`, `sealed`, `encrypted` and `masqueradeAll` are additions of this
 ///   project.
 package struct Schema: Sendable {
     /// The type of a field; `list` and `object` refer to another type by name.
@@ -67,12 +67,14 @@ package struct Schema: Sendable {
         }
     }
 
+    static let unknownMessage = "unknown field"
+
     /// The problem of an unknown field, with the closest known name as the remedy.
     package static func unknown(_ name: String, among known: [String], at path: SpecPath) -> SpecProblem {
         let near = Spelling.nearest(to: name, in: known)
         return SpecProblem(
             path,
-            "unknown field",
+            unknownMessage,
             remedy: near.map { "did you mean \($0)?" } ?? "remove it"
         )
     }

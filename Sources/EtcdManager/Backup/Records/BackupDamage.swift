@@ -8,6 +8,9 @@ public struct BackupDamage: Error, Codable, Sendable, Equatable, CustomStringCon
     /// What is wrong with the backup.
     public var description: String
 
+    /// Whether the backup may be whole, but is for a newer release.
+    package var isNewer: Bool { code == "backup-format" }
+
     init(_ code: String, _ description: String) {
         self.code = code
         self.description = description
@@ -19,7 +22,9 @@ public struct BackupDamage: Error, Codable, Sendable, Equatable, CustomStringCon
             .permanent,
             code: code,
             "backup \(backup) cannot be used: \(description)",
-            hint: "restore another one; by default this chooses the newest that is not damaged: \(commands.restore())"
+            hint: isNewer
+                ? "use the release that wrote it, or a newer one"
+                : "restore another one; by default this chooses the newest that is not damaged: \(commands.restore())"
         )
     }
 }

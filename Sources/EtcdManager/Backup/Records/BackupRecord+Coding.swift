@@ -26,13 +26,16 @@ extension BackupRecord {
 
     /// Decodes a record.
     ///
-    /// - Throws: ``BackupDamage`` `backup-meta-damaged` if a single bit has changed, `backup-format` if another release
+    /// - Throws: ``BackupDamage`` `backup-meta-damaged` if a single bit has changed, `backup-format` if a newer release
     ///   wrote it.
     public init(decoding bytes: [UInt8]) throws {
         struct Format: Decodable { let format: Int }
         let decoder = JSONDecoder()
-        if let found = try? decoder.decode(Format.self, from: Data(bytes)).format, found != Self.format {
-            throw BackupDamage("backup-format", "its record has format \(found), this release reads \(Self.format)")
+        if let found = try? decoder.decode(Format.self, from: Data(bytes)).format, found > Self.format {
+            throw BackupDamage(
+                "backup-format",
+                "it was written by a newer kopslite: it has format \(found), but this release reads format \(Self.format)"
+            )
         }
         guard let envelope = try? decoder.decode(Envelope.self, from: Data(bytes)) else {
             throw BackupDamage("backup-meta-damaged", "its record is not valid JSON")

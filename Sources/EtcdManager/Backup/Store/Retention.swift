@@ -43,7 +43,8 @@ public struct Retention: Codable, Sendable, Equatable {
     /// The backups that can be deleted, oldest first.
     ///
     /// Never deleted are the newest backups (``newest``), the newest proven one, those in use, unscheduled ones younger
-    /// than ``wantedAge``, and those dated in the future, since a clock was wrong and they could be anything.
+    /// than ``wantedAge``, and those dated in the future, since a clock was wrong and they could be anything. Nor
+    /// are those that a newer release has written.
     ///
     /// - Parameters:
     ///   - backups: All backups in the store, in any order.
@@ -51,7 +52,7 @@ public struct Retention: Codable, Sendable, Equatable {
     ///   - needed: Backups in use, such as by a restore.
     /// - Returns: Their names.
     public func expired(_ backups: [StoredBackup], now: Date, needed: Set<BackupName>) -> [BackupName] {
-        let past = backups.filter { $0.name.taken <= now }.sorted { $0.name > $1.name }
+        let past = backups.filter { $0.name.taken <= now && $0.damage?.isNewer != true }.sorted { $0.name > $1.name }
         var kept = needed
         kept.formUnion(best(of: past, by: \.hour, count: hourly))
         kept.formUnion(best(of: past, by: \.day, count: daily))

@@ -30,7 +30,7 @@ struct GetAssets: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let lock = try await AssetLock.resolve(for: cluster, of: repository, in: context.world)
         if let to {
             let console = context.console

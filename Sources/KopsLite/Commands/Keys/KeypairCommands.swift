@@ -170,7 +170,7 @@ struct GetKeypairs: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let secrets = try await repository.secrets(of: cluster.name)
         var rows: [[String]] = []
         for name in KeysetName.controlPlane {

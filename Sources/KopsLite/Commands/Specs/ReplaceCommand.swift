@@ -14,6 +14,7 @@ struct ReplaceCommand: ContextCommand {
     )
 
     @OptionGroup var input: FilenameOption
+    @OptionGroup var validation: ValidateOption
     @Flag(help: "Write the files exactly as they are, whatever others have changed; also create clusters.")
     var force = false
     @Flag(help: "Use the files' values for fields that others have changed too, and keep their other changes.")
@@ -29,7 +30,7 @@ struct ReplaceCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let file = try DeclarationFile(input.filenames, read: context.readFile)
+        let file = try DeclarationFile(input.filenames, validation: validation.mode, read: context.readFile)
         var replacements: [Replacement] = []
         for declaration in try file.declarations(only: nameOption.name) {
             let replacement = try await Replacement(
@@ -38,9 +39,9 @@ struct ReplaceCommand: ContextCommand {
                 force: force ? .everything : forceConflicts ? .conflicts : .nothing,
                 in: repository
             )
-            try await file.check(replacement.merged, in: repository)
             replacements.append(replacement)
         }
+        try await file.check(all: replacements.map(\.merged), in: repository, context.console)
         for replacement in replacements {
             if !dryRun {
                 if force { try await context.beginKeyring(for: replacement.merged, in: repository) }

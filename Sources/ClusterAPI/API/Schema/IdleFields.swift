@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// The fields of kops that ask for what is the case anyway, and so are accepted whether or not they are supported.
+enum IdleFields {
+    /// The objects that mean nothing when they are empty; others, such as `calico: {}`, turn something on.
+    private static let containers: Set = [
+        "authentication", "cloudConfig", "cloudControllerManager", "docker", "externalDns", "iam", "ntp",
+    ]
+
+    /// Values by `TYPE.FIELD`.
+    private static let values: [String: JSONValue] = [
+        "cluster.DisableSubnetTags": false, "cluster.isolateMasters": false, "cluster.useHostCertificates": false,
+        "cluster.hooks": [], "instanceGroup.hooks": [], "loadBalancer.useForInternalApi": false, "iam.legacy": false,
+        "iam.useServiceAccountExternalPermissions": false, "iam.serviceAccountExternalPermissions": [],
+        "docker.skipInstall": true, "ntp.managed": false, "cloudConfig.manageStorageClasses": false,
+        "externalDns.disable": true, "externalDns.provider": "none",
+    ]
+
+    /// A spec without them.
+    static func removing(from spec: JSONValue, ofType type: String) -> JSONValue {
+        var spec = spec
+        // kops writes it for every cloud, but only AWS has such a registry.
+        if spec["cloudProvider"] != .string(CloudCatalog.aws.name) { spec["iam"]?["allowContainerRegistry"] = nil }
+        return pruned(spec, type)
+    }
+
+    private static func pruned(_ value: JSONValue, _ type: String) -> JSONValue {
+        guard var members = value.object else { return value }
+        for (name, member) in members {
+            guard let field = Schema.kops.types[type]?[name] else { continue }
+            if values["\(type).\(name)"] == member {
+                members[name] = nil
+            } else if field.kind == .object {
+                let rest = pruned(member, field.type)
+                // kube-proxy is the one thing that runs unless it is turned off.
+                let isOff = member["enabled"] == .bool(false) && name != "kubeProxy"
+                members[name] = isOff || containers.contains(name) && rest == .object([:]) ? nil : rest
+            }
+        }
+        return .object(members)
+    }
+}

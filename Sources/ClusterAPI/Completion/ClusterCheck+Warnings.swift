@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+extension ClusterCheck {
+    /// The fields that are accepted, although something else happens than they say.
+    package func warnings() -> [SpecProblem] {
+        let provider = SpecProblem(
+            SpecPath("spec", "kubeDNS", "provider"),
+            "CoreDNS runs instead of KubeDNS",
+            remedy: "remove it"
+        )
+        return placeWarnings() + (cluster.document["spec"]?["kubeDNS"]?["provider"] == "KubeDNS" ? [provider] : [])
+    }
+
+    /// A file from kops names the bucket that kops has used.
+    private func placeWarnings() -> [SpecProblem] {
+        // The options of a store's URL say how to reach it, and are no part of a path in it.
+        guard let store = store?.split(separator: "?").first else { return [] }
+        let (spec, base) = (SpecPath("spec"), "\(store)/\(cluster.metadata.name)")
+        let backups = cluster.spec.etcdClusters.enumerated().map { number, etcd in
+            let path = spec.key("etcdClusters").index(number).key("backups").key("backupStore")
+            return (path, etcd.backups?.backupStore, "\(base)/etcd/\(etcd.name)/backups")
+        }
+        let stated = [
+            (spec.key("configBase"), cluster.spec.configBase, base),
+            (spec.key("keyStore"), cluster.spec.keyStore, base + "/pki"),
+            (spec.key("secretStore"), cluster.spec.secretStore, base + "/secrets"),
+        ]
+        return (stated + backups).compactMap { path, value, used in
+            guard let value, value != used else { return nil }
+            return SpecProblem(path, "\(value) is not used; \(used) in the state store is", remedy: "remove the field")
+        }
+    }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+import FoundationEssentials
+
+/// The version of whatever is stored: the member `format` of a JSON object, or 1 if there is none.
+///
+/// Format 1 is written without that member, so that its bytes are those of earlier releases.
+package enum StoredFormat {
+    private struct Header: Decodable { let format: Int }
+
+    /// The newest format that this release reads.
+    package static let current = 1
+
+    /// Throws if an object has a newer format; whatever else may be wrong with it is left to its reader.
+    package static func check(_ bytes: [UInt8], of what: some CustomStringConvertible) throws(Failure) {
+        guard bytes.firstRange(of: #""format""#.utf8) != nil else { return }
+        try check(format: (try? JSONDecoder().decode(Header.self, from: Data(bytes)))?.format, of: what)
+    }
+
+    /// The same for what is not JSON.
+    package static func check(format: Int?, of what: some CustomStringConvertible) throws(Failure) {
+        guard let format, format > current else { return }
+        throw Failure(
+            .permanent,
+            code: "format-newer",
+            "\(what) was written by a newer kopslite: it has format \(format), but this release reads format \(current)",
+            hint: "use the release that wrote it, or a newer one"
+        )
+    }
+}

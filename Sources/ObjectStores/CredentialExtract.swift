@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Core
+
+/// Takes what a machine needs to reach its state store out of a file that may hold more.
+package enum CredentialExtract {
+    private static let keyNames = [
+        "aws_access_key_id", "aws_secret_access_key", "aws_session_token", "aws_security_token",
+    ]
+
+    /// A credentials file with the section of a store and nothing else.
+    ///
+    /// The input is a shared credentials file of AWS, the CSV of its console, or what `toolbox store grant` prints.
+    package static func file(for store: String, from bytes: [UInt8], named source: String) throws(Failure) -> [UInt8] {
+        let text = String(decoding: bytes, as: UTF8.self)
+        let sections = INIFile(text).sections
+        let isServed = store.hasPrefix("https://")
+
+        let (name, names) = isServed ? (store, ["token", "authorities"]) : ("default", keyNames)
+        let values = sections[name] ?? (isServed ? [:] : consoleKeys(in: text))
+        guard names.prefix(isServed ? 1 : 2).allSatisfy({ values[$0]?.isEmpty == false }) else {
+            throw Failure(
+                .permanent,
+                code: "credentials-unusable",
+                "\(source) has no section [\(name)] with \(isServed ? "a token" : "aws_access_key_id and aws_secret_access_key")",
+                hint: isServed
+                    ? "pass what kopslite toolbox store grant has printed for that URL"
+                    : "put the machine's own key into that section, or pass the CSV file of AWS' console as it was downloaded"
+            )
+        }
+        let lines = ["[\(name)]"] + names.compactMap { key in values[key].map { "\(key) = \($0)" } }
+        return Array((lines.joined(separator: "\n") + "\n").utf8)
+    }
+
+    /// The one key in a CSV file of AWS' console; IAM's key IDs have at least 16 characters.
+    private static func consoleKeys(in text: String) -> [String: String] {
+        let rows = text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline).map { row in
+            row.split(separator: ",", omittingEmptySubsequences: false).map {
+                $0.filter { $0 != "\"" && !$0.isWhitespace }
+            }
+        }
+        guard rows.count == 2 else { return [:] }
+        let cells = Dictionary(zip(rows[0].map { $0.lowercased() }, rows[1])) { first, _ in first }
+        guard let id = cells["accesskeyid"], id.count >= 16, let secret = cells["secretaccesskey"] else { return [:] }
+        return [keyNames[0]: id, keyNames[1]: secret]
+    }
+}
