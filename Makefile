@@ -20,7 +20,7 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 PREFIX ?= /usr/local
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
-SOAK := soak-swift soak-rules soak-packages soak-e2e soak-docker soak-long
+SOAK := soak-api soak-swift soak-rules soak-packages soak-e2e soak-docker soak-long
 
 .PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak $(SOAK) \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
@@ -61,10 +61,13 @@ test: prerequisites
 test-build: prerequisites
 	@packaging/compile "the programs and their tests" --build-tests $(DEBUG)
 
-test-scripts: test-build
+test-scripts: test-build test-servers
 	@Tests/packaging/units
 	@Tests/packaging/user-data
 	@Tests/packaging/demo-release .build/debug/kopslite
+	@Tests/releases/commands .build/debug
+	@Tests/releases/open-fixture e8c1977 .build/debug
+	@Tests/releases/open-fixture 40a3f054 .build/debug
 
 test-servers: prerequisites
 	@packaging/test-servers > /dev/null
@@ -100,6 +103,11 @@ soak-swift: assets swift-tests
 
 soak-rules: rules
 
+# No public declaration of a library product has changed since the last release.
+soak-api: prerequisites
+	swift package --scratch-path .build/api diagnose-api-breaking-changes 40a3f054 \
+		$(addprefix --products ,StateStore Convergence NodeTasks EtcdManager Addons Operations)
+
 soak-packages: test-packages assets
 	@Tests/packaging/older-assets
 	@Tests/packaging/reproducible
@@ -119,6 +127,7 @@ check: prerequisites
 
 fuzz: prerequisites
 	@Tests/fuzz/run tasks
+	@Tests/fuzz/run yaml
 	@Tests/fuzz/run store
 
 # The etcd manager among faults: first without each safety rule in turn, then with all of them.
@@ -130,6 +139,7 @@ sim: prerequisites
 bench: release assets
 	@bench/run
 	@bench/state
+	@bench/groups
 	@bench/etcd
 	@bench/requests
 	@bench/aws

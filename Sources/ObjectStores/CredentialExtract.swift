@@ -24,7 +24,7 @@ package enum CredentialExtract {
                 code: "credentials-unusable",
                 "\(source) has no section [\(name)] with \(isServed ? "a token" : "aws_access_key_id and aws_secret_access_key")",
                 hint: isServed
-                    ? "pass what kopslite toolbox store grant has printed for that URL"
+                    ? "pass the file that was printed when the token for that URL was granted"
                     : "put the machine's own key into that section, or pass the CSV file of AWS' console as it was downloaded"
             )
         }

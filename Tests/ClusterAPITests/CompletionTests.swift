@@ -157,13 +157,6 @@ struct ResolvedClusterTests {
                 + " 1.24"
         ),
         Case(
-            path: ["spec", "configBase"],
-            value: "s3://elsewhere/demo.example.com",
-            line:
-                "spec.configBase: s3://elsewhere/demo.example.com is not in the state store file:///store; remove it,"
-                + " or use file:///store/demo.example.com"
-        ),
-        Case(
             path: ["spec", "networkCIDR"],
             value: "100.64.0.0/16",
             line: "spec.networkCIDR: 100.64.0.0/16 overlaps nonMasqueradeCIDR 100.64.0.0/10; "

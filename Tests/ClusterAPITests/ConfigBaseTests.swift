@@ -8,7 +8,9 @@ struct ConfigBaseTests {
         let document = Sample.changed(Sample.cluster, ["spec", "configBase"], to: "s3://state/demo.example.com")
         let cluster = try Cluster(document: document)
         let groups = try Sample.groups.map { try InstanceGroup(document: $0) }
-        #expect(ClusterCheck(cluster: cluster, groups: groups, store: "s3://state?region=us-east-1").all().isEmpty)
-        #expect(!ClusterCheck(cluster: cluster, groups: groups, store: "s3://other?region=us-east-1").all().isEmpty)
+        #expect(ClusterCheck(cluster: cluster, groups: groups, store: "s3://state?region=us-east-1").warnings().isEmpty)
+        #expect(
+            !ClusterCheck(cluster: cluster, groups: groups, store: "s3://other?region=us-east-1").warnings().isEmpty
+        )
     }
 }

@@ -183,15 +183,9 @@ struct EtcdCheckTests {
         )
         #expect(resolved.etcd.backups?.encrypted == true)
         #expect(resolved.etcdClusters[0].backupRecipients == nil, "the model does not know the keys")
-        let foreign = #expect(throws: InvalidCluster.self) {
-            try resolve(backups(["backupStore": "s3://other/backups"]), store: "s3://state")
-        }
-        #expect(
-            foreign?.errors.first?.problems.map(\.description) == [
-                "spec.etcdClusters[0].backups.backupStore: backups are not stored at s3://other/backups; remove it,"
-                    + " or use \(place) in the state store"
-            ]
-        )
+        let foreign = try resolve(backups(["backupStore": "s3://other/backups"]), store: "s3://state").cluster
+        let warnings = ClusterCheck(cluster: foreign, groups: [], store: "s3://state").warnings()
+        #expect(warnings.map(\.message) == ["s3://other/backups is not used; \(place) in the state store is"])
         #expect(throws: InvalidCluster.self) { try resolve(backups(["image": "kopeio/etcd-backup:1.0"])) }
         #expect(throws: SpecError.self) { try resolve(backups(["encrypt": true])) }
     }

@@ -33,7 +33,7 @@ struct StrictnessTests {
         Case(path: ["status"], value: [:], problem: "status: unknown field; remove it"),
         Case(
             path: ["spec", "hooks"],
-            value: [],
+            value: [["name": "a"]],
             problem:
                 "spec.hooks: is not supported; install software with packages, or include it in the machines' image"
         ),

@@ -32,7 +32,8 @@ struct AWSFlagTests {
     @Test(arguments: [
         ("--channel none", "channel: none"), ("--authorization RBAC", "rbac: {}"),
         ("--node-image ami-1", "image: ami-1"),
-        ("--master-image ami-1", "image: ami-1"), ("--api-loadbalancer-class network", "loadBalancer:"),
+        ("--master-image ami-1", "image: ami-1"), ("--master-zones us-east-1b", "zone: us-east-1b"),
+        ("--api-loadbalancer-class network", "loadBalancer:"),
         ("--topology private --bastion=true", "role: Bastion"), (#"--cloud-labels Owner="x""#, "Owner: x\n"),
     ])
     func aFlagOfKopsHasItsEffect(flags: String, line: String) async throws {

@@ -112,7 +112,7 @@ import Testing
             ("type: RollingUpdate", "type: Recreate"), ("effect: NoSchedule", "effect: Never"),
             ("effect: NoSchedule", "effect: NoSchedule, timeAdded: now"), ("v1.20.2", "v1.21.0"),
             ("{value: {packages: [nfs-common]}}", "{valueFrom: {}}"), ("packages: [nfs-common]", "minSize: 2"),
-            ("packages:", "pakages:"), ("packages: [nfs-common]", "hooks: []"),
+            ("packages:", "pakages:"), ("packages: [nfs-common]", "hooks: [{name: a}]"),
             (
                 "{kubelet: v1.20.2}\n      providerSpec: {value: {",
                 "{controlPlane: v1.20.2}\n      providerSpec: {value: {role: Node, "

@@ -73,7 +73,7 @@ struct FileTests {
         Case(
             replace: "  cloudProvider: local",
             by: "  cloudProvider: local\n  cloudProvider: local",
-            line: "demo.yaml:7: spec.cloudProvider: is given twice; keep one"
+            line: "demo.yaml:8: spec.cloudProvider: is given twice; keep one"
         ),
         Case(
             replace: "  maxSize: 2",
@@ -96,7 +96,8 @@ struct FileTests {
         Case(
             replace: "kind: Cluster",
             by: "kind: [",
-            line: "demo.yaml:4: is not valid YAML: did not find expected ',' or ']'"
+            line: "demo.yaml:4: is not valid YAML: did not find expected ',' or ']' while parsing a flow sequence"
+                + " that begins in line 2"
         ),
         Case(
             replace: "  name: nodes",
@@ -127,8 +128,9 @@ struct FileTests {
         bench.files["demo.yaml"] = Self.good
         let result = await bench.run("create -f demo.yaml --name other.example.com")
         #expect(
-            result.notes
-                == "error: demo.yaml:5: metadata.name: is demo.example.com, but the command names other.example.com\n"
+            result.notes.hasPrefix(
+                "error: demo.yaml:5: metadata.name: is demo.example.com, but the command names other.example.com\n"
+            )
         )
         bench.files["group.yaml"] = Self.good.split(separator: "---").last.map(String.init) ?? ""
         #expect(
@@ -167,7 +169,7 @@ struct FileTests {
         }
         var bench = Bench()
         bench.files["demo.yaml"] = text
-        #expect(await bench.run("create -f demo.yaml").notes.contains("too large or too deeply nested"))
+        #expect(await bench.run("create -f demo.yaml").notes.contains("is too large"))
     }
 
     @Test("replace changes existing objects, refuses missing clusters, and reports unchanged objects")

@@ -161,13 +161,15 @@ import Testing
         }
     }
 
-    @Test("specs without a code get no new keyring")
+    @Test("specs from before keyrings get one, with a warning")
     func plainSpecs() async throws {
-        var bench = try await Bench.withCluster()
+        var bench = try await Bench.withCluster("--zones local-a --file-repository \(RepositoryHTTP.url)")
         bench.keyringDirectory = NSTemporaryDirectory() + "keyrings-\(UUID())"
-        let refused = await bench.run(update)
-        #expect(refused.code == 1 && refused.notes.contains("not written with a keyring"), "\(refused.text)")
-        try await bench.succeed("get all --name \(name) -o yaml", "delete cluster \(name) --yes")
+        defer { try? FileManager.default.removeItem(atPath: bench.keyringDirectory ?? "") }
+        let first = await bench.run(update)
+        #expect(first.code == 0 && first.notes.contains("not written with a keyring"), "\(first.text)")
+        #expect(try await bench.repository.keyringPlace(of: name).existing().requiresCodes == true)
+        #expect(await !bench.run(update).notes.contains("not written with a keyring"))
     }
 
     @Test(

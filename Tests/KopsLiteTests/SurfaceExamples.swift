@@ -10,10 +10,10 @@ struct SurfaceExamples {
     var fixed: Set<String> {
         let all: Set<String> = [
             "api.loadBalancer.class", "api.loadBalancer.useForInternalApi",
-            "configBase", "etcdClusters.[].backups.backupStore", "etcdClusters.[].enableEtcdTLS",
+            "etcdClusters.[].enableEtcdTLS",
             "etcdClusters.[].enableTLSAuth", "etcdClusters.[].etcdMembers.[].instanceGroup", "etcdClusters.[].name",
-            "etcdClusters.[].provider", "iam.legacy", "keyStore", "kubeDNS.provider", "manager", "role",
-            "rollingUpdate.drainAndTerminate", "secretStore", "topology.masters", "topology.nodes",
+            "etcdClusters.[].provider", "iam.legacy", "kubeDNS.provider", "manager", "role",
+            "rollingUpdate.drainAndTerminate", "topology.masters", "topology.nodes",
             "nodeTerminationHandler.enableSQSTerminationDraining",
         ]
         return cloud == .aws ? all : all.union(["subnets.[].cidr"])
@@ -23,6 +23,9 @@ struct SurfaceExamples {
     var invisible: Set<String> {
         // These have no value but `{}`, which chooses the default.
         var names: Set<String> = ["api.dns", "authorization.rbac", "networking.kubenet"]
+        // Another place only gets a warning.
+        names.formUnion(["configBase", "keyStore", "secretStore", "etcdClusters.[].backups.backupStore"])
+        if cloud != .aws { names.insert("iam.allowContainerRegistry") }
         // These steer commands that need servers, so the tests of those commands have to show their effect.
         names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
         names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])

@@ -102,11 +102,6 @@ struct SurfaceTests {
         #expect(Self.refusal(cluster, other).contains("spec.zones: are not the zones of spec.subnets"))
     }
 
-    @Test("kube-dns is refused, since CoreDNS would run instead") func kubeDNS() {
-        let cluster = Self.setting(["spec", "kubeDNS", "provider"], to: "KubeDNS", in: Self.cluster)
-        #expect(Self.refusal(cluster, Self.groups[1]).contains(#"spec.kubeDNS.provider: must be "CoreDNS""#))
-    }
-
     private static func refusal(_ cluster: JSONValue, _ workers: JSONValue) -> String {
         do { _ = try ClusterOutput(cluster, [groups[0], workers]) } catch { return "\(error)" }
         return ""

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 import NodeTesting
 import Testing
@@ -9,7 +10,7 @@ import Testing
 @Suite struct SecretStoreTests {
     private static let keyring = Keyring(cluster: "a.example.com", notAfter: .distantFuture)
     private static let layout = ClusterLayout(clusterName: keyring.cluster)
-    private static let refusals: Set<String> = ["secret-unopened", "store-object-damaged"]
+    private static let refusals: Set<String> = ["secret-unopened", "store-object-damaged", "format-newer"]
 
     private let store = MemoryStore()
     private var secrets: SecretStore { SecretStore(store: store, layout: Self.layout) }
@@ -29,6 +30,8 @@ import Testing
         } catch let error as KeyringError {
             return (nil, error.code)
         } catch let error as StoreError {
+            return (nil, error.code)
+        } catch let error as Failure {
             return (nil, error.code)
         }
     }
@@ -93,7 +96,7 @@ import Testing
         #expect(try await read("s", of: .node, with: Self.keyring.key(of: .node)).bytes == [1])
     }
 
-    @Test(arguments: ["", "{}", "[]", "null", "{\"format\":2,\"boxes\":[]}", "{\"boxes\":[]}", "\u{0}"])
+    @Test(arguments: ["", "{}", "[]", "null", "{\"format\":0,\"boxes\":[]}", "{\"boxes\":[]}", "\u{0}"])
     func whatIsNoSealedSecretIsDamaged(_ text: String) async throws {
         try await store.write(Array(text.utf8), to: Self.layout.secret("s", for: .node), when: .always)
         for key in Self.keyring.readers {

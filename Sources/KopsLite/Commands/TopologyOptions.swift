@@ -22,7 +22,7 @@ struct TopologyOptions: ParsableArguments {
     var dnsZone: String?
     @Option(
         name: [.customLong("control-plane-zones"), .customLong("master-zones")],
-        help: "The zones that get a control-plane machine, comma-separated; a subset of --zones."
+        help: "The zones that get a control-plane machine, comma-separated; defaults to --zones."
     )
     var controlPlaneZones: [String] = []
     @Option(
@@ -40,8 +40,14 @@ struct TopologyOptions: ParsableArguments {
 
     func apply(to template: inout ClusterTemplate) throws {
         if let zones = chosenZones {
-            guard !zones.isEmpty, zones.allSatisfy(template.zones.contains), Set(zones).count == zones.count else {
-                throw CommandFailure("--control-plane-zones must be some of --zones", remedy: "list each of them once")
+            guard !zones.isEmpty, Set(zones).count == zones.count else {
+                throw CommandFailure("--control-plane-zones must name zones", remedy: "list each of them once")
+            }
+            guard zones.allSatisfy(template.zones.contains) || subnets.isEmpty && utilitySubnets.isEmpty else {
+                throw CommandFailure(
+                    "--control-plane-zones has a zone without one of your subnets",
+                    remedy: "add it to --zones"
+                )
             }
             template.topology.controlPlaneZones = zones
         }

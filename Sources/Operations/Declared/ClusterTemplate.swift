@@ -79,7 +79,11 @@ package struct ClusterTemplate {
         spec.networkCIDR = chosenNetwork ?? network
         spec.networking = networking
         spec.nonMasqueradeCIDR = IPv4CIDR("100.64.0.0/10")
-        topology.apply(to: &spec, of: name, zones: zones)
+        topology.apply(
+            to: &spec,
+            of: name,
+            zones: zones + (topology.controlPlaneZones ?? []).filter { !zones.contains($0) }
+        )
         var metadata = ObjectMeta(name: name)
         metadata.annotations[Cluster.apiAddressAnnotation] = apiAddress
         if !preloadImages.isEmpty {

@@ -34,10 +34,12 @@ package struct StoreAudit {
             )
         }
         if try await repository.keyringPlace(of: cluster.name).hasOnlyPlainSpecs() {
+            let path = try repository.keyringPlace(of: cluster.name).description
             lines.append(
-                "the specs were not written with a keyring, so anybody who can write to the store may have written them; check them"
-                    + " with kopslite get all \(cluster.name) -o yaml. The update creates the keyring \(try repository.keyringPlace(of: cluster.name).description); keep a copy of it"
+                "the specs were not written with a keyring, so anybody who can write to the store may have written them;"
+                    + " check them with kopslite get all \(cluster.name) -o yaml"
             )
+            lines.append("the update creates the cluster's keyring, \(path); keep a copy of it")
         }
         let older = MachineReplacement(of: try await repository.machinesWithoutKey(in: cluster), in: cluster.name)
         if older == nil, let keyring = try await repository.keyringPlace(of: cluster.name).available(),

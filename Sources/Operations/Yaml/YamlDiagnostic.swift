@@ -13,6 +13,10 @@ struct YamlDiagnostic {
                 "\(file):\(context.mark.line): \(names.first ?? ""): is given twice",
                 remedy: "keep one"
             )
+        case .scanner(_, let problem, let mark, _) where problem.contains("nesting level"):
+            return CommandFailure(
+                "\(file):\(mark.line): the document is nested deeper than \(YamlOutline.depthLimit) levels"
+            )
         case .scanner(_, _, let mark, _) where hasTab(at: mark):
             return CommandFailure(
                 "\(file):\(mark.line): is not valid YAML: the line is indented with a tab",

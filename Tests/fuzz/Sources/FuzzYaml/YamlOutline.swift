@@ -1,0 +1,1 @@
+../../../../Sources/Operations/Yaml/YamlOutline.swift
