@@ -26,6 +26,8 @@ public struct CloudInventory: Sendable, Equatable {
         public var publicAddress: String?
         /// Whether a rolling update has taken it out of a group that launches machines by itself.
         public var isDetached = false
+        /// Whether its group in the cloud no longer launches machines in its subnet.
+        package var isOutsideItsGroup = false
 
         /// Creates a value from its parts.
         public init(

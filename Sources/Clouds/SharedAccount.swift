@@ -3,6 +3,9 @@ package import CloudObjects
 
 /// A cloud in which others create resources with a cluster's tags, such as the volumes of its claims.
 package protocol SharedAccount: Cloud {
+    /// The account that the credentials belong to.
+    func account(for clusterName: String) async throws -> String
+
     /// Deletes a cluster, and returns a line for each such resource that stays.
     func deleteOwn(of clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws -> [String]
 }

@@ -21,7 +21,7 @@ package enum CredentialExtract {
         guard names.prefix(isServed ? 1 : 2).allSatisfy({ values[$0]?.isEmpty == false }) else {
             throw Failure(
                 .permanent,
-                code: "credentials-unusable",
+                code: "machine-credentials-unusable",
                 "\(source) has no section [\(name)] with \(isServed ? "a token" : "aws_access_key_id and aws_secret_access_key")",
                 hint: isServed
                     ? "pass the file that was printed when the token for that URL was granted"

@@ -128,6 +128,8 @@ public struct ClusterLayout: Sendable, Equatable {
     public func statuses(on instance: String) throws(StoreError) -> StoreKey { try key("status", instance) }
     /// A machine's drift report.
     public func drift(on instance: String) throws(StoreError) -> StoreKey { try status(of: "drift", on: instance) }
+    /// The cloud account in which the cluster was built, which only operators read.
+    package func account() throws(StoreError) -> StoreKey { try key("cloud", "account.json") }
     /// The progress of a rolling update, which only operators read.
     public func rollout() throws(StoreError) -> StoreKey { try key("rollout", "progress.json") }
     /// The addresses of the API servers: one object, so that workers need not list.

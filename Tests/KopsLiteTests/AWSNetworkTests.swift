@@ -39,7 +39,7 @@ struct AWSNetworkTests {
             let address = try #require(await bench.left().first { $0.hasPrefix("eipalloc-") })
             try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
             #expect(await bench.run("update cluster --yes").notes.contains("but that is the cluster's own"))
-            try await bench.succeed("unset cluster spec.subnets[0].egress")
+
             try await bench.counted("delete cluster --yes", atMost: 75)
             #expect(try await bench.left() == [])
         }

@@ -20,6 +20,16 @@ struct AWSSharedAccountTests {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a --topology private")
             try await bench.succeed("update cluster --yes")
+            var elsewhere = bench
+            let role: JSONValue = ["RoleArn": "arn:aws:iam::111111111111:role/a", "RoleSessionName": "ops"]
+            elsewhere.variables["AWS_ACCESS_KEY_ID"] = try await bench.client.call(.sts, "AssumeRole", role)[
+                "Credentials",
+                "AccessKeyId"
+            ]
+            for line in ["update cluster --yes", "delete cluster --yes"] {
+                #expect(await elsewhere.run(line).notes.contains("was built in the account 123456789012"))
+            }
+
             let before = try await bench.left(withParts: true)
             var ids: [String] = []
             for (kind, name) in Self.named { ids.append(try await bench.id(kind, name)) }
@@ -55,6 +65,7 @@ struct AWSSharedAccountTests {
                 "AttachVolume",
                 ["VolumeId": .string(ids[0]), "InstanceId": .string(machine.id), "Device": "/dev/xvdu"]
             )
+            #expect(await bench.run("delete cluster --yes").notes.contains(copy))
             let refusal = await bench.run("update cluster --yes").notes
             #expect(
                 refusal.contains("\(copy) is not in use") && refusal.contains("\(ids[0]) is in use by \(machine.id)"),
@@ -76,6 +87,13 @@ struct AWSSharedAccountTests {
                 ["GroupName": "k8s-elb-a1", "GroupDescription": "a Service", "VpcId": .string(vpc)]
             )["groupId"]
             try await bench.tag(firewall, tags)
+            let second: JSONValue = [
+                "GroupName": "k8s-traffic", "GroupDescription": "an Ingress", "VpcId": .string(vpc),
+            ]
+            try await bench.tag(
+                client.call(.ec2, "CreateSecurityGroup", second)["groupId"],
+                ["elbv2.k8s.aws/cluster": "demo.example.com"]
+            )
             let rule: JSONValue = ["IpProtocol": "-1", "Groups": [["GroupId": .string(firewall)]]]
             let workers = try await bench.id("SecurityGroup", "nodes.demo.example.com")
             try await client.call(
@@ -94,9 +112,13 @@ struct AWSSharedAccountTests {
                 tags: tags.merging(["kubernetes.io/created-for/pvc/name": "data"]) { $1 }
             )
 
+            let address = try await client.call(.ec2, "AllocateAddress", ["Domain": "vpc"])["allocationId"]
+            try await bench.tag(address, tags.merging(["Name": "ingress.demo.example.com"]) { $1 })
             #expect(try await bench.succeed("update cluster") == AWSBench.unchanged)
+            let spared = try await bench.id("Volume", Self.volume)
+            try await bench.tag(spared, AWSBench.owned.mapValues { _ in "shared" })
             let preview = try await bench.succeed("delete cluster")
-            for word in [firewall, "classic-load-balancer/a1", subnet, workers, claim] {
+            for word in [firewall, "k8s-traffic", "classic-load-balancer/a1", subnet, workers, claim] {
                 #expect(preview.contains(word), "\(preview)")
             }
 
@@ -115,8 +137,8 @@ struct AWSSharedAccountTests {
                 ["RoleName": "nodes.demo.example.com", "PolicyName": "theirs"]
             )
             let rest = await bench.run("delete cluster --yes")
-            #expect(rest.code == 0 && rest.text.contains(claim), "\(rest.text)")
-            #expect(try await bench.left() == [claim])
+            #expect(rest.code == 0 && [claim, address, spared].allSatisfy(rest.text.contains), "\(rest.text)")
+            #expect(try await bench.left() == [claim, address, spared].sorted())
             #expect(
                 try await client.list("LoadBalancerDescriptions", .classicBalancing, "DescribeLoadBalancers", [:])
                     .isEmpty
@@ -150,6 +172,7 @@ struct AWSSharedAccountTests {
             try await bench.succeed("replace --force -f cluster.yaml", input: shown)
             #expect(try await bench.succeed("update cluster").hasPrefix("Account 123456789012, region us-east-1\n"))
             try await bench.converge()
+            try await bench.client.call(.ec2, "DisableEbsEncryptionByDefault", [:])
             try await bench.set("deprecate", to: image)
             #expect(try await bench.succeed("update cluster") == AWSBench.unchanged)
 
@@ -157,6 +180,7 @@ struct AWSSharedAccountTests {
             let first = "  subnets:\n  - {name: us-east-1a, type: Public, zone: us-east-1a}\n"
             try #require(await bench.edit("cluster", "  subnets:\n", first).code == 0)
             try await bench.converge()
+            #expect(try await !bench.succeed("get instances").contains("has left its subnet"))
             let kept = try #require(await bench.find("Subnet", "us-east-1b.demo.example.com").first)
             #expect(kept["subnetId"] == subnet["subnetId"] && kept["cidrBlock"] == subnet["cidrBlock"])
         }

@@ -82,16 +82,23 @@ struct AWSError: Error {
                 hint: "remove what others have added to it, and try again"
             )
         case _ where message.contains("CreateServiceLinkedRole") || message.contains("service-linked role"):
-            let hint =
-                "the first use of a service in an account needs iam:CreateServiceLinkedRole; add that to the caller's policy"
-            return Failure(.permanent, code: "aws-denied", text, hint: hint)
+            return denial(text, of: "iam:CreateServiceLinkedRole")
         case "UnauthorizedOperation", "AccessDenied", "AccessDeniedException":
-            let statement = #"{"Effect": "Allow", "Action": "\#(service.name):\#(action)", "Resource": "*"}"#
-            return Failure(.permanent, code: "aws-denied", text, hint: "add this to the caller's policy: \(statement)")
+            return denial(text, of: "\(service.name):\(action)")
         default:
-            let hint = code.hasSuffix("LimitExceeded") ? "have the quota raised, or delete what is not needed" : nil
-            return Failure(.permanent, code: "aws-refused", text, hint: hint)
+            let isQuota = code.hasSuffix("LimitExceeded")
+            return Failure(
+                .permanent,
+                code: "aws-refused",
+                text,
+                hint: isQuota ? "have the quota raised, or delete what is not needed" : nil
+            )
         }
+    }
+
+    private func denial(_ text: String, of action: String) -> Failure {
+        let statement = #"{"Effect": "Allow", "Action": "\#(action)", "Resource": "*"}"#
+        return Failure(.permanent, code: "aws-denied", text, hint: "add this to the caller's policy: \(statement)")
     }
 }
 

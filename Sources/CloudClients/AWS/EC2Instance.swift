@@ -9,6 +9,7 @@ package struct EC2Instance: Sendable, Equatable {
     package let role: InstanceRole
     package let tags: [String: String]
     package let zone: String
+    package let subnet: String
     package let address: String
     package let publicAddress: String?
     package let isRunning: Bool
@@ -26,6 +27,7 @@ package struct EC2Instance: Sendable, Equatable {
         tags = answer.tags
         role = answer.tags[AWSNames.controlPlaneTag] == nil ? .node : .controlPlane
         zone = answer["placement", "availabilityZone"]
+        subnet = answer["subnetId"]
         address = answer["privateIpAddress"]
         publicAddress = answer["ipAddress"].isEmpty ? nil : answer["ipAddress"]
         isRunning = ["pending", "running"].contains(answer["instanceState", "name"])

@@ -66,11 +66,13 @@ actor AWSAccount {
         let resources = listed.map { found in
             // The machines' own disks have the names of their groups.
             let isDisk = kind == EBSVolume.kind && !EBSVolume.isForEtcd(found.tags, names)
+            let isBorrowed = borrowed.contains(found[id]) && found.tags[names.identityTag] == nil
+            let isSpared = isForDeletion && found.tags[names.ownershipTag] == "shared"
             return TaggedResource(
                 kind: kind,
                 id: found[id],
                 found: found,
-                identity: isDisk || borrowed.contains(found[id]) ? nil : names.identity(of: found)
+                identity: isDisk || isBorrowed || isSpared ? nil : names.identity(of: found)
             )
         }
         listings[kind] = resources

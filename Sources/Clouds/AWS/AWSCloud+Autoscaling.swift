@@ -15,6 +15,10 @@ extension AWSCloud: Autoscaling {
             let state = Membership(of: instance.id, among: groups)?.state ?? "Detached"
             guard !state.hasPrefix("Terminat") else { return nil }
             var machine = CloudInventory.Machine(instance)
+            machine.isOutsideItsGroup = groups.contains {
+                $0.tags[AWSNames.groupTag] == machine.instanceGroup
+                    && !$0["VPCZoneIdentifier"].contains(instance.subnet)
+            }
             machine.isDetached = instance.tags[DetachedInstance.tag] != nil && state.hasPrefix("Detach")
             return machine
         }

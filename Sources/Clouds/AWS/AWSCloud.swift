@@ -69,6 +69,10 @@ package struct AWSCloud: SharedAccount {
         _ = try await deleteOwn(of: clusterName, progress: progress)
     }
 
+    package func account(for clusterName: String) async throws -> String {
+        try await AWSAccount(client: client(clusterName), cluster: clusterName).number()
+    }
+
     package func deleteOwn(of clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws -> [String] {
         let deletion = try await ClusterDeletion(of: look(at: clusterName, isForDeletion: true))
         try await deletion.run(progress)

@@ -11,7 +11,7 @@ extension AWSModel {
                 let name = "\(member.name).etcd-\(etcd.name).\(cluster.name)"
                 let members = etcd.etcdMembers.map(\.name).joined(separator: ",")
                 var settings = EBSSettings(member.awsSettings, .etcd)
-                if pinned.encryptsByDefault, !pinned.plainVolumes.contains(name) { settings.isEncrypted = true }
+                if pinned.encryption[name] ?? pinned.encryptsByDefault { settings.isEncrypted = true }
                 var own = [
                     EtcdClusterConfig.volumeLabel(of: etcd.name): "\(member.name)/\(members)",
                     AWSNames.controlPlaneTag: "1", AWSNames.groupTag: member.instanceGroup,

@@ -4,6 +4,9 @@ import ClusterAPI
 
 /// Tells the resources of EC2 that a cluster has created from those that only have its tags, and names them.
 extension AWSNames {
+    /// The tag with the cluster's name on what the AWS Load Balancer Controller creates.
+    static let balancerControllerTag = "elbv2.k8s.aws/cluster"
+
     /// The name under which the cluster has created a resource; `nil` if it has not.
     func identity(of resource: AWSAnswer) -> String? {
         let tags = resource.tags
@@ -15,7 +18,9 @@ extension AWSNames {
     }
 
     /// Whether a resource has the tag by which Kubernetes' controllers say that it goes with the cluster.
-    func isMarkedAsOwned(_ tags: [String: String]) -> Bool { tags[ownershipTag] == "owned" }
+    func isMarkedAsOwned(_ tags: [String: String]) -> Bool {
+        tags[ownershipTag] == "owned" || tags[Self.balancerControllerTag] == cluster
+    }
 
     /// Whether a launch template or an autoscaling group belongs to one of the cluster's instance groups.
     func isOfGroup(_ name: String, tags: [String: String]) -> Bool {

@@ -58,13 +58,13 @@ extension AWSObject {
     }
 
     /// Refuses to change what holds machines or data.
-    func refuseChange(of field: String, from old: String, to new: String) throws {
+    func refuseChange(of field: String, from old: String, to new: String, hint: String? = nil) throws {
         guard old != new else { return }
         throw Failure(
             .permanent,
             code: "aws-immutable",
             "\(field) cannot be changed from \(old) to \(new), because \(reference) exists",
-            hint: "undo the change, or create another cluster"
+            hint: hint ?? "undo the change, or create another cluster"
         )
     }
 

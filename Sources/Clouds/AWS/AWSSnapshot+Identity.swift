@@ -6,8 +6,10 @@ import Core
 
 extension AWSSnapshot {
     /// Refuses to choose between resources that claim one name, and says which of them is in use.
-    func refuseDuplicates() async throws {
-        let claims = Dictionary(grouping: tagged.filter { $0.identity != nil }) { "\($0.kind)/\($0.identity ?? "")" }
+    func refuseDuplicates(of kind: String? = nil) async throws {
+        let claims = Dictionary(grouping: tagged.filter { $0.identity != nil && $0.kind == kind ?? $0.kind }) {
+            "\($0.kind)/\($0.identity ?? "")"
+        }
         guard let (name, rivals) = claims.filter({ $1.count > 1 }).min(by: { $0.key < $1.key }) else { return }
         var uses: [String] = []
         for rival in rivals {

@@ -13,7 +13,12 @@ struct ClusterDeletion {
     /// Throws if others depend on the cluster's network.
     init(of found: AWSSnapshot) async throws {
         self.found = found
-        objects = try await found.objects + Self.controllersResources(in: found)
+        // One of them may be somebody's backup.
+        try await found.refuseDuplicates(of: EBSVolume.kind)
+        let lookalikes = found.lookalikes
+        objects =
+            try await found.objects.filter { !lookalikes.contains("\($0.reference)") }
+            + Self.controllersResources(in: found)
         for case let table as RouteTable in objects { try table.requireOwnSubnets() }
         try await ForeignInterfaces(among: objects, in: found.account).requireNone()
     }
@@ -21,11 +26,13 @@ struct ClusterDeletion {
     /// A line for each resource that stays.
     var remains: [String] {
         let deleted = Set(objects.compactMap { ($0 as? ControllerResource)?.id })
+        let (names, lookalikes) = (found.account.names, found.lookalikes)
         let others = found.tagged.filter { resource in
             let tags = resource.found.tags
             let isOfMachine = tags[AWSNames.groupTag] != nil || tags[AWSNames.bastionTag] != nil
             let goesWithMachine = resource.found.list("attachmentSet").contains { $0["deleteOnTermination"] == "true" }
-            return resource.identity == nil && found.account.names.isMarkedAsOwned(tags)
+            let isOthers = resource.identity.map { lookalikes.contains("\(resource.kind)/\($0)") } ?? true
+            return isOthers && (names.isMarkedAsOwned(tags) || tags[names.identityTag] != nil)
                 && !deleted.contains(resource.id) && !(isOfMachine && goesWithMachine)
         }
         return others.map(\.text)
@@ -33,10 +40,14 @@ struct ClusterDeletion {
 
     func inventory() async -> CloudInventory {
         var inventory = found.inventory
-        for object in objects where !(object is VPC || object is EBSVolume || object is DetachedInstance) {
+        inventory.volumes = []
+        for object in objects where !(object is VPC || object is DetachedInstance) {
             let reference = object.reference
             let id = try? await found.account.id(of: reference.kind, reference.name).string
-            inventory.others.append([reference.kind, reference.name, (object as? ControllerResource)?.id ?? id ?? "-"])
+            inventory.others.append([
+                object is EBSVolume ? "volume" : reference.kind, reference.name,
+                (object as? ControllerResource)?.id ?? id ?? "-",
+            ])
         }
         inventory.remains = remains
         return inventory
@@ -63,13 +74,22 @@ struct ClusterDeletion {
         let account = found.account
         var all = try await ControllerResource.classicBalancers(in: found.networkIDs, of: account)
         all += await account.othersBalancing
-        all += found.controllersFirewalls.map {
-            ControllerResource(
-                form: .securityGroup,
-                title: $0.found["groupName"],
-                id: $0.id,
-                network: $0.found["vpcId"]
-            )
+        let marked = try await account.client.list(
+            "securityGroupInfo",
+            .ec2,
+            "DescribeSecurityGroups",
+            [
+                "Filter": [
+                    [
+                        "Name": .string("tag:\(AWSNames.balancerControllerTag)"),
+                        "Value": [.string(account.names.cluster)],
+                    ]
+                ]
+            ]
+        )
+        let known = found.controllersFirewalls.map(\.found)
+        all += (known + marked.filter { group in !found.tagged.contains { $0.id == group["groupId"] } }).map {
+            ControllerResource(form: .securityGroup, title: $0["groupName"], id: $0["groupId"], network: $0["vpcId"])
         }
         let anchors = [
             VPC.reference(account.names.cluster), SecurityGroup.reference(account.names.role(.controlPlane)),

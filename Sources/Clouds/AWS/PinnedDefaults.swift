@@ -8,8 +8,8 @@ import Core
 struct PinnedDefaults {
     /// Whether EBS encrypts every new volume; only asked if the spec wants one without encryption.
     private(set) var encryptsByDefault = false
-    /// The names of the volumes that exist without encryption.
-    private(set) var plainVolumes: Set<String> = []
+    /// Whether each volume that exists is encrypted, by its name.
+    private(set) var encryption: [String: Bool] = [:]
     /// The subnets of each NAT gateway and load balancer, by its name.
     private(set) var places: [String: [Link<Subnet>]] = [:]
 }
@@ -18,7 +18,7 @@ extension PinnedDefaults {
     init(of cluster: ResolvedCluster, in found: AWSSnapshot) async {
         self.init()
         for object in found.objects {
-            if let volume = object as? EBSVolume, !volume.settings.isEncrypted { plainVolumes.insert(volume.name) }
+            if let volume = object as? EBSVolume { encryption[volume.name] = volume.settings.isEncrypted }
             if let gateway = object as? NATGateway { places[gateway.name] = [gateway.subnet] }
             if let balancer = object as? LoadBalancer { places[balancer.name] = balancer.subnets.all }
         }

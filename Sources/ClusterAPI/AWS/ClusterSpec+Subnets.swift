@@ -61,3 +61,15 @@ extension ResolvedCluster {
         return result
     }
 }
+
+extension ResolvedCluster {
+    /// The cluster with its defaults, except the networks of subnets, which depend on those that exist.
+    package var certain: Cluster {
+        var result = cluster
+        for (index, subnet) in cluster.spec.subnets.enumerated()
+        where cluster.isAWS && unsizedSubnets.contains(subnet.name) {
+            result.spec.subnets[index].cidr = nil
+        }
+        return result
+    }
+}

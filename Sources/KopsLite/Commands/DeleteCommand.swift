@@ -5,6 +5,7 @@ import Clouds
 import ClusterAPI
 import Operations
 import StateStore
+import Synchronization
 
 struct DeleteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -48,11 +49,18 @@ struct DeleteClusterCommand: ContextCommand {
         if keys.isEmpty, !external { _ = try await repository.existing(name) }
         if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
         let clouds = try await clouds(of: name, in: repository, context)
+        for case let cloud as any SharedAccount in clouds {
+            try await repository.refuseOtherAccount(of: name) { try await cloud.account(for: name) }
+        }
         guard yes else { return try await preview(name, clouds, objects: keys.count, context) }
         var remains: [String] = []
+        let deleted = Atomic(0)
         for cloud in clouds {
             let console = context.console
-            @Sendable func report(_ change: PlanEntry) { console.line("\(change.kind):\(change.name)\tok") }
+            @Sendable func report(_ change: PlanEntry) {
+                deleted.add(1, ordering: .relaxed)
+                console.line("\(change.kind):\(change.name)\tok")
+            }
             if let account = cloud as? any SharedAccount {
                 remains += try await account.deleteOwn(of: name, progress: report)
             } else {
@@ -60,6 +68,11 @@ struct DeleteClusterCommand: ContextCommand {
             }
         }
         for line in remains { context.console.line("Not deleted: \(line)") }
+        if let region, deleted.load(ordering: .relaxed) == 0 {
+            context.console.note(
+                "warning: \(region) has no resource of \(name); check the name, the region and the account"
+            )
+        }
         let hosts = try await repository.hosts(of: name)
         try await repository.forget(name)
         try await KubectlConfiguration(environment: context.world.environment)?.remove(name, clock: context.world.clock)

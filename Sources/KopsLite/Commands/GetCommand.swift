@@ -45,7 +45,7 @@ struct GetClusters: ContextCommand {
         var clusters: [Cluster] = []
         for name in names.isEmpty ? all : names {
             do {
-                clusters.append(try await full ? repository.resolvedToInspect(name).cluster : repository.existing(name))
+                clusters.append(try await full ? repository.resolvedToInspect(name).certain : repository.existing(name))
             } catch let failure as CommandFailure where names.isEmpty && all.count > 1 {
                 for line in CommandFailure.lines(of: failure) { context.console.note("warning: \(line)") }
             }

@@ -45,11 +45,12 @@ struct RolloutTarget: Sendable {
         return template
     }
 
-    /// Whether a machine is in one of the subnets of its group; one whose network is not known counts by its zone.
+    /// Whether a machine is in one of the subnets of its group; where the spec names no network, the cloud has to tell.
     func hasSubnet(of machine: CloudInventory.Machine) -> Bool {
         let subnets = cluster.groups.first { $0.metadata.name == machine.instanceGroup }?.spec.subnets ?? []
-        return cluster.cluster.spec.subnets.contains { subnet in
-            let isInside = IPv4Address(machine.address).flatMap { subnet.cidr?.contains($0) } ?? true
+        return cluster.certain.spec.subnets.contains { subnet in
+            let isInside =
+                IPv4Address(machine.address).flatMap { subnet.cidr?.contains($0) } ?? !machine.isOutsideItsGroup
             return subnets.contains(subnet.name) && subnet.zone == machine.zone && isInside
         }
     }

@@ -33,6 +33,7 @@ public struct ClusterUpdate: Sendable {
         // Before AWS is called, since no credentials would help.
         if cluster.cluster.isAWS { try repository.requireAWSBucket() }
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
+        try await repository.refuseOtherAccount(of: cluster.name) { await found?.location()?.account }
         let view = try await repository.pinned(cluster.name)
         let planned = try await preferring(found?.inventory.machines ?? []).reading(view).plan(found)
         if let expected = request.expectedPlan { try planned.require(digest: expected) }
@@ -43,15 +44,6 @@ public struct ClusterUpdate: Sendable {
     @discardableResult
     public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
         try await preferring(plan.launched).carryOut(plan, progress: progress)
-    }
-
-    /// Probes the store if it has no marker, and accepts it as it is if the request says so; part of ``apply(_:progress:)``.
-    package func confirmStore() async throws {
-        let marker = try await StoreMarker.ensure(in: store, now: now)
-        try await repository.changeSightings(of: cluster.name) {
-            if request.acceptsRollback { $0 = Sightings(accepted: Int(now.timeIntervalSince1970 * 1000)) }
-            $0.markers[store.url] = marker.sha256
-        }
     }
 
     private func preferring(_ launched: [CloudInventory.Machine]) -> ClusterUpdate {

@@ -39,7 +39,7 @@ struct AttachmentStep: Step {
                         + (own.isEmpty ? "" : ": \(own.map(Self.use).sorted().joined(separator: ", "))"),
                     hint: own.isEmpty
                         ? "run kopslite update cluster \(boot.clusterName) --yes"
-                        : "remove that tag from the volume without etcd's data"
+                        : "remove all the cluster's tags from the volume without etcd's data"
                 )
             }
             // The names that kops uses; Linux ignores them for NVMe.

@@ -76,7 +76,12 @@ struct EBSVolume: AWSObject {
         )
         try refuseChange(of: "kmsKeyId in spec.etcdClusters", from: old.key ?? "none", to: new.key ?? "none")
         guard size < found.size else { return }
-        try refuseChange(of: "volumeSize in spec.etcdClusters", from: "\(found.size)", to: "\(size)")
+        try refuseChange(
+            of: "volumeSize in spec.etcdClusters",
+            from: "\(found.size)",
+            to: "\(size)",
+            hint: "a volume cannot shrink, so set it to \(found.size)"
+        )
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {

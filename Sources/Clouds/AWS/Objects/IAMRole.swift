@@ -112,8 +112,12 @@ struct IAMRole: AWSObject {
         } catch let failure as Failure where failure.code == "aws-in-use" {
             // Few roles have anything else, so that is only looked for now.
             try await requireNothingOfOthers(account)
-            guard account.isForDeletion else { throw failure }
-            try await detach(Self.attachedPolicies(of: name, in: account), account)
+            let policies = try await Self.attachedPolicies(of: name, in: account)
+            if !account.isForDeletion, !policies.isEmpty {
+                let message = "the policies \(policies.sorted().joined(separator: ", ")) are still attached"
+                throw Failure(.waiting, code: "aws-in-use", message, hint: "detach them from the role, and try again")
+            }
+            try await detach(policies, account)
             try await call("DeleteRole", [:], account)
         }
     }
