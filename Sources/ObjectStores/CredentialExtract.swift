@@ -18,6 +18,14 @@ package enum CredentialExtract {
 
         let (name, names) = isServed ? (store, ["token", "authorities"]) : ("default", keyNames)
         let values = sections[name] ?? (isServed ? [:] : consoleKeys(in: text))
+        if let id = values[keyNames[0]], sections[name] == nil, id.count < 16 {
+            throw Failure(
+                .permanent,
+                code: "machine-credentials-unusable",
+                "\(source) has a key ID of \(id.count) characters, but those of AWS have at least 16",
+                hint: "download the file again; for another service, put the key into a section [default]"
+            )
+        }
         guard names.prefix(isServed ? 1 : 2).allSatisfy({ values[$0]?.isEmpty == false }) else {
             throw Failure(
                 .permanent,
@@ -32,7 +40,7 @@ package enum CredentialExtract {
         return Array((lines.joined(separator: "\n") + "\n").utf8)
     }
 
-    /// The one key in a CSV file of AWS' console; IAM's key IDs have at least 16 characters.
+    /// The one key in a CSV file of AWS' console.
     private static func consoleKeys(in text: String) -> [String: String] {
         let rows = text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline).map { row in
             row.split(separator: ",", omittingEmptySubsequences: false).map {
@@ -41,7 +49,7 @@ package enum CredentialExtract {
         }
         guard rows.count == 2 else { return [:] }
         let cells = Dictionary(zip(rows[0].map { $0.lowercased() }, rows[1])) { first, _ in first }
-        guard let id = cells["accesskeyid"], id.count >= 16, let secret = cells["secretaccesskey"] else { return [:] }
+        guard let id = cells["accesskeyid"], let secret = cells["secretaccesskey"] else { return [:] }
         return [keyNames[0]: id, keyNames[1]: secret]
     }
 }

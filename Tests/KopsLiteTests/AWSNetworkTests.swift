@@ -254,7 +254,8 @@ struct AWSNetworkTests {
         var text = ""
         for options in [
             "--bastion", "--topology hidden", "--network-id vpc-1", "--subnets subnet-1", "--subnets subnet-1,subnet-2",
-            "--control-plane-zones us-east-1b", "--dns private", "--dns none --dns-zone example.com",
+            "--control-plane-zones us-east-1a,us-east-1a,us-east-1a", "--dns private",
+            "--dns none --dns-zone example.com",
             "--topology private --network-cidr 10.0.0.0/24", "--network-cidr 10.0.0.0/24 --node-count 28",
         ] {
             text +=

@@ -57,6 +57,21 @@ struct EarlierSpecTests {
         try await bench.succeed("update cluster --yes")
     }
 
+    @Test func refusedFieldsAreRemovedFromOneObjectAfterTheOther() async throws {
+        let bench = try await bench(with: ["iam": ["legacy": true]])
+        var group = try #require(await bench.repository.groups(of: name).last).document
+        group["spec"]?["kubelet"] = ["maxPods": -1]
+        try await bench.authenticated.write(
+            group.encoded(),
+            to: ClusterLayout(clusterName: name).instanceGroup("nodes"),
+            when: .always
+        )
+        let remedies = await bench.run("update cluster").notes.matches(of: /kopslite (unset .*)/)
+        #expect(remedies.count == 2)
+        for remedy in remedies { try await bench.succeed(String(remedy.1)) }
+        try await bench.succeed("update cluster --yes")
+    }
+
     @Test func theSecondOfTwoScriptsIsRefused() async throws {
         var bench = try await bench(with: [:])
         let seen = try await bench.succeed("get ig nodes -o json")
@@ -93,6 +108,9 @@ struct EarlierSpecTests {
     @Test func aKeyringKeepsWhatItDoesNotKnow() throws {
         var document = try JSONValue(parsing: Keyring(cluster: name, notAfter: .distantFuture).encoded())
         document["later"] = ["a": 1]
+        var key = try #require(document["signing"]?.array?.first)
+        key["later"] = true
+        document["signing"] = [key]
         var keyring = try Keyring(decoding: document.encoded(), for: name)
         (keyring.revision, document["revision"]) = (5, 5)
         #expect(try JSONValue(parsing: keyring.encoded()) == document)

@@ -19,6 +19,11 @@ struct PeoplesFileTests {
         kind: InstanceGroup
         metadata: {name: cp, labels: {kops.k8s.io/cluster: a.example.com}}
         spec: {role: Master, \(group)}
+        ---
+        apiVersion: kops.k8s.io/v1alpha2
+        kind: InstanceGroup
+        metadata: {name: nodes, labels: {kops.k8s.io/cluster: a.example.com}}
+        spec: {role: Node}
 
         """
     }
@@ -104,7 +109,7 @@ struct PeoplesFileTests {
     }
 
     @Test func anAddOnMeansWhatItMeansToKubectl() throws {
-        let read = try YamlDocument.manifest("a: y\nb: 'y'\nc: !!binary aGk=\non: N", file: "f")
+        let read = try YamlDocument.manifest("a: y\nb: !!str y\nc: !!binary aGk=\non: N", file: "f")
         #expect(read == [["a": true, "b": "y", "c": "hi", "true": false]])
     }
 

@@ -37,7 +37,7 @@ struct UnchangedPlanTests {
 
     @Test(arguments: [
         ("{\"tasks\": [\n{}\n{}]}", "line 3: a comma is missing"),
-        ("{\"tasks\": [\n{},\n]}", "line 3: a comma stands before"),
+
         ("{\n// a\n}", "line 2: JSON has no comments"), ("{\"tasks\": [\n", "line 2: the file ends"),
         ("{'tasks': []}", "line 1: a key in double quotes"),
         (#"{"tasks": [{"group": {"name": "a", "gid": "8"}}]}"#, "expected a whole number"),

@@ -1,8 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
 import CloudClients
 import CloudObjects
 import ClusterAPI
 import Convergence
-// SPDX-License-Identifier: Apache-2.0
 import Core
 
 /// What goes when a cluster is deleted, and what stays although it has the cluster's tags.

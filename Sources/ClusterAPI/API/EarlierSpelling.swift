@@ -9,8 +9,9 @@ enum EarlierSpelling {
             members["masterKubelet"] = members.removeValue(forKey: "controlPlaneKubelet")
         }
         for kubelet in ["kubelet", "masterKubelet"] {
-            guard let list = members[kubelet]?["enforceNodeAllocatable"]?.array else { continue }
-            members[kubelet]?["enforceNodeAllocatable"] = .string(list.compactMap(\.scalarText).joined(separator: ","))
+            guard let list = members[kubelet]?["enforceNodeAllocatable"]?.array, list.allSatisfy({ $0.string != nil })
+            else { continue }
+            members[kubelet]?["enforceNodeAllocatable"] = .string(list.compactMap(\.string).joined(separator: ","))
         }
         return .object(members)
     }

@@ -100,8 +100,8 @@ extension SysctlSetting: SpecText {
 extension Substring {
     fileprivate var trimmed: Substring {
         var text = self
-        while text.first == " " { text.removeFirst() }
-        while text.last == " " { text.removeLast() }
+        while text.first == " " || text.first == "\t" { text.removeFirst() }
+        while text.last == " " || text.last == "\t" { text.removeLast() }
         return text
     }
 }

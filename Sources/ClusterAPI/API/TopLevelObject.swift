@@ -38,13 +38,14 @@ extension TopLevelObject {
         fields.required("metadata", &object.metadata)
         fields.required("spec", &spec)
         fields.rejectUnknownFields()
-        problems += fields.problems
+        let strays = spec == .null ? [] : fields.problems.filter { $0.message == Schema.unknownMessage }
+        problems += fields.problems.filter { !strays.contains($0) }
         guard spec != .null else { return object }
         let path = SpecPath("spec")
         var document = document
         spec = EarlierSpelling.migrated(spec)
         document["spec"] = spec
-        let malformed = Schema.kops.problems(of: spec, as: Self.schema, at: path)
+        let malformed = strays + Schema.kops.problems(of: spec, as: Self.schema, at: path)
         var unsupported: [SpecProblem] = []
         let effective = IdleFields.removing(from: spec, ofType: Self.schema)
         if let read = Spec.decoded(from: effective, at: path, into: &unsupported) { object.spec = read }

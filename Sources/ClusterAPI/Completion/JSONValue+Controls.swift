@@ -9,8 +9,18 @@ extension JSONValue {
 
     /// A problem for each name and text of a document with a control character, which could end a line of a unit.
     func controlCharacters(at path: SpecPath = SpecPath()) -> [SpecProblem] {
+        let allowsTabs = path.parts.contains(.key("sysctlParameters"))
+        // The keys of a map are the user's own, and so say nothing about their values.
+        let isMap =
+            path.parts.last.map {
+                ["cloudLabels", "labels", "nodeLabels", "featureGates"].map(SpecPath.Part.key).contains($0)
+            } == true
         func problems(in text: String, at path: SpecPath) -> [SpecProblem] {
-            guard let scalar = text.unicodeScalars.first(where: { $0.properties.generalCategory == .control }) else {
+            guard
+                let scalar = text.unicodeScalars.first(where: {
+                    $0.properties.generalCategory == .control && !(allowsTabs && $0 == "\t")
+                })
+            else {
                 return []
             }
             let digits = String(scalar.value, radix: 16, uppercase: true)
@@ -29,7 +39,7 @@ extension JSONValue {
         case .object(let members):
             return members.sorted { $0.key < $1.key }.flatMap { name, member in
                 problems(in: name, at: path)
-                    + (Self.contents.contains(name) ? [] : member.controlCharacters(at: path.key(name)))
+                    + (!isMap && Self.contents.contains(name) ? [] : member.controlCharacters(at: path.key(name)))
             }
         default: return []
         }

@@ -48,9 +48,8 @@ extension [SpecProblem] {
             "zones",
         ]
         return contains { problem in
-            guard problem.path.parts.count > 1 else { return true }
-            let isExtra = problem.message == Schema.unknownMessage || problem.message == "is not supported"
-            return !isExtra && foundations.contains { problem.path.parts[1] == .key($0) }
+            if problem.message == Schema.unknownMessage || problem.message == "is not supported" { return false }
+            return problem.path.parts.count < 2 || foundations.contains { problem.path.parts[1] == .key($0) }
         }
     }
 

@@ -41,6 +41,7 @@ public struct AnnouncementFile: VolumeFinder {
                 hint: "attach a volume labelled \(label); the cloud then creates \(path)"
             )
         }
+        try StoredFormat.check(await node.read(path), of: path)
         let announcement: VolumeAnnouncement
         do {
             announcement = try JSONDecoder().decode(VolumeAnnouncement.self, from: Data(try await node.read(path)))

@@ -25,7 +25,7 @@ struct HostOptions: ParsableArguments {
         in context: CommandContext
     ) async throws -> Enrollment {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName ?? name, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName ?? name, in: context))
         var enrollment = try Enrollment(of: login, into: instanceGroup, of: cluster, in: repository, context.world)
         enrollment.machine = machine
         enrollment.credentials = try credentials.map(context.readFile)

@@ -51,7 +51,8 @@ struct GetClusters: ContextCommand {
             }
         }
         guard output == .table else {
-            return try printer.stored(clusters.map(APIObject.cluster), format: output)
+            let objects = clusters.map(APIObject.cluster)
+            return try full ? printer.documents(objects, format: output) : printer.stored(objects, format: output)
         }
         printer.clusters(clusters)
     }

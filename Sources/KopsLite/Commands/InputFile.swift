@@ -17,7 +17,7 @@ enum InputFile {
             let reason = FileManager.default.fileExists(atPath: path) ? "cannot be read" : "does not exist"
             throw CommandFailure(
                 "\(path) \(reason)",
-                remedy: "pass a YAML or JSON file, or - for standard input"
+                remedy: "pass a file, or - for standard input"
             )
         }
         defer { try? file.close() }

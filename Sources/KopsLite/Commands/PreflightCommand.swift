@@ -21,7 +21,7 @@ struct PreflightCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let cluster = try await repository.resolved(try nameOption.resolve(clusterName, in: context))
+        let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let checks = try await Preflight.run(for: cluster, in: repository, context.world)
         for check in checks {
             guard let failure = check.failure else {

@@ -5,7 +5,7 @@
 /// No reason quotes the text, which may hold secrets.
 struct JSONSyntax {
     private enum Expectation {
-        case value, valueOrEnd, key, keyOrEnd, colon, commaOrEnd
+        case value, valueOrEnd, keyOrEnd, colon, commaOrEnd
     }
 
     private var rest: ArraySlice<UInt8>
@@ -33,16 +33,15 @@ struct JSONSyntax {
         case ("}", .keyOrEnd), ("]", .valueOrEnd), ("}", .commaOrEnd), ("]", .commaOrEnd):
             if let bracket = open.popLast(), bracket != sign { return "a closing \(bracket) is missing" }
             next = .commaOrEnd
-        case ("}", .key): return "a comma stands before the closing }"
-        case ("]", .value) where open.last == "]": return "a comma stands before the closing ]"
-        case (",", .commaOrEnd): next = open.last == "}" ? .key : .value
+        // The decoder takes a comma before a closing bracket.
+        case (",", .commaOrEnd): next = open.last == "}" ? .keyOrEnd : .valueOrEnd
         case (_, .commaOrEnd): return "a comma is missing before this value"
         case (":", .colon): next = .value
         case (_, .colon): return "a colon is missing after the key"
         case ("\"", _):
-            next = next == .key || next == .keyOrEnd ? .colon : .commaOrEnd
+            next = next == .keyOrEnd ? .colon : .commaOrEnd
             return skipText()
-        case (_, .key), (_, .keyOrEnd): return "a key in double quotes is missing"
+        case (_, .keyOrEnd): return "a key in double quotes is missing"
         case ("{", _), ("[", _):
             open.append(sign == "{" ? "}" : "]")
             next = sign == "{" ? .keyOrEnd : .valueOrEnd

@@ -110,7 +110,9 @@ struct MachineSecrets {
             )
         }
         do {
-            return try ReaderKey(decoding: try await node.read(FilePath(ReaderKey.path)))
+            let bytes = try await node.read(FilePath(ReaderKey.path))
+            try StoredFormat.check(bytes, of: ReaderKey.path)
+            return try ReaderKey(decoding: bytes)
         } catch let error as KeyringError {
             throw Failure(.permanent, code: "reader-key-damaged", "\(ReaderKey.path) cannot be used", cause: error)
         }

@@ -46,7 +46,8 @@ extension ClusterRepository {
                 for (index, object) in objects.enumerated() {
                     let problems = error.errors.filter { $0.subject == object.subject }.flatMap(\.problems)
                     // From the end, so that an element's removal does not move the next one.
-                    let paths = problems.map(\.path).filter { $0.parts.count > 1 && !removed[index].contains($0) }
+                    var seen = Set(removed[index])
+                    let paths = problems.map(\.path).filter { $0.parts.count > 1 && seen.insert($0).inserted }
                     let document = paths.reversed().reduce(object.document) { $0.removing($1) }
                     guard let changed = try? APIObject(tolerating: document) else { return nil }
                     objects[index] = changed

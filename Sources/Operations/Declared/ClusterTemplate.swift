@@ -174,8 +174,11 @@ extension ClusterRepository {
         var networks: [IPv4CIDR] = []
         for other in try await names() where other != name {
             // A spec that cannot be read must not block the others.
-            guard let cluster = try? await cluster(other) else { continue }
-            if let network = cluster.completed(with: []).spec.networkCIDR { networks.append(network) }
+            do {
+                if let network = try await cluster(other)?.completed(with: []).spec.networkCIDR {
+                    networks.append(network)
+                }
+            } catch is CommandFailure {}
         }
         return networks
     }

@@ -22,10 +22,12 @@ extension Declaration {
         return (groups.isEmpty ? check.separate() : check.all()) + cluster.errors(of: keys)
     }
 
-    /// Throws ``CommandFailure`` with all ``errors(in:)``.
-    package func check(in repository: ClusterRepository) async throws {
+    /// Throws ``CommandFailure`` with all ``errors(in:)``, unless there are fewer than earlier specs had, and no new one.
+    package func check(in repository: ClusterRepository, tolerating earlier: Declaration? = nil) async throws {
         let errors = try await errors(in: repository)
         guard !errors.isEmpty else { return }
+        let known = try await earlier?.errors(in: repository).flatMap { CommandFailure.lines(of: $0) } ?? []
+        if Set(errors.flatMap { CommandFailure.lines(of: $0) }).isStrictSubset(of: known) { return }
         throw CommandFailure(reasons: errors.flatMap { CommandFailure.lines(of: $0) }, details: advice(for: errors))
     }
 

@@ -18,6 +18,8 @@ package struct FieldEdit: Sendable {
     /// `nil` removes the field.
     private let text: String?
 
+    package var isRemoval: Bool { text == nil }
+
     /// Parses `PATH=VALUE`.
     package init(setting assignment: String) throws {
         guard let sign = assignment.firstIndex(of: "=") else {
@@ -37,12 +39,12 @@ package struct FieldEdit: Sendable {
         self.text = text
     }
 
-    /// An object after some edits; only the result has to be valid.
+    /// An object after some edits, which the caller has to check.
     ///
     /// - Throws: ``CommandFailure`` for a path or value that does not fit; `SpecError` for the result.
     package static func apply(_ edits: [Self], to object: APIObject) throws -> APIObject {
         let type = if case .cluster = object { "cluster" } else { "instanceGroup" }
-        return try APIObject(document: edits.reduce(object.document) { try $1.apply(to: $0, ofType: type) })
+        return try APIObject(tolerating: edits.reduce(object.document) { try $1.apply(to: $0, ofType: type) })
     }
 
     private func apply(to document: JSONValue, ofType type: String) throws -> JSONValue {

@@ -1,8 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
 import Core
 import EtcdManager
 import Foundation
-// SPDX-License-Identifier: Apache-2.0
 import ObjectStores
 import StateStore
 

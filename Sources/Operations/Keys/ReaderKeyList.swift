@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
 package import StateStore
 
@@ -52,7 +53,9 @@ struct ReaderKeyList {
     }
 
     private func read() async throws -> Document? {
-        try await store.read(place).flatMap { try? JSONDecoder().decode(Document.self, from: Data($0.bytes)) }
+        guard let bytes = try await store.read(place)?.bytes else { return nil }
+        try StoredFormat.check(bytes, of: place)
+        return try? JSONDecoder().decode(Document.self, from: Data(bytes))
     }
 }
 

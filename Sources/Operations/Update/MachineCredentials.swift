@@ -1,5 +1,5 @@
-import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Foundation
 import ObjectStores

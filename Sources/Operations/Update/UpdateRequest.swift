@@ -55,7 +55,17 @@ public struct UpdateRequest: Sendable {
         if chosen.manifest.expires == nil, let current = history.first, current.manifest.expires != nil {
             past.keepAgents(of: try await PastGeneration(current).lock)
         }
-        let cluster = try await repository.withHosts(past.resolved(name, store: repository.store.url))
+        let cluster: ResolvedCluster
+        do {
+            cluster = try await repository.withHosts(past.resolved(name, store: repository.store.url))
+        } catch let refusal as InvalidCluster {
+            throw CommandFailure(
+                reasons: CommandFailure.lines(of: refusal),
+                details: [
+                    "this release refuses the specs of generation \(generation); choose another one, or edit the specs"
+                ]
+            )
+        }
         try await past.compare(with: repository, name, since: history)
         self.init(repository: repository, cluster: cluster)
         self.past = past

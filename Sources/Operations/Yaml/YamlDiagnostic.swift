@@ -13,7 +13,8 @@ struct YamlDiagnostic {
                 "\(file):\(context.mark.line): \(names.first ?? ""): is given twice",
                 remedy: "keep one"
             )
-        case .scanner(_, let problem, let mark, _) where problem.contains("nesting level"):
+        case .scanner(_, let problem, let mark, _) where problem.contains("nesting level"),
+            .parser(_, let problem, let mark, _) where problem.contains("nesting level"):
             return CommandFailure(
                 "\(file):\(mark.line): the document is nested deeper than \(YamlOutline.depthLimit) levels"
             )

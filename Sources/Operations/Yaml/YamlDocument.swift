@@ -1,6 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 package import Core
-// SPDX-License-Identifier: Apache-2.0
 import Foundation
 package import Yams
 
@@ -20,7 +20,7 @@ package struct YamlDocument {
     package static func all(in text: String, file: String, isManifest: Bool = false) throws -> [YamlDocument] {
         do {
             // `get -o json` prints several objects as a list.
-            let objects = try nodes(in: text, file: file).flatMap { node in
+            let objects = try nodes(in: text, file: file, isManifest: isManifest).flatMap { node in
                 node.sequence.flatMap { $0.first?.mapping == nil ? nil : Array($0) } ?? [node]
             }
             let reader = NodeReading(isManifest: isManifest)
@@ -39,12 +39,13 @@ package struct YamlDocument {
     }
 
     /// The documents as the parser has them, for a text that is to be changed and written again.
-    package static func nodes(in text: String, file: String) throws -> [Node] {
+    package static func nodes(in text: String, file: String, isManifest: Bool = false) throws -> [Node] {
         // Some editors start files with a byte order mark.
         let text = text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
         try YamlOutline.check(text, file: file)
         do {
-            let parser = try Parser(yaml: text)
+            let resolver = isManifest ? try Resolver.default.appending(.bool, "^[yYnN]$") : .default
+            let parser = try Parser(yaml: text, resolver: resolver)
             var nodes: [Node] = []
             while let node = try parser.nextRoot() { nodes.append(node) }
             return nodes
@@ -136,7 +137,7 @@ private struct NodeReading {
 
     /// What kubectl reads in another way than kops.
     private static func manifestValue(_ scalar: Node.Scalar, tag: Tag) throws -> JSONValue? {
-        if scalar.style == .plain, ["y", "Y", "n", "N"].contains(scalar.string) {
+        if tag == Tag(.bool), ["y", "Y", "n", "N"].contains(scalar.string) {
             return .bool(scalar.string.lowercased() == "y")
         }
         guard tag == Tag(.binary) else { return number(scalar, tag: tag) }

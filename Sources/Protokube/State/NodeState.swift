@@ -61,7 +61,9 @@ struct NodeState: Sendable {
         let path = FilePath(ReaderKey.path)
         guard try await node.status(of: path) != nil else { return nil }
         do {
-            return try ReaderKey(decoding: try await node.read(path))
+            let bytes = try await node.read(path)
+            try StoredFormat.check(bytes, of: path)
+            return try ReaderKey(decoding: bytes)
         } catch let error as KeyringError {
             throw Failure(.permanent, code: "reader-key-damaged", "\(path) cannot be used", cause: error)
         }

@@ -98,6 +98,7 @@ public struct MachineAddresses: Sendable {
 
     private func read() async throws -> (document: Document, unchanged: WriteCondition) {
         guard let object = try await store.read(layout.addresses()) else { return (Document(), .absent) }
+        try StoredFormat.check(object.bytes, of: layout.addresses())
         var document = (try? JSONDecoder().decodeBounded(Document.self, from: object.bytes)) ?? Document()
         document.addresses = document.addresses.filter { IPv4Address($1) != nil }
         document.hosts = document.hosts?.filter(\.isValid)

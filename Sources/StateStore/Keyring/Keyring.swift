@@ -1,5 +1,5 @@
-public import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
 import Core
 import Crypto
 public import FoundationEssentials
@@ -27,7 +27,7 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
     /// Counts changes of the keys, so that an outdated copy is noticed; `nil` before the first.
     public var revision: Int?
     /// The members that only a later release knows, which are written back as they are.
-    private var unknown: [String: JSONValue] = [:]
+    private var unknown: UnknownMembers?
 
     private enum CodingKeys: String, CodingKey {
         case cluster, signing, recovery, readers, retired, pending, requiresCodes, requiresMachineKeys, revision
@@ -63,14 +63,13 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
         }
         guard keyring.cluster == cluster else { throw .foreign(cluster: cluster, found: keyring.cluster) }
         self = keyring
-        unknown = ((try? JSONValue(parsing: bytes))?.object ?? [:]).filter { CodingKeys(rawValue: $0.key) == nil }
+        unknown = try? UnknownMembers(of: bytes, besides: encodeForStore(keyring))
     }
 
     /// The keyring's JSON.
     public func encoded() throws -> [UInt8] {
         let bytes = try encodeForStore(self)
-        guard !unknown.isEmpty, let known = try JSONValue(parsing: bytes).object else { return bytes }
-        return try encodeForStore(known.merging(unknown) { own, _ in own })
+        return try unknown.map { try encodeForStore($0.adding(to: JSONValue(parsing: bytes))) } ?? bytes
     }
 
     /// The keys that machines trust.

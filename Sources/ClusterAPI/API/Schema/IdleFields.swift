@@ -14,6 +14,7 @@ enum IdleFields {
         "cluster.hooks": [], "instanceGroup.hooks": [], "loadBalancer.useForInternalApi": false, "iam.legacy": false,
         "iam.useServiceAccountExternalPermissions": false, "iam.serviceAccountExternalPermissions": [],
         "docker.skipInstall": true, "ntp.managed": false, "cloudConfig.manageStorageClasses": false,
+        "kubelet.cpuManagerPolicy": "", "kubelet.topologyManagerPolicy": "", "kubeAPIServer.auditLogFormat": "",
         "externalDns.disable": true, "externalDns.provider": "none",
     ]
 

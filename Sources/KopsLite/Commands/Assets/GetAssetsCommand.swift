@@ -83,7 +83,7 @@ struct BundleCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
-        let cluster = try await repository.resolved(name)
+        let cluster = try await repository.resolvedToInspect(name)
         let directory = try Self.absolute(out)
         let assets = "file://\(directory)/assets"
         let found = url ?? assets

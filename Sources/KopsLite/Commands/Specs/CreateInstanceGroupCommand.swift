@@ -71,6 +71,6 @@ struct CreateInstanceGroupCommand: ContextCommand {
         }
         let subnets = subnet.items
         let template = ClusterTemplate.group(group, chosen, subnets: subnets.isEmpty ? nil : subnets, in: cluster)
-        return try FieldEdit.apply(fields.edits(), to: .instanceGroup(template))
+        return try APIObject(document: FieldEdit.apply(fields.edits(), to: .instanceGroup(template)).document)
     }
 }

@@ -24,7 +24,11 @@ struct SpecChange {
     /// Makes the edits; without any, opens an editor.
     func run(_ edits: [FieldEdit]) async throws {
         guard edits.isEmpty else {
-            return try await save(FieldEdit.apply(edits, to: original)) { try await $0.check(in: repository) }
+            return try await save(FieldEdit.apply(edits, to: original)) { changed in
+                // What an earlier release has accepted may have to be removed from one object after the other.
+                let stored = Declaration(clusterName: changed.clusterName, objects: [original])
+                try await changed.check(in: repository, tolerating: edits.allSatisfy(\.isRemoval) ? stored : nil)
+            }
         }
         try await SpecEditor(context: context).edit(original) { edited, file in
             guard edited.document != original.document else {
