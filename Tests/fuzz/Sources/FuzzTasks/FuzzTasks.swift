@@ -11,7 +11,9 @@ public func fuzzTasks(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
     let said = verdict(on: bytes)
     // Whatever stands where a secret may stand must not show.
     let other = Secrets(in: bytes).replaced
-    if other != bytes { demand(verdict(on: other) == said, "the failure depends on a secret: \(said ?? "none")") }
+    // The decoder also takes UTF-16 and UTF-32, in which those places cannot be found by their bytes.
+    guard other != bytes, !bytes.prefix(4).contains(where: { $0 == 0 || $0 >= 0xFE }) else { return 0 }
+    demand(verdict(on: other) == said, "the failure depends on a secret: \(said ?? "none")")
     return 0
 }
 
