@@ -81,6 +81,8 @@ struct EarlierSpecTests {
         ]
         for _ in 1...2 { try await bench.succeed("replace -f first") }
         #expect(await bench.run("replace -f second").notes.contains("has been changed since the file was made"))
+        bench.files["copy"] = seen.replacing(#""name" : "nodes""#, with: #""name" : "more""#)
+        try await bench.succeed("replace -f copy")
         let kept = try await bench.succeed("get ig nodes -o yaml")
         #expect(kept.contains("maxSize: 7") && !kept.contains("resourceVersion"))
     }

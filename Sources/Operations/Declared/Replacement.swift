@@ -68,7 +68,7 @@ package struct Replacement {
                 conflicts.append("\(object.reference): they deleted it")
             }
             let version = files.versions[object.reference].flatMap { $0.isEmpty ? nil : $0 }
-            if let version, force != .everything { try refuse(object, madeFrom: version, unlessOver: found) }
+            if let version, let found, force != .everything { try refuse(object, madeFrom: version, unlessOver: found) }
             let base = force == .everything || version != nil ? nil : record.base(for: author)
             let merge = try add(object, from: base, over: found, at: key)
             let foreign = merge.conflicts.filter { !record.isOwn($0, of: author) }
@@ -160,11 +160,13 @@ package struct Replacement {
     }
 
     /// A file with a `resourceVersion` replaces that state alone; to write it a second time changes nothing.
-    private func refuse(_ object: APIObject, madeFrom version: String, unlessOver found: StoredObject?) throws {
-        let current = found.flatMap(Self.document).flatMap { try? APIObject(tolerating: $0) }
+    ///
+    /// An object that does not exist may be a renamed copy; if somebody has deleted it, its record says so.
+    private func refuse(_ object: APIObject, madeFrom version: String, unlessOver found: StoredObject) throws {
+        let current = Self.document(in: found).flatMap { try? APIObject(tolerating: $0) }
         guard current?.resourceVersion != version, current?.document != object.document else { return }
         throw CommandFailure(
-            "\(object.reference) has been \(found == nil ? "deleted" : "changed") since the file was made from it; nothing was written",
+            "\(object.reference) has been changed since the file was made from it; nothing was written",
             remedy: "get it again and repeat your change, or remove metadata.resourceVersion from the file"
         )
     }

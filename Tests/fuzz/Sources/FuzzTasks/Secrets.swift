@@ -31,7 +31,9 @@ struct Secrets {
         var index = range.lowerBound
         while index < range.upperBound {
             switch replaced[index] {
-            case UInt8(ascii: "\\"): index += replaced[index + 1] == UInt8(ascii: "u") ? 6 : 2
+            case UInt8(ascii: "\\"):
+                let digits = replaced[(index + 2)...].prefix(replaced[index + 1] == UInt8(ascii: "u") ? 4 : 0)
+                index += 2 + digits.prefix { $0 != UInt8(ascii: "\\") }.count
             case UInt8(ascii: "a")...UInt8(ascii: "z"):
                 replaced[index] = replaced[index] == UInt8(ascii: "z") ? UInt8(ascii: "a") : replaced[index] + 1
                 index += 1
