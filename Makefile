@@ -103,9 +103,11 @@ soak-swift: assets swift-tests
 
 soak-rules: rules
 
-# No public declaration of a library product has changed since the last release.
+# No public declaration of a library product has changed since the last release. The allowlist has what was only
+# visible inside this package, and new cases of enums.
 soak-api: prerequisites
 	swift package --scratch-path .build/api diagnose-api-breaking-changes 40a3f054 \
+		--breakage-allowlist-path Tests/releases/api-allowlist.txt \
 		$(addprefix --products ,StateStore Convergence NodeTasks EtcdManager Addons Operations)
 
 soak-packages: test-packages assets
