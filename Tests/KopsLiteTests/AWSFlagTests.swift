@@ -114,6 +114,11 @@ struct AWSFlagTests {
         }
     }
 
+    @Test func aCloudWithoutTemplatesRefusesTheTargetBeforeAnythingIsWritten() async {
+        #expect(await bench.run("create cluster --cloud local --target terraform").notes.contains("is only for AWS"))
+        #expect(await bench.store.keys.isEmpty)
+    }
+
     @Test func createWritesATemplate() async throws {
         try await AWSBench.run { bench in
             let out = NSTemporaryDirectory() + "terraform-\(UUID())"

@@ -67,7 +67,7 @@ extension ResolvedCluster {
     package var certain: Cluster {
         var result = cluster
         for (index, subnet) in cluster.spec.subnets.enumerated()
-        where cluster.isAWS && unsizedSubnets.contains(subnet.name) {
+        where unsizedSubnets.contains(subnet.name) {
             result.spec.subnets[index].cidr = nil
         }
         return result

@@ -68,13 +68,14 @@ struct CreateClusterCommand: ContextCommand {
         if output != nil, !dryRun { throw CommandFailure("-o is only valid with --dry-run", remedy: "add --dry-run") }
         var template = try template(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
         let repository = try state.repository(in: context)
-        _ = try objects(of: template, in: repository)
-        _ = try template.isAWS(["--target \(scope.target)": scope.awsTarget?.name])
+        let resolved = try specs(of: template, in: repository).resolved
+        // A cloud without the target refuses it here, before anything is written.
+        if scope.awsTarget != nil { _ = try ClusterUpdate(request(for: resolved, in: repository), in: context.world) }
         let credentials = try machines.credentials(of: template.cluster, in: context)
         if !dryRun, template.cluster.isAWS { try context.checkAWSStore(of: repository, isBuilding: isBuilding) }
         if !dryRun { try state.createDirectory(in: context) }
         if template.chosenNetwork == nil { template.takenNetworks = try await repository.networks(besides: name) }
-        let objects = try objects(of: template, in: repository) + credentials
+        let objects = try specs(of: template, in: repository).objects + credentials
         if dryRun { return try ObjectPrinter(console: context.console).documents(objects, format: output ?? .yaml) }
         let declaration = Declaration(clusterName: name, objects: objects)
         try await context.beginKeyring(for: declaration, in: repository)
@@ -82,19 +83,25 @@ struct CreateClusterCommand: ContextCommand {
         context.console.line("Cluster configuration has been created.")
         guard isBuilding else { return suggest(name, context.console) }
         context.console.line()
-        let resolved = try await repository.resolved(name)
-        var request = UpdateRequest(repository: repository, cluster: resolved)
+        try await context.update(request(for: repository.resolved(name), in: repository), isConfirmed: true)
+    }
+
+    private func request(for cluster: ResolvedCluster, in repository: ClusterRepository) -> UpdateRequest {
+        var request = UpdateRequest(repository: repository, cluster: cluster)
         (request.leavesMachines, request.awsTarget) = (scope.leavesMachines, scope.awsTarget)
-        try await context.update(request, isConfirmed: true)
+        return request
     }
 
     /// The specs after --set and --unset, if they are valid.
-    private func objects(of template: ClusterTemplate, in repository: ClusterRepository) throws -> [APIObject] {
+    private func specs(
+        of template: ClusterTemplate,
+        in repository: ClusterRepository
+    ) throws -> (objects: [APIObject], resolved: ResolvedCluster) {
         let edits = try fields.edits()
         var cluster = template.cluster
         if !edits.isEmpty { cluster = try Cluster(document: FieldEdit.apply(edits, to: .cluster(cluster)).document) }
-        _ = try ResolvedCluster(cluster, groups: template.groups, store: repository.store.url)
-        return [.cluster(cluster)] + template.groups.map(APIObject.instanceGroup)
+        let resolved = try ResolvedCluster(cluster, groups: template.groups, store: repository.store.url)
+        return ([.cluster(cluster)] + template.groups.map(APIObject.instanceGroup), resolved)
     }
 
     private func template(name: String, mirror: String?) throws -> ClusterTemplate {
