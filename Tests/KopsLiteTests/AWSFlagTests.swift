@@ -116,7 +116,7 @@ struct AWSFlagTests {
 
     @Test func aCloudWithoutTemplatesRefusesTheTargetBeforeAnythingIsWritten() async {
         #expect(await bench.run("create cluster --cloud local --target terraform").notes.contains("is only for AWS"))
-        #expect(await bench.store.keys.isEmpty)
+        #expect(await bench.run("get clusters").notes.contains("no clusters found"))
     }
 
     @Test func createWritesATemplate() async throws {
