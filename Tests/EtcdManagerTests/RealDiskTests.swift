@@ -128,6 +128,8 @@ struct RealDiskTests {
             try file.closeAfter {
                 try file.writeAll(toAbsoluteOffset: 446, entry + [UInt8](repeating: 0, count: 48))
                 try file.writeAll(toAbsoluteOffset: 510, [0x55, 0xAA])
+                // Closing writes the bytes to the image only if no other process has the device open.
+                #expect(fsync(file.rawValue) == 0)
             }
             let before = try await bench.node.sha256(of: bench.directory.appending("image"))
             for attempt in ["look", "format"] {
