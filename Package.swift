@@ -27,22 +27,75 @@ let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-
 let x509: Target.Dependency = .product(name: "X509", package: "swift-certificates")
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 
-func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
-    .target(name: name, dependencies: dependencies, resources: resources, swiftSettings: strict)
+/// Each has a folder in `Sources/Clouds`, with the files that its provider embeds.
+let clouds: KeyValuePairs<String, [String]> = [
+    "AWS": ["fetch-nodeup.py"],
+    "Local": ["machine-image.sh", "package-lists.txt", "runc-wrapper.sh"],
+    "Metal": [],
+]
+let machines = clouds.map { Target.Dependency.byName(name: "\($0.key)Machine") }
+let providers = clouds.map { Target.Dependency.byName(name: "\($0.key)Provider") }
+
+func library(
+    _ name: String,
+    _ dependencies: [Target.Dependency],
+    path: String? = nil,
+    exclude: [String] = [],
+    resources: [Resource] = []
+) -> Target {
+    .target(
+        name: name,
+        dependencies: dependencies,
+        path: path,
+        exclude: exclude,
+        resources: resources,
+        swiftSettings: strict
+    )
 }
 
-func program(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, resources: resources, swiftSettings: strict)
+/// The two halves of a cloud: the agents link only the first.
+func halves(of cloud: String, embedding files: [String]) -> [Target] {
+    let shared: [Target.Dependency] = [
+        "CloudClients", "ClusterAPI", "Core", "HTTP", "NodeOS", "ObjectStores", "Platform", "StateStore", system,
+    ]
+    return [
+        library("\(cloud)Machine", shared, path: "Sources/Clouds/\(cloud)/Machine"),
+        library(
+            "\(cloud)Provider",
+            shared + [.byName(name: "\(cloud)Machine"), "CloudObjects", "Clouds", "Convergence", crypto, subprocess],
+            path: "Sources/Clouds/\(cloud)/Provider",
+            resources: files.map { .embedInCode($0) }
+        ),
+    ]
 }
 
-func tests(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
+func program(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
+    .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: strict)
+}
+
+func tests(
+    _ name: String,
+    _ dependencies: [Target.Dependency],
+    exclude: [String] = [],
+    resources: [Resource] = []
+) -> Target {
     .testTarget(
         name: name + "Tests",
         dependencies: [.byName(name: name), "NodeTesting"] + dependencies,
+        exclude: exclude,
         resources: resources,
         swiftSettings: strict + testingSearchPath
     )
 }
+
+/// What tests need to run commands.
+let commands: [Target.Dependency] =
+    [
+        "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager", "HTTP",
+        "KopsLite", "KubeAPI", "NodeBuilders", "NodeOS", "Nodeup", "ObjectStores", "Operations", "PKI", "Platform",
+        "Protokube",
+        "StateStore", argumentParser, subprocess, system,
+    ] + machines + providers
 
 // The targets are listed in the order in which a cluster goes from a file to a running node. Each imports only
 // targets above it; `make check` holds that.
@@ -83,26 +136,26 @@ let package = Package(
         library("ClusterAPI", ["Core"]),
         library("PKI", [asn1, crypto, x509]),
         library("StateStore", ["ClusterAPI", "Core", crypto, system]),
+        library("CloudClients", ["Core", "HTTP"]),
         library(
             "ObjectStores",
             ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras, subprocess, system]
         ),
-        library("CloudClients", ["ClusterAPI", "Core", "HTTP", "ObjectStores", "StateStore"]),
+
         library("Convergence", ["Core", collections]),
         library("CloudObjects", ["Convergence", "Core"]),
         library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
-        library("Platform", ["CloudClients", "ClusterAPI", "Core", "NodeOS", "StateStore", system]),
+        library("Platform", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
         library(
             "Clouds",
             [
-                "CloudClients", "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "Platform", "StateStore",
-                crypto, subprocess, system,
+                "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "ObjectStores", "StateStore", crypto,
+                subprocess,
+                system,
             ],
-            resources: [
-                .embedInCode("Local/machine-image.sh"), .embedInCode("Local/package-lists.txt"),
-                .embedInCode("Local/runc-wrapper.sh"),
-            ]
+            exclude: clouds.map(\.key)
         ),
+        library("Platforms", ["ClusterAPI", "NodeOS", "Platform", system] + machines),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
         library(
             "NodeBuilders",
@@ -127,43 +180,48 @@ let package = Package(
                 "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager",
                 "Eviction", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform",
                 "StateStore", system, yams,
-            ],
+            ] + providers,
             resources: [
                 .embedInCode("Update/user-data.sh"), .embedInCode("Update/install-nodeup.sh"),
-                .embedInCode("Update/fetch-nodeup.py"), .embedInCode("Enroll/join.sh"),
+                .embedInCode("Enroll/join.sh"),
                 .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
             ]
         ),
-        library(
-            "NodeTesting",
-            ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system]
-        ),
-        library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"]),
-        program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser]),
         program(
             "Nodeup",
             [
-                "Assets", "CloudClients", "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders",
-                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser, system,
+                "Assets", "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks",
+                "ObjectStores", "PKI", "Platform", "Platforms", "StateStore", argumentParser, system,
             ]
         ),
         program(
             "Protokube",
             [
-                "Addons", "CMalloc", "CloudClients", "ClusterAPI", "Core", "EtcdManager", "Eviction", "HTTP", "KubeAPI",
-                "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "StateStore", argumentParser,
+                "Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "Eviction", "HTTP", "KubeAPI", "NodeBuilders",
+                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "Platforms", "StateStore", argumentParser,
                 log, system,
             ]
         ),
         program(
             "KopsLite",
             [
-                "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "Operations", "PKI",
-                "StateStore",
-                argumentParser, subprocess, system, yams,
+                "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "ObjectStores", "Operations",
+                "PKI", "StateStore", argumentParser, subprocess, system, yams,
             ]
         ),
-        tests("ClusterAPI", ["Core"], resources: [.copy("Golden")]),
+        library(
+            "NodeTesting",
+            ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system],
+            path: "Tests/NodeTesting"
+        ),
+        library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"], path: "Tests/EtcdSimulation"),
+        program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser], path: "Tests/SimulateEtcd"),
+        .testTarget(
+            name: "CommandTesting",
+            dependencies: commands + ["NodeTesting"],
+            swiftSettings: strict + testingSearchPath
+        ),
+        tests("ClusterAPI", ["Core", "Operations"], resources: [.copy("Golden")]),
         tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
         tests("PKI", [subprocess, system]),
         tests("StateStore", ["ClusterAPI", "Core", subprocess, system]),
@@ -196,23 +254,18 @@ let package = Package(
             ],
             resources: [.copy("Golden")]
         ),
-        tests("Clouds", ["CloudObjects", "ClusterAPI", "Core", "NodeOS", "Platform", system]),
+        tests("CloudObjects", ["Convergence", "Core"]),
+        tests("Platforms", ["ClusterAPI", "Core", "Platform", system] + machines),
+        tests("Clouds", commands + ["CommandTesting"]),
+        tests("Operations", commands + ["CommandTesting"]),
         tests(
             "Protokube",
             [
-                "Addons", "CloudClients", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
-                "NodeOS", "ObjectStores", "StateStore", argumentParser, asn1, crypto, log, system, x509,
+                "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
+                "NodeOS", "ObjectStores", "Platform", "StateStore", argumentParser, asn1, crypto, log, system, x509,
             ]
         ),
-        tests(
-            "KopsLite",
-            [
-                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager",
-                "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "Nodeup", "ObjectStores", "Operations", "PKI", "Protokube",
-                "StateStore", argumentParser, subprocess, system,
-            ],
-            resources: [.copy("Golden")]
-        ),
-    ],
+        tests("KopsLite", commands + ["CommandTesting"], resources: [.copy("Golden")]),
+    ] + clouds.flatMap { halves(of: $0.key, embedding: $0.value) },
     swiftLanguageModes: [.v6]
 )

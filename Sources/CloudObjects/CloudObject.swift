@@ -13,6 +13,11 @@ public protocol CloudObject<Reader, Writer>: Sendable {
     static var kind: String { get }
     /// The attributes that can only be changed by deleting the object and creating it again.
     static var immutable: Set<String> { get }
+    /// The attributes that the same update may change before it applies its plan, which approves only their new values.
+    static var volatile: Set<String> { get }
+    /// Whether every change makes a new version of the object, to which whatever refers to it has to be pointed.
+    static var isVersioned: Bool { get }
+
     /// The name, unique among the cluster's objects of this kind.
     var name: String { get }
     /// What a plan compares; an attribute that is not declared is left alone.
@@ -40,6 +45,10 @@ public protocol CloudObject<Reader, Writer>: Sendable {
 extension CloudObject {
     /// Every attribute can be changed in place.
     public static var immutable: Set<String> { [] }
+    /// Nothing else changes an attribute.
+    public static var volatile: Set<String> { [] }
+    /// The object keeps its identity.
+    public static var isVersioned: Bool { false }
     /// Whatever is found is complete.
     public var isComplete: Bool { true }
     /// Allows every change.

@@ -25,6 +25,10 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
     public internal(set) var cost = MachineCost.nothing
     /// The changes in full, which may be made once this entry is approved.
     package var approves: [Change]
+    /// The declared attributes of a cloud object.
+    var values: [String: AttributeValue] = [:]
+    /// Those of them whose changes are approved by their new values, since more is not known yet.
+    var open: Set<String> = []
 
     /// Creates a value from its parts.
     public init(_ action: Action, _ kind: String, _ name: String = "", changes: [Change] = [], notes: [String] = []) {
@@ -36,6 +40,17 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
     package var approval: Plan.Entry {
         let id = ObjectReference(kind: kind, name: name).task(deleting: action == .delete)
         return Plan.Entry(id: id, action: action == .create ? .create : .change, changes: approves, failure: nil)
+    }
+
+    /// This approved entry with the changes that its open attributes have come to in a later plan.
+    func resolved(by later: PlanEntry?) -> PlanEntry {
+        guard let later else { return self }
+        var entry = self
+        entry.approves += later.approves.filter { change in
+            guard open.contains(change.field), let new = later.values[change.field] else { return false }
+            return values[change.field]?.allows(new) == true
+        }
+        return entry
     }
 
     /// The lines that a dry run prints below the resource.

@@ -30,6 +30,8 @@ package struct AutoscaledGroups: Sendable {
     /// Why a group lacks machines, if the cloud has given a reason.
     package var launchFailures: [String: String] = [:]
 
+    package init(machines: [CloudInventory.Machine]) { self.machines = machines }
+
     /// The machines that count for a group's capacity.
     package func members(of group: String) -> [CloudInventory.Machine] {
         machines.filter { $0.instanceGroup == group && !$0.isDetached }

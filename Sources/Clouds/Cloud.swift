@@ -85,8 +85,8 @@ public struct DesiredCloud: Sendable, Equatable {
     public var groups: Set<String> = []
     /// The nodeup that new machines get from the cloud, because the file repository lacks it.
     package var nodeup: [UInt8]?
-    /// What AWS needs instead of machines and volumes.
-    package var aws: AWSDeclaration?
+    /// What a cloud whose groups launch the machines needs instead of machines and volumes.
+    package var launch: ClusterLaunch?
 
     /// Creates a value from its parts.
     public init(

@@ -17,6 +17,13 @@ public struct CloudLocation: Sendable, Equatable, CustomStringConvertible {
     /// The region.
     public let region: String
 
+    /// What the cloud calls an account.
+    private let noun: String
+
+    package init(account: String?, region: String, noun: String = "Account") {
+        (self.account, self.region, self.noun) = (account, region, noun)
+    }
+
     /// Both in one line.
-    public var description: String { "Account \(account ?? "unknown"), region \(region)" }
+    public var description: String { "\(noun) \(account ?? "unknown"), region \(region)" }
 }

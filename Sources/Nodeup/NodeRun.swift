@@ -10,6 +10,7 @@ import NodeOS
 import NodeTasks
 import ObjectStores
 import Platform
+import Platforms
 import StateStore
 import SystemPackage
 
@@ -49,7 +50,13 @@ struct NodeRun {
         let store = try boot.writableStore()
         let warmStart = WarmStart(of: boot, on: node)
         try await warmStart?.awaitService { try await WarmingRun(boot: boot, store: store, node: node).run() }
-        try await InstanceKeys(boot: boot, store: store, node: node, clock: ContinuousClock()).fetch(now: Date())
+        try await InstanceKeys(
+            boot: boot,
+            store: store,
+            node: node,
+            clock: ContinuousClock(),
+            cloud: boot.services.admission
+        ).fetch(now: Date())
         let publisher = try StatusPublisher(
             of: boot,
             to: AuthenticatedStore(store, keys: MachineKeyFile(on: node)),

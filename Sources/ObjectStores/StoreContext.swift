@@ -49,7 +49,15 @@ public struct StoreContext: Sendable {
     }
 
     /// The first of the variables that is set and not empty.
-    func variable(_ names: String...) -> String? {
+    package func variable(_ names: String...) -> String? {
         names.lazy.compactMap { environment[$0] }.first { !$0.isEmpty }
+    }
+
+    /// This context with the credentials in a machine's file instead of the operator's own.
+    package func using(credentialsFile: String) -> Self {
+        var context = self
+        context.environment = environment.filter { !$0.key.hasPrefix("AWS_") || $0.key.hasPrefix("AWS_ENDPOINT_URL") }
+        context.environment["KOPSLITE_CREDENTIALS"] = credentialsFile
+        return context
     }
 }

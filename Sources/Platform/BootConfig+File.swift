@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-public import ClusterAPI
+import ClusterAPI
 import Core
 import FoundationEssentials
-public import NodeOS
-public import SystemPackage
+package import NodeOS
+package import SystemPackage
 
 extension BootConfig {
     /// Reads this machine's boot configuration, and asks its platform for its name and address.
@@ -12,7 +12,12 @@ extension BootConfig {
     ///
     /// - Throws: ``Failure`` `no-boot-config` on a machine without a cluster, `boot-config-damaged` or
     ///   `no-instance-metadata`; all are permanent.
-    public init(from file: FilePath, on node: any NodeReader, otherwise: String? = nil) async throws {
+    package init(
+        from file: FilePath,
+        on node: any NodeReader,
+        otherwise: String?,
+        asking platform: (String?) -> (any MachinePlatform)?
+    ) async throws {
         guard try await node.status(of: file) != nil else {
             throw Failure(
                 .permanent,
@@ -28,7 +33,14 @@ extension BootConfig {
         } catch {
             throw Failure(.permanent, code: "boot-config-damaged", "\(file) cannot be read", cause: error)
         }
-        let identity = try await boot.machinePlatform(on: node).identity()
+        guard let identity = try await platform(boot.platform)?.identity(of: boot, on: node) else {
+            throw Failure(
+                .permanent,
+                code: "boot-config-damaged",
+                "\(file) names the unknown cloud \(boot.platform ?? "")",
+                hint: "install the release that wrote it"
+            )
+        }
         self.init(
             store: boot.store,
             clusterName: boot.clusterName,
@@ -38,7 +50,7 @@ extension BootConfig {
             trust: boot.trust
         )
         minimumGeneration = boot.minimumGeneration
-        awsRegion = identity.awsRegion
+        (self.platform, placement) = (boot.platform, identity.placement)
         hasWarmPool = boot.hasWarmPool
         egressProxy = boot.egressProxy
     }

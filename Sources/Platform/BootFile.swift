@@ -1,26 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 public import ClusterAPI
 public import Core
-import NodeOS
 
 /// The contents of `boot.json`, which a machine completes with its identity to get its `BootConfig`.
 public struct BootFile: Codable, Sendable, Equatable {
-    /// Whom a machine asks for its identity.
-    public enum PlatformName: String, Codable, Sendable {
-        case local
-        case metal
-        case aws
-    }
-
     var store: String
-    var clusterName: String
-    var instanceGroup: String
+    package var clusterName: String
+    package var instanceGroup: String
     var trust: [TrustedKey]
     var minimumGeneration: Int?
-    /// `nil` means metal, which reads the next two fields.
-    var platform: PlatformName?
-    var instance: String?
-    var address: String?
+    /// The cloud that the machine asks for its identity; `nil` if it was enrolled, and has the next two fields.
+    var platform: String?
+    package var instance: String?
+    package var address: String?
     /// Whether the machine may have been launched into a warm pool; `nil` means no.
     public var hasWarmPool: Bool?
     /// The proxy that the machine uses until it has read a generation; `nil` if there is none.
@@ -31,7 +23,7 @@ public struct BootFile: Codable, Sendable, Equatable {
         store: String,
         clusterName: String,
         instanceGroup: String,
-        platform: PlatformName,
+        platform: String,
         trust: [TrustedKey],
         minimumGeneration: Int? = nil
     ) {
@@ -41,13 +33,5 @@ public struct BootFile: Codable, Sendable, Equatable {
         self.platform = platform
         self.trust = trust
         self.minimumGeneration = minimumGeneration
-    }
-
-    func machinePlatform(on node: any NodeReader) -> any MachinePlatform {
-        switch platform ?? .metal {
-        case .local: LocalPlatform(node: node)
-        case .aws: AWSPlatform()
-        case .metal: MetalPlatform(boot: self)
-        }
     }
 }

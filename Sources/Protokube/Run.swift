@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
 import ClusterAPI
 import EtcdManager
 import FoundationEssentials
@@ -7,6 +6,8 @@ import HTTP
 import Logging
 import NodeBuilders
 import NodeOS
+import Platform
+import Platforms
 import StateStore
 import SystemPackage
 
@@ -62,35 +63,39 @@ struct Run: Sendable {
             let etcd = places.map { etcdSteps($0, store, reporter) }
             let keeper = SharedValue<AddressKeeper>()
             let address = blueprint.apiAddress == nil ? [] : [addressStep(found, keeper, recess, places)]
-            // The machine that holds the API address decides; without such an address, as on AWS, every machine does.
+            // The machine that holds the API address decides; without such an address, every machine does.
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
             let server = apiServerSteps(reporter, places.first, recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
-            let aws = awsSteps(blueprint.etcdClusters, witness)
+            let cloud = cloudSteps(blueprint.etcdClusters, witness)
             var steps: [any Step] = [inputs] + address + [discovery, server.idle]
-            steps += aws.volumes + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
-            steps += server.run + aws.machines + terminationSteps(blueprint.terminationQueue, on: polls)
+            steps += cloud.volumes + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
+            steps += server.run + cloud.machines + terminationSteps(blueprint.terminationQueue, on: polls)
             return steps + clusterSteps(clusterState, reporter, decides)
         }
     }
 
-    /// The steps that call AWS; none in other clouds.
-    private func awsSteps(
+    /// The steps that call the cloud, as far as it has these services.
+    private func cloudSteps(
         _ etcdClusters: [String],
         _ witness: StoreWitness
     ) -> (volumes: [any Step], machines: [any Step]) {
-        guard let region = boot.awsRegion else { return ([], []) }
-        let (client, nodeState) = (AWSClient(ofMachineIn: region), NodeState(node: node))
+        let (services, nodeState) = (boot.services, NodeState(node: node))
+        let attachment = services.volumes.map {
+            AttachmentStep(cloud: $0, boot: boot, etcdClusters: etcdClusters, node: node)
+        }
         let api = LocalAPIServer(nodeState: nodeState, http: http)
-        let instances = InstancesStep(
-            client: client,
-            nodeState: nodeState,
-            // Not the idle store, since new workers cannot wake it.
-            clusterState: ClusterState(boot: boot, witness: witness, open: { try open(boot.store) }),
-            kube: { try await api.client() },
-            now: { Date() }
-        )
-        return ([AttachmentStep(client: client, boot: boot, etcdClusters: etcdClusters, node: node)], [instances])
+        let instances = services.admission.map {
+            InstancesStep(
+                cloud: $0,
+                nodeState: nodeState,
+                // Not the idle store, since new workers cannot wake it.
+                clusterState: ClusterState(boot: boot, witness: witness, open: { try open(boot.store) }),
+                kube: { try await api.client() },
+                now: { Date() }
+            )
+        }
+        return (attachment.map { [$0] } ?? [], instances.map { [$0] } ?? [])
     }
 
     /// The steps for static pods: one withdraws them and runs before anything that waits for etcd, the others start

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import Operations
 import Testing
 
 @Suite("Defaults")
@@ -133,8 +134,8 @@ struct ResolvedClusterTests {
         ),
         Case(
             path: ["spec", "cloudProvider"],
-            value: "gce",
-            line: "spec.cloudProvider: the cloud gce is not supported by this version; supported: local, metal, aws"
+            value: "azure",
+            line: "spec.cloudProvider: the cloud azure is not supported by this version; supported: local, metal, aws"
         ),
         Case(
             path: ["spec", "cloudProvider"],

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import Operations
 import Testing
 
 /// Compares a text with a file next to the tests; `UPDATE_GOLDEN=1` rewrites the file, but the test still fails.

@@ -6,6 +6,7 @@ import Foundation
 import StateStore
 import Testing
 
+@testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 

@@ -2,6 +2,7 @@
 import Foundation
 import Testing
 
+@testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 
@@ -93,7 +94,7 @@ struct CreateTests {
         "create cluster Demo.example.com",
         "create cluster a.b c.d", "create cluster demo.example.com --zones local-a,local-q",
         "create cluster demo.example.com --zones local-a,local-a", "create cluster demo.example.com --zones ,",
-        "create cluster demo.example.com --cloud gce", "create cluster demo.example.com --cloud lokal",
+        "create cluster demo.example.com --cloud azure", "create cluster demo.example.com --cloud lokal",
         "create cluster demo.example.com --node-count -1", "create cluster demo.example.com --node-count many",
         "create cluster demo.example.com --control-plane-count 2",
         "create cluster demo.example.com --kubernetes-version latest",

@@ -4,6 +4,7 @@ import Core
 import Foundation
 import Testing
 
+@testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 

@@ -4,6 +4,7 @@ import Foundation
 import StateStore
 import Testing
 
+@testable import CommandTesting
 @testable import EtcdManager
 @testable import KopsLite
 @testable import Operations

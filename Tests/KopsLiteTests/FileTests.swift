@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import Testing
 
+@testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 

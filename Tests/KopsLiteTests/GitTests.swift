@@ -4,6 +4,7 @@ import Core
 import StateStore
 import Testing
 
+@testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 

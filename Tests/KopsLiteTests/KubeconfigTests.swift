@@ -7,6 +7,7 @@ import PKI
 import StateStore
 import Testing
 
+@testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 

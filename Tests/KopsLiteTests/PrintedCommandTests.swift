@@ -5,6 +5,7 @@ import Foundation
 import PKI
 import Testing
 
+@testable import CommandTesting
 @testable import EtcdManager
 @testable import KopsLite
 @testable import Operations

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Testing
 
+@testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 

@@ -99,7 +99,7 @@ import Testing
 
     @Test func otherMachinesHaveNoWarmStart() {
         var boot = BootConfig(store: "", clusterName: "a.example.com", instanceGroup: "n", instance: "i", address: "")
-        boot.awsRegion = "us-east-1"
+        boot.platform = "aws"
         let without = WarmStart(of: boot, on: node) != nil
         boot.hasWarmPool = true
         let with = WarmStart(of: boot, on: node) != nil

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
 import ClusterAPI
 import Core
 import FoundationEssentials
@@ -11,6 +10,7 @@ import Synchronization
 import SystemPackage
 import Testing
 
+@testable import AWSMachine
 @testable import Protokube
 
 @Suite struct AttachmentStepTests {
@@ -64,7 +64,12 @@ import Testing
         await node.change { $0.putDirectory(directory) }
         let keys = ["AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing"]
         let client = AWSClient(region: "us-east-1", context: StoreContext(http: ec2, environment: keys))
-        let step = AttachmentStep(client: client, boot: Bench.boot, etcdClusters: ["main"], node: node)
+        let step = AttachmentStep(
+            cloud: EC2Machine(client: client, boot: Bench.boot),
+            boot: Bench.boot,
+            etcdClusters: ["main"],
+            node: node
+        )
         try await step.converge(SilentObserver())
     }
 

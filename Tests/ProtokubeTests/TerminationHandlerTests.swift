@@ -3,9 +3,11 @@ import Core
 import FoundationEssentials
 import HTTP
 import KubeAPI
+import Platform
 import Synchronization
 import Testing
 
+@testable import AWSMachine
 @testable import Protokube
 
 @Suite struct TerminationHandlerTests {
@@ -35,7 +37,11 @@ import Testing
         func delete(_ message: QueuedMessage) { note("delete \(message.receipt)") }
         func release(_ machine: NoticedMachine) { note("release \(machine.id)") }
 
-        func machines(among instances: [String]) -> [NoticedMachine] {
+        func notice(in message: QueuedMessage) -> TerminationNotice? {
+            QueuedEvent(parsing: message.body).map { $0.notice(for: machines(among: $0.instances)) }
+        }
+
+        private func machines(among instances: [String]) -> [NoticedMachine] {
             instances.filter { $0 != TerminationHandlerTests.stranger }.map { id in
                 let isRunning = id == TerminationHandlerTests.worker
                 return NoticedMachine(id: id, autoscalingGroup: "nodes.a", hook: "ours", isRunning: isRunning)
@@ -47,7 +53,7 @@ import Testing
         event(.lifecycle, #""EC2InstanceId": "\#(instance)", "LifecycleHookName": "\#(hook)""#)
     }
 
-    private static func event(_ cause: TerminationNotice.Cause, _ detail: String) -> String {
+    private static func event(_ cause: QueuedEvent.Cause, _ detail: String) -> String {
         #"{"detail-type": "\#(cause.rawValue)", "detail": {\#(detail)}}"#
     }
 

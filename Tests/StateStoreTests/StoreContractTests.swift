@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import NodeTesting
+import ObjectStores
 import StateStore
 import SystemPackage
 import Testing

@@ -15,8 +15,8 @@ public struct ClusterSpec: Sendable, Equatable {
     public var assets: AssetSource?
     /// How requests to the API are authorized.
     public var authorization: Authorization?
-    /// The fields that only AWS has.
-    package var awsSettings = AWSSettings()
+    /// The fields that depend on the cloud.
+    package var cloudSettings = CloudSettings()
     /// The program that sets up kubelet and the control plane; `nil` means nodeup.
     public var bootstrapper: Bootstrapper?
     /// What recommends releases to an upgrade: `stable`, `none`, or the name, URL or path of a channel file.
@@ -107,7 +107,7 @@ extension ClusterSpec: SpecObject {
         fields.field("api", &api)
         fields.field("assets", &assets)
         fields.field("authorization", &authorization)
-        awsSettings.walk(&fields, rules: SettingRule.cluster)
+        cloudSettings.walk(&fields, names: Schema.clusterSettings)
         fields.field("bootstrapper", &bootstrapper)
         fields.defaulted("channel", &channel)
         fields.field("cloudLabels", &cloudLabels)

@@ -76,8 +76,8 @@ public struct EtcdMemberSpec: Sendable, Equatable {
     public var instanceGroup: String = ""
     /// The volume's size in GiB.
     public var volumeSize: Int?
-    /// The fields that only AWS has.
-    package var awsSettings = AWSSettings()
+    /// The fields that depend on the cloud.
+    package var cloudSettings = CloudSettings()
 
     /// Creates a member without any field set.
     public init() {}
@@ -95,6 +95,6 @@ extension EtcdMemberSpec: SpecObject {
         fields.required("instanceGroup", &instanceGroup)
         fields.required("name", &name)
         fields.field("volumeSize", &volumeSize)
-        awsSettings.walk(&fields, rules: SettingRule.etcdMember)
+        cloudSettings.walk(&fields, names: Schema.etcdMemberSettings)
     }
 }

@@ -53,8 +53,8 @@ extension InstanceGroup: TopLevelObject {
 public struct InstanceGroupSpec: Sendable, Equatable {
     /// What cloud-init also does on the machines that are launched from now on.
     public var additionalUserData: [UserDataPart] = []
-    /// The fields that only AWS has.
-    package var awsSettings = AWSSettings()
+    /// The fields that depend on the cloud.
+    package var cloudSettings = CloudSettings()
     /// Labels for the machines in the cloud.
     public var cloudLabels: [String: String] = [:]
     /// Whether the script that starts nodeup is compressed, which leaves more room for `additionalUserData`.
@@ -67,7 +67,7 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var image: String?
     /// Kubelet flags, which override the cluster's.
     public var kubelet: [String: FlagValue] = [:]
-    /// The instance type on AWS, such as `t3.medium`.
+    /// The machine type, such as `t3.medium`.
     public var machineType: String?
     /// The maximum number of machines.
     public var maxSize: Int?
@@ -81,7 +81,7 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var role: SpecRole = SpecRole(.node)
     /// How many machines are updated at a time, which overrides the cluster's setting.
     public var rollingUpdate: RollingUpdateSpec?
-    /// The size of each machine's own disk on AWS, in GiB.
+    /// The size of each machine's own disk, in GiB.
     public var rootVolumeSize: Int?
     /// The subnets over which machines are distributed in turn; empty for all.
     public var subnets: [String] = []
@@ -89,7 +89,7 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     public var sysctlParameters: [SysctlSetting] = []
     /// Taints with which kubelet registers the node, each as `key=value:Effect`.
     public var taints: [String] = []
-    /// The zones whose subnets are used, instead of `subnets`.
+    /// The zones of the machines, if subnets span a region; otherwise the zones whose subnets are used, instead of `subnets`.
     public var zones: [String] = []
 
     /// Creates a specification without any field set.
@@ -107,7 +107,7 @@ public struct InstanceGroupSpec: Sendable, Equatable {
 extension InstanceGroupSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("additionalUserData", &additionalUserData)
-        awsSettings.walk(&fields, rules: SettingRule.group)
+        cloudSettings.walk(&fields, names: Schema.groupSettings)
         fields.field("cloudLabels", &cloudLabels)
         fields.field("compressUserData", &compressUserData)
         fields.field("containerd", &containerd)
@@ -131,6 +131,6 @@ extension InstanceGroupSpec: SpecObject {
             "hooks",
             remedy: "install software with packages, or include it in the machines' image"
         )
-        fields.remedy = "remove it, the local cloud has no equivalent"
+        fields.remedy = UnsupportedFields.pendingRemedy
     }
 }

@@ -46,7 +46,7 @@ extension RollingUpdateSpec: SpecObject {
 
 /// A number of machines, or a percentage of a group.
 public struct MachineCount: Sendable, Equatable, CustomStringConvertible {
-    let value: Int
+    package let value: Int
     let isPercentage: Bool
 
     /// Parses `3` or `25%`; `nil` for anything else.

@@ -2,21 +2,6 @@
 
 /// A route from a subnet to a network outside of the VPC.
 public struct RouteSpec: Sendable, Hashable {
-    /// What a route can lead to, by the start of its ID.
-    package enum Kind: String, Sendable, CaseIterable {
-        case peering = "pcx"
-        case transit = "tgw"
-        case nat
-        case internet = "igw"
-        case egressOnly = "eigw"
-        case instance = "i"
-
-        package init?(ofID id: String) {
-            guard let kind = Self.allCases.first(where: { AWSNames.isID(id, of: $0.rawValue) }) else { return nil }
-            self = kind
-        }
-    }
-
     /// The IPv4 or IPv6 network that it leads to.
     public var cidr: String = ""
     /// The ID of the gateway, peering connection or instance on the way there.

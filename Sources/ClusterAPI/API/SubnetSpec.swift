@@ -18,8 +18,10 @@ public struct SubnetSpec: Sendable, Equatable {
 
     /// The name that instance groups refer to, usually the zone's name.
     public var name: String = ""
-    /// The zone of the subnet.
+    /// The zone of the subnet; empty if it spans a region.
     public var zone: String = ""
+    /// The region of a subnet that spans all its zones.
+    public var region: String?
     /// Further routes of a private subnet on AWS, which the private subnets of its zone share.
     public var additionalRoutes: [RouteSpec] = []
     /// Its part of the machines' network; `nil` for the cloud's default.
@@ -42,6 +44,9 @@ public struct SubnetSpec: Sendable, Equatable {
         self.zone = zone
     }
 
+    /// Whether it has addresses in a zone; the name of a zone starts with that of its region.
+    package func covers(zone: String) -> Bool { region.map { zone.hasPrefix("\($0)-") } ?? (zone == self.zone) }
+
     /// Whether the cluster has its own NAT gateway for this subnet.
     package var needsNATGateway: Bool { type == .private && id == nil && egress?.hasPrefix("eipalloc-") != false }
 }
@@ -57,7 +62,10 @@ extension SubnetSpec: SpecObject {
         fields.field("ipv6CIDR", &ipv6CIDR)
         fields.required("name", &name)
         fields.defaulted("type", &type)
-        fields.required("zone", &zone)
-        fields.remedy = "remove it, the local cloud has no equivalent"
+        fields.field("region", &region)
+        var stated = zone.isEmpty ? nil : zone
+        fields.field("zone", &stated)
+        zone = stated ?? ""
+        fields.remedy = UnsupportedFields.pendingRemedy
     }
 }

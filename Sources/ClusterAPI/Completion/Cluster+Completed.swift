@@ -13,12 +13,12 @@ extension Cluster {
     ///
     /// - Source: kops `upup/pkg/fi/cloudup/defaults.go` and `pkg/model/components`.
     /// - Differs: a single pass suffices, since no default depends on a later one; kops repeats until nothing changes.
-    public func completed(with groups: [InstanceGroup]) -> Self {
+    package func completed(with groups: [InstanceGroup], by rules: (any CloudRules)?) -> Self {
         var result = self
         result.spec.completeAccess(name: metadata.name)
-        result.spec.completeNetwork()
-        result.spec.completeEtcd(groups, volumeSize: isAWS ? 20 : Self.standardVolumeSize)
-        if isAWS { result.spec.completeAWSNetwork(hasAccess: spec.api != nil) }
+        result.spec.completeNetwork(standard: rules?.defaults.networkCIDR)
+        result.spec.completeEtcd(groups, volumeSize: rules?.defaults.etcdVolumeSize ?? Self.standardVolumeSize)
+        rules?.complete(&result.spec, from: spec)
         return result
     }
 }
@@ -37,10 +37,10 @@ extension ClusterSpec {
         topology = reach
     }
 
-    fileprivate mutating func completeNetwork() {
+    fileprivate mutating func completeNetwork(standard: IPv4CIDR?) {
         let nonMasquerade = nonMasqueradeCIDR ?? Self.standardNonMasqueradeCIDR
         clusterDNSDomain = clusterDNSDomain ?? kubeDNS?.domain ?? "cluster.local"
-        networkCIDR = networkCIDR ?? CloudCatalog.named(cloudProvider)?.networkCIDR
+        networkCIDR = networkCIDR ?? standard
         networking = networking ?? NetworkingSpec()
         nonMasqueradeCIDR = nonMasquerade
         // Pods get the upper half and Services the lowest eighth, so they cannot overlap.
@@ -94,16 +94,18 @@ extension InstanceGroup {
     /// The group with all defaults filled in; declared values are kept.
     ///
     /// - Source: kops: one machine in a control-plane group, two in a group of nodes; all subnets but those for utilities.
-    public func completed(in cluster: Cluster) -> Self {
+    package func completed(in cluster: Cluster, by rules: (any CloudRules)?) -> Self {
         var result = self
         let standard = spec.role == SpecRole(.node) ? 2 : 1
         result.spec.minSize = spec.minSize ?? spec.maxSize.map { min($0, standard) } ?? standard
         result.spec.maxSize = spec.maxSize ?? max(result.spec.minSize ?? standard, standard)
         if spec.subnets.isEmpty {
-            let subnets = cluster.spec.subnets.filter { spec.zones.isEmpty || spec.zones.contains($0.zone) }
+            let subnets = cluster.spec.subnets.filter {
+                spec.zones.isEmpty || spec.zones.contains(where: $0.covers(zone:))
+            }
             result.spec.subnets = subnets.filter { $0.type != .utility }.map(\.name)
         }
-        if cluster.isAWS { result.spec.completeForAWS() }
+        rules?.complete(&result.spec)
         return result
     }
 }

@@ -1,23 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension ClusterCheck {
-    /// Access restrictions, which only AWS has a firewall to enforce.
+    /// Access restrictions, which a cloud without a firewall cannot enforce.
     func accessProblems() -> [SpecProblem] {
+        guard !rules.has(.firewall) else { return [] }
+        let owner = rules.facts.launch == .enrolled ? "your own" : "this host's"
+        return accessSources.filter { !["0.0.0.0/0", "::/0"].contains($0.source) }.map { source, path in
+            SpecProblem(
+                path,
+                "the \(full.cloudProvider) cloud cannot restrict access to \(source)",
+                remedy: "remove it, and use \(owner) firewall instead"
+            )
+        }
+    }
+
+    /// Each network that is given access, with its place in the spec.
+    package var accessSources: [(source: String, path: SpecPath)] {
         let stated = [
             ("kubernetesApiAccess", cluster.spec.kubernetesApiAccess), ("sshAccess", cluster.spec.sshAccess),
             ("nodePortAccess", cluster.spec.nodePortAccess),
         ]
-        return stated.flatMap { name, sources in
-            sources.enumerated().compactMap { number, source in
-                if cluster.isAWS { return Self.awsProblem(ofSource: source, at: SpecPath("spec", name).index(number)) }
-                guard !["0.0.0.0/0", "::/0"].contains(source) else { return nil }
-                return SpecProblem(
-                    SpecPath("spec", name).index(number),
-                    "the \(full.cloudProvider) cloud cannot restrict access to \(source)",
-                    remedy: "remove it, and use \(cluster.isMetal ? "your own" : "this host's") firewall instead"
-                )
-            }
-        }
+        return stated.flatMap { name, sources in sources.enumerated().map { ($1, SpecPath("spec", name).index($0)) } }
     }
 
     /// The declared files, and those that API server flags refer to.

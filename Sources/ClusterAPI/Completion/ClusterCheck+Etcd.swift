@@ -124,7 +124,7 @@ extension ClusterCheck {
 
     private var controlPlaneGroups: [(name: String, size: Int)] {
         groups.filter { $0.spec.role.role == .controlPlane }.map {
-            ($0.metadata.name, $0.completed(in: cluster).spec.maxSize ?? 1)
+            ($0.metadata.name, $0.completed(in: cluster, by: rules).spec.maxSize ?? 1)
         }
     }
 

@@ -92,10 +92,12 @@ extension ClusterCheck {
     func subnetProblems() -> [SpecProblem] {
         let path = SpecPath("spec", "subnets")
         let subnets = cluster.spec.subnets
-        let cloud = CloudCatalog.named(full.cloudProvider)
+
         guard !subnets.isEmpty else {
-            let example = cloud?.zones.first ?? "a"
-            return [SpecProblem(path, "is empty", remedy: "use - {name: \(example), zone: \(example)}")]
+            let zone = rules.defaults.zones.first ?? "a"
+            let (field, example) =
+                rules.has(.regionalSubnets) ? ("region", rules.region(ofZone: zone) ?? zone) : ("zone", zone)
+            return [SpecProblem(path, "is empty", remedy: "use - {name: \(example), \(field): \(example)}")]
         }
         var problems: [SpecProblem] = []
         for (number, subnet) in subnets.enumerated() {
@@ -104,22 +106,21 @@ extension ClusterCheck {
             if before.contains(where: { $0.name == subnet.name }) {
                 problems.append(SpecProblem(here.key("name"), "\"\(subnet.name)\" is used twice"))
             }
-            if let cloud, !cloud.hasZone(subnet.zone) {
-                problems.append(
-                    Self.unknownZone(subnet.zone, zones: cloud.zones, cloud: cloud.name, at: here.key("zone"))
-                )
+            if subnet.region == nil, !rules.hasZone(subnet.zone) {
+                problems.append(rules.unknownZone(subnet.zone, at: here.key("zone")))
             }
             guard let cidr = subnet.cidr else { continue }
             let isInAdditional = full.additionalNetworks.contains { $0.contains(cidr) }
             if let machines = full.networkCIDR, !machines.contains(cidr), !isInAdditional {
                 let message = "\(cidr) is outside networkCIDR \(machines)"
-                let remedy: String? = cluster.isAWS ? "use a part of that, or of one of additionalNetworkCIDRs" : nil
+                let hasOthers = rules.support.cluster["additionalNetworkCIDRs"] != nil
+                let remedy: String? = hasOthers ? "use a part of that, or of one of additionalNetworkCIDRs" : nil
                 problems.append(SpecProblem(here.key("cidr"), message, remedy: remedy))
             }
             if let other = before.first(where: { $0.cidr?.overlaps(cidr) == true }) {
                 problems.append(SpecProblem(here.key("cidr"), "\(cidr) overlaps subnet \(other.name)"))
             }
-            if !cluster.isAWS, let machines = full.networkCIDR, machines.contains(cidr), machines != cidr {
+            if !rules.has(.ownNetwork), let machines = full.networkCIDR, machines.contains(cidr), machines != cidr {
                 problems.append(
                     SpecProblem(
                         here.key("cidr"),
@@ -130,16 +131,5 @@ extension ClusterCheck {
             }
         }
         return problems
-    }
-
-    /// The problem of an unknown zone.
-    public static func unknownZone(_ zone: String, zones: [String], cloud: String, at path: SpecPath) -> SpecProblem {
-        let near = Spelling.nearest(to: zone, in: zones)
-        let known = cloud == CloudCatalog.aws.name ? "use one such as" : "zones:"
-        return SpecProblem(
-            path,
-            "cloud \(cloud) has no zone \"\(zone)\"",
-            remedy: (near.map { "did you mean \($0)? " } ?? "") + "\(known) \(zones.joined(separator: ", "))"
-        )
     }
 }

@@ -9,7 +9,7 @@ extension ClusterCheck {
             problems.append(SpecProblem(top, "has two instance groups named \(group.metadata.name)"))
         }
         let control = groups.filter { $0.spec.role.role == .controlPlane }
-        let size = control.compactMap { $0.completed(in: cluster).spec.maxSize }.reduce(0, +)
+        let size = control.compactMap { $0.completed(in: cluster, by: rules).spec.maxSize }.reduce(0, +)
         if size == 0 {
             problems.append(
                 SpecProblem(

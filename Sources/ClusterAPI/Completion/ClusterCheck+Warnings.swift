@@ -10,6 +10,7 @@ extension ClusterCheck {
             remedy: "remove it"
         )
         return placeWarnings() + (cluster.document["spec"]?["kubeDNS"]?["provider"] == "KubeDNS" ? [provider] : [])
+            + rules.warnings(in: self)
     }
 
     /// A file from kops names the bucket that kops has used.

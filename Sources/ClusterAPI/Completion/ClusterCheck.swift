@@ -6,10 +6,14 @@ import Core
 /// - Source: kops `pkg/apis/kops/validation`.
 /// - Differs: kops stops at the first error; here all are reported, each with its path and remedy.
 public struct ClusterCheck: Sendable {
-    let cluster: Cluster
-    let groups: [InstanceGroup]
+    package let cluster: Cluster
+    package let groups: [InstanceGroup]
+    /// The spec with its defaults.
+    package let full: ClusterSpec
     let store: String?
-    let full: ClusterSpec
+    let clouds: KnownClouds
+    /// Those of the standard cloud stand in while the spec names none that is known.
+    let rules: any CloudRules
 
     /// Checks a cluster with its instance groups.
     ///
@@ -17,18 +21,20 @@ public struct ClusterCheck: Sendable {
     ///   - cluster: The declared cluster.
     ///   - groups: The instance groups known so far.
     ///   - store: The state store's URL, which `configBase` and similar fields are compared with; `nil` to skip that.
-    public init(cluster: Cluster, groups: [InstanceGroup], store: String?) {
+    ///   - clouds: The supported clouds.
+    package init(cluster: Cluster, groups: [InstanceGroup], store: String?, clouds: KnownClouds) {
         self.cluster = cluster
         self.groups = groups.sorted { $0.metadata.name < $1.metadata.name }
-        self.store = store
-        self.full = cluster.completed(with: groups).spec
+        (self.store, self.clouds) = (store, clouds)
+        rules = clouds.named(cluster.spec.cloudProvider) ?? clouds.standard
+        full = cluster.completed(with: groups, by: rules).spec
     }
 
     /// The problems of each object and of their combination; empty if the cluster can run.
     public func all() -> [SpecError] {
         var errors = separate()
         guard isUnderstood else { return errors }
-        let together = (combinedProblems() + etcdGroupProblems()).besides(cluster.unsupportedFields)
+        let together = (combinedProblems() + etcdGroupProblems()).besides(unsupportedFields.all(of: cluster))
         guard !together.isEmpty else { return errors }
         if let first = errors.first, first.subject == subject {
             errors[0] = SpecError(subject: subject, problems: first.problems + together)
@@ -45,11 +51,11 @@ public struct ClusterCheck: Sendable {
             return [SpecError(subject: subject, problems: cluster.written.malformed + [problem])]
         }
         var errors: [SpecError] = []
-        let unsupported = cluster.unsupportedFields
+        let unsupported = unsupportedFields.all(of: cluster)
         let problems = unsupported + (unsupported.leaveTheRestInDoubt ? [] : clusterProblems().besides(unsupported))
         if !problems.isEmpty { errors.append(SpecError(subject: subject, problems: problems)) }
         for group in groups {
-            let problems = GroupCheck(group: group, cluster: cluster).problems()
+            let problems = GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds).problems()
             guard !problems.isEmpty else { continue }
             errors.append(SpecError(subject: "InstanceGroup \(group.metadata.name)", problems: problems))
         }
@@ -59,8 +65,10 @@ public struct ClusterCheck: Sendable {
     private func clusterProblems() -> [SpecProblem] {
         let all: [[SpecProblem]] = [
             identityProblems(), networkProblems(), subnetProblems(), settingProblems(),
-            accessProblems(), fileProblems(), etcdProblems(), metalProblems(), awsProblems(), emulationProblems(),
-            full.rollingUpdate?.problems() ?? [], flagProblems(), awsSettingProblems(), cluster.bootstrapperProblems,
+            accessProblems(), fileProblems(), etcdProblems(), apiAddressProblems(),
+            emulationProblems(),
+            full.rollingUpdate?.problems() ?? [], flagProblems(), cloudSettingProblems(), rules.problems(in: self),
+            cluster.bootstrapperProblems,
             addonProblems(), issuerProblems(), ContainerdCheck.problems(of: cluster.spec.containerd, in: cluster.spec),
             egressProxyProblems(),
         ]
@@ -68,17 +76,25 @@ public struct ClusterCheck: Sendable {
         return problems + cluster.document.controlCharacters().besides(problems)
     }
 
-    private var isUnderstood: Bool {
-        cloudProblem == nil && !cluster.unsupportedFields.leaveTheRestInDoubt
-            && groups.allSatisfy { !cluster.unsupportedFields(of: $0).leaveTheRestInDoubt }
+    private func cloudSettingProblems() -> [SpecProblem] {
+        full.cloudSettings.problems(by: rules.support.cluster, at: spec)
+            + full.membersWithPaths.flatMap {
+                $0.cloudSettings.problems(by: rules.support.etcdMember, at: $1) + rules.problems(of: $0, at: $1)
+            }
     }
 
+    private var isUnderstood: Bool {
+        cloudProblem == nil && !unsupportedFields.all(of: cluster).leaveTheRestInDoubt
+            && groups.allSatisfy { !unsupportedFields.all(of: $0).leaveTheRestInDoubt }
+    }
+
+    private var unsupportedFields: UnsupportedFields { UnsupportedFields(rules: rules, clouds: clouds) }
     private var subject: String { "Cluster \(cluster.metadata.name)" }
     private var spec: SpecPath { SpecPath("spec") }
 
     private var cloudProblem: SpecProblem? {
-        guard CloudCatalog.named(full.cloudProvider) == nil, !full.cloudProvider.isEmpty else { return nil }
-        let refusal = CloudCatalog.refusal(of: full.cloudProvider)
+        guard clouds.named(full.cloudProvider) == nil, !full.cloudProvider.isEmpty else { return nil }
+        let refusal = clouds.refusal(of: full.cloudProvider)
         return SpecProblem(spec.key("cloudProvider"), refusal.message, remedy: refusal.remedy)
     }
 

@@ -63,7 +63,7 @@ extension FlagRule {
     }
 
     /// Whether a text is not empty, and has only ASCII letters, digits and some signs.
-    static func consists(_ text: some StringProtocol, of signs: String) -> Bool {
+    package static func consists(_ text: some StringProtocol, of signs: String) -> Bool {
         !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || signs.contains($0) }
     }
 

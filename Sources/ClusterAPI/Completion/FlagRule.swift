@@ -4,7 +4,7 @@ import Core
 /// The values that a flag takes, beyond its type; with others, its component would not start.
 ///
 /// These rules are not part of ``Schema``, so that a stored spec that breaks one can still be read and repaired.
-struct FlagRule: Sendable {
+package struct FlagRule: Sendable {
     /// Such as `true or false`.
     private let wanted: String
     let accepts: @Sendable (String) -> Bool

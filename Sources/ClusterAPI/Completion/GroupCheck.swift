@@ -1,22 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 
-struct GroupCheck {
-    let group: InstanceGroup
-    let cluster: Cluster
+/// Finds the problems of one instance group.
+package struct GroupCheck {
+    package let group: InstanceGroup
+    package let cluster: Cluster
+    package let rules: any CloudRules
+    let clouds: KnownClouds
 
     func problems() -> [SpecProblem] {
-        let unsupported = cluster.unsupportedFields(of: group)
-        guard !unsupported.leaveTheRestInDoubt, !cluster.unsupportedFields.leaveTheRestInDoubt else {
+        let fields = UnsupportedFields(rules: rules, clouds: clouds)
+        let unsupported = fields.all(of: group)
+        guard !unsupported.leaveTheRestInDoubt, !fields.all(of: cluster).leaveTheRestInDoubt else {
             return unsupported
         }
         let all: [[SpecProblem]] = [
             identityProblems(), sizeProblems(), placeProblems(), taintProblems(), labelProblems(),
-            cluster.problems(ofCloudLabels: group.spec.cloudLabels), launchProblems(), rollingUpdateProblems(),
+            userDataProblems(), group.spec.cloudSettings.problems(by: rules.support.group, at: spec),
+            rules.problems(in: self), rollingUpdateProblems(),
             group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) },
-            FlagRule.problems(of: group.spec.kubelet, in: "kubelet"), topologyProblems(), bastionProblems(),
+            FlagRule.problems(of: group.spec.kubelet, in: "kubelet"), bastionProblems(),
             KubeletLayers(of: group, in: cluster).problems(ofGroup: true), group.imageKeyProblems,
-            cluster.problems(ofKubelet: group.spec.kubelet), cluster.problems(ofSurge: group.spec.rollingUpdate),
+            cluster.problems(ofKubelet: group.spec.kubelet),
             FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
             ContainerdCheck.problems(of: group.spec.containerd, in: cluster.spec),
         ]
@@ -47,27 +52,11 @@ struct GroupCheck {
         return problems
     }
 
-    private func launchProblems() -> [SpecProblem] {
-        let (parts, images) = (group.spec.additionalUserData, CloudCatalog.localImages)
-        if cluster.isMetal {
-            let stated = [
-                ("additionalUserData", !parts.isEmpty), ("compressUserData", group.spec.compressUserData == true),
-                ("image", group.spec.image != nil),
-            ]
-            return stated.filter(\.1).map {
-                SpecProblem(spec.key($0.0), "bare-metal machines are not launched", remedy: "remove it")
-            }
-        }
-        var problems = parts.enumerated().flatMap {
+    private func userDataProblems() -> [SpecProblem] {
+        let parts = rules.facts.launch == .enrolled ? [] : group.spec.additionalUserData
+        return parts.enumerated().flatMap {
             $1.problems(after: parts[..<$0], at: spec.key("additionalUserData").index($0))
         }
-        if cluster.isAWS { return problems + awsProblems() + awsSettingProblems() }
-        if let image = group.spec.image, !images.contains(image), !image.hasPrefix("/") {
-            let remedy =
-                "remove it, or use \(images.joined(separator: ", ")) or the absolute path of a root file system"
-            problems.append(SpecProblem(spec.key("image"), "the local cloud has no image \"\(image)\"", remedy: remedy))
-        }
-        return problems
     }
 
     private func rollingUpdateProblems() -> [SpecProblem] {
@@ -98,8 +87,9 @@ struct GroupCheck {
                 )
             )
         }
-        let zones = cluster.spec.subnets.map(\.zone)
-        for (number, zone) in group.spec.zones.enumerated() where !zones.contains(zone) {
+        let zones = cluster.spec.subnets.map { $0.region.map { "those of \($0)" } ?? $0.zone }
+        for (number, zone) in group.spec.zones.enumerated()
+        where !cluster.spec.subnets.contains(where: { $0.covers(zone: zone) }) {
             problems.append(
                 SpecProblem(
                     spec.key("zones").index(number),
@@ -108,7 +98,7 @@ struct GroupCheck {
                 )
             )
         }
-        return problems.isEmpty ? overriddenZoneProblems() : problems
+        return problems.isEmpty && !rules.has(.regionalSubnets) ? overriddenZoneProblems() : problems
     }
 
     /// Subnets take precedence, so zones beside them can only repeat where those are.

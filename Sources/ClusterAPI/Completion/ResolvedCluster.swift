@@ -26,10 +26,17 @@ public struct ResolvedCluster: Sendable, Equatable {
     public var addressed: Set<String> = []
     /// The store's list of addresses, by machine, if it was read for ``addressed``.
     package var recordedAddresses: [String: String]?
-    /// On AWS, the instance group of each machine that the control plane has seen, by the machine's name.
+    /// Where groups launch the machines, the instance group of each one that the control plane has seen, by the machine's name.
     public var instances: [String: String] = [:]
-    /// On AWS, the public key with which machines are launched.
+    /// The public key with which machines are launched.
     public var sshCredential: SSHCredential?
+    private let cloud: ChosenCloud
+
+    /// The rules of the cluster's cloud.
+    package var rules: any CloudRules { cloud.rules }
+    /// How the cluster's cloud works.
+    public var facts: CloudFacts { rules.facts }
+
     /// All etcd clusters as in machines' configurations, `main` first.
     public var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in
@@ -43,11 +50,18 @@ public struct ResolvedCluster: Sendable, Equatable {
     ///   - cluster: The declared cluster.
     ///   - groups: All instance groups of the cluster.
     ///   - store: The state store's URL, or `nil`; it has no effect on the result.
+    ///   - clouds: The supported clouds.
     /// - Throws: ``InvalidCluster`` with every problem.
-    public init(_ cluster: Cluster, groups: [InstanceGroup], store: String?) throws(InvalidCluster) {
-        let errors = ClusterCheck(cluster: cluster, groups: groups, store: store).all()
+    package init(
+        _ cluster: Cluster,
+        groups: [InstanceGroup],
+        store: String?,
+        clouds: KnownClouds
+    ) throws(InvalidCluster) {
+        let check = ClusterCheck(cluster: cluster, groups: groups, store: store, clouds: clouds)
+        let errors = check.all()
         guard errors.isEmpty else { throw InvalidCluster(errors: errors) }
-        let full = cluster.completed(with: groups)
+        let full = cluster.completed(with: groups, by: check.rules)
         guard let network = full.spec.networkConfig, let networkCIDR = full.spec.networkCIDR,
             let etcd = full.spec.etcdClusters.first(where: { $0.name == EtcdClusterConfig.names[0] })
         else {
@@ -55,7 +69,8 @@ public struct ResolvedCluster: Sendable, Equatable {
             throw InvalidCluster(errors: [SpecError(subject: "Cluster \(full.metadata.name)", problems: [problem])])
         }
         self.cluster = full
-        let all = groups.map { $0.completed(in: full) }.sorted { $0.metadata.name < $1.metadata.name }
+        cloud = ChosenCloud(rules: check.rules)
+        let all = groups.map { $0.completed(in: full, by: check.rules) }.sorted { $0.metadata.name < $1.metadata.name }
         self.groups = all.filter { !$0.spec.role.isBastion }
         bastions = all.filter(\.spec.role.isBastion)
         self.networkCIDR = networkCIDR
@@ -63,9 +78,9 @@ public struct ResolvedCluster: Sendable, Equatable {
         unsizedSubnets = Set(cluster.spec.subnets.filter { $0.cidr == nil && $0.id == nil }.map(\.name))
         isEtcdImplied = cluster.spec.etcdClusters.allSatisfy { $0.version == nil }
         self.network = network
-        if full.isMetal {
+        if facts.apiAddress == .declared {
             self.network.apiAddress = full.metadata.annotations[Cluster.apiAddressAnnotation]
-        } else if machines.count(where: { $0.role == .controlPlane }) > 1 {
+        } else if facts.apiAddress == .floating, machines.count(where: { $0.role == .controlPlane }) > 1 {
             self.network.apiAddress = networkCIDR.lastUsable?.description
         }
     }
@@ -107,19 +122,16 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// The program that sets up kubelet and the control plane.
     public var bootstrapper: Bootstrapper { cluster.spec.bootstrapper ?? .nodeup }
 
-    /// Whether operators enroll the machines, instead of a cloud launching them.
-    public var isMetal: Bool { cluster.isMetal }
-
     /// All declared or enrolled machines, sorted by group.
     public var machines: [ResolvedMachine] { groups.flatMap(machines(of:)) }
 
     /// The machines of a group, distributed over its subnets in turn.
     public func machines(of group: InstanceGroup) -> [ResolvedMachine] {
         let (name, role) = (group.metadata.name, group.spec.role.role)
-        if isMetal {
+        if facts.launch == .enrolled {
             return hosts.filter { $0.group == name }.map { ResolvedMachine(name: $0.name, group: name, role: role) }
         }
-        if cluster.isAWS {
+        if facts.launch == .byGroup {
             return instances.filter { $1 == name }.keys.sorted().map {
                 ResolvedMachine(name: $0, group: name, role: role)
             }
@@ -134,7 +146,7 @@ public struct ResolvedCluster: Sendable, Equatable {
 
     /// The names of the groups in which fewer machines are enrolled than their `minSize`.
     public var incompleteGroups: [String] {
-        groups.filter { !cluster.isAWS && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
+        groups.filter { facts.launch != .byGroup && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
     }
 
     /// The component flags for a group, by component and flag name without dashes.
@@ -191,16 +203,11 @@ public struct ResolvedCluster: Sendable, Equatable {
     }
 }
 
-/// All problems of a cluster that cannot be used.
-public struct InvalidCluster: Error, Sendable, Equatable, CustomStringConvertible {
-    /// At least one error: the cluster's first, then those of instance groups by name.
-    public let errors: [SpecError]
+/// Rules are code, so they are compared by their names.
+private struct ChosenCloud: Equatable {
+    let rules: any CloudRules
 
-    /// Creates an error from its parts.
-    public init(errors: [SpecError]) { self.errors = errors }
-
-    /// One line per problem.
-    public var description: String { errors.map(\.description).joined(separator: "\n") }
+    static func == (left: Self, right: Self) -> Bool { left.rules.name == right.rules.name }
 }
 
 extension ClusterSpec {

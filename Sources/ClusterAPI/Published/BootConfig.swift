@@ -19,8 +19,10 @@ public struct BootConfig: Codable, Sendable, Equatable {
     public var trust: [TrustedKey]
     /// The generation that was current when the machine was launched; it follows no older one.
     public var minimumGeneration: Int?
-    /// The region of a machine that an autoscaling group of AWS has launched; `nil` for any other.
-    public var awsRegion: String?
+    /// The name of the cloud that has launched the machine; `nil` if it was enrolled.
+    public var platform: String?
+    /// Where and what the machine is; `nil` if the cloud does not say.
+    public var placement: MachinePlacement?
     /// Whether the machine may have been launched into a warm pool; `nil` means no.
     public var hasWarmPool: Bool?
     /// The proxy that the machine uses until it has read a generation; `nil` if there is none.

@@ -19,7 +19,7 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     public var resources: [String: PodResources]?
     /// Whether kube-proxy is left out of the add-ons; `nil` means no.
     public var omitsKubeProxy: Bool?
-    /// The queue in which AWS announces that it takes machines away; `nil` if there is none.
+    /// The queue in which the cloud announces that it takes machines away; `nil` if there is none.
     public var terminationQueue: String?
 
     /// Creates a configuration from its parts.

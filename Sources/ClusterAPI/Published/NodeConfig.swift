@@ -16,6 +16,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var role: InstanceRole
     /// The cloud's name, such as `local`.
     public var cloud: String
+    /// The ``facts``, unless they follow from the name of the cloud.
+    var cloudFacts: CloudFacts?
     /// The Kubernetes release without a leading `v`, such as `1.20.2`.
     public var kubernetesVersion: String
     /// The container runtime.

@@ -18,7 +18,9 @@ struct CreateClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Option(
         help:
-            "local for containers on this host, metal for machines that you enroll, or aws; defaults to the zones' cloud."
+            """
+            One of \(Providers.all.map(\.name).joined(separator: ", ")); defaults to the zones' cloud, or else to containers on this host.
+            """
     )
     var cloud: String?
     @Option(help: "Zones for the machines, comma-separated; defaults to all zones of the cloud.")
@@ -41,11 +43,11 @@ struct CreateClusterCommand: ContextCommand {
     @Option(
         help: """
             The machines' image. On the local cloud: trixie (Debian 13, the default), bookworm, or the absolute path \
-            of a root file system. On AWS: an ID or OWNER/NAME; defaults to Debian 13.
+            of a root file system. In a public cloud: as its guide says.
             """
     )
     var image: String?
-    @OptionGroup var aws: AWSOptions
+    @OptionGroup var cloudOptions: CloudOptions
     @OptionGroup var topology: TopologyOptions
     @OptionGroup var machines: MachineOptions
     @OptionGroup var fields: FieldOptions
@@ -58,7 +60,7 @@ struct CreateClusterCommand: ContextCommand {
     var yes = false
 
     /// As in kops, a template is written without --yes, since it creates nothing yet.
-    private var isBuilding: Bool { yes || scope.awsTarget != nil }
+    private var isBuilding: Bool { yes || scope.cloudTarget != nil }
 
     func run(in context: CommandContext) async throws {
         let name = try nameOption.resolve(clusterName, in: context)
@@ -70,9 +72,9 @@ struct CreateClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let resolved = try specs(of: template, in: repository).resolved
         // A cloud without the target refuses it here, before anything is written.
-        if scope.awsTarget != nil { _ = try ClusterUpdate(request(for: resolved, in: repository), in: context.world) }
+        if scope.cloudTarget != nil { _ = try ClusterUpdate(request(for: resolved, in: repository), in: context.world) }
         let credentials = try machines.credentials(of: template.cluster, in: context)
-        if !dryRun, template.cluster.isAWS { try context.checkAWSStore(of: repository, isBuilding: isBuilding) }
+        if !dryRun { try context.checkStore(of: repository, for: template.cloud, isBuilding: isBuilding) }
         if !dryRun { try state.createDirectory(in: context) }
         if template.chosenNetwork == nil { template.takenNetworks = try await repository.networks(besides: name) }
         let objects = try specs(of: template, in: repository).objects + credentials
@@ -88,7 +90,7 @@ struct CreateClusterCommand: ContextCommand {
 
     private func request(for cluster: ResolvedCluster, in repository: ClusterRepository) -> UpdateRequest {
         var request = UpdateRequest(repository: repository, cluster: cluster)
-        (request.leavesMachines, request.awsTarget) = (scope.leavesMachines, scope.awsTarget)
+        (request.leavesMachines, request.cloudTarget) = (scope.leavesMachines, scope.cloudTarget)
         return request
     }
 
@@ -105,10 +107,10 @@ struct CreateClusterCommand: ContextCommand {
     }
 
     private func template(name: String, mirror: String?) throws -> ClusterTemplate {
-        let firstZone = zones.items.first ?? ""
-        let cloud = cloud ?? (CloudCatalog.aws.hasZone(firstZone) ? CloudCatalog.aws : .local).name
-        guard let catalog = CloudCatalog.named(cloud) else {
-            let refusal = CloudCatalog.refusal(of: cloud)
+        let (clouds, firstZone) = (KnownClouds.supported, zones.items.first ?? "")
+        let cloud = cloud ?? (clouds.all.first { $0.region(ofZone: firstZone) != nil } ?? clouds.standard).name
+        guard let catalog = clouds.named(cloud) else {
+            let refusal = clouds.refusal(of: cloud)
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
         }
         var template = ClusterTemplate(name: name, cloud: catalog)
@@ -121,28 +123,36 @@ struct CreateClusterCommand: ContextCommand {
         template.apiAddress = apiAddress
         template.image = image
         try topology.apply(to: &template)
-        try aws.apply(to: &template)
+        try cloudOptions.apply(to: &template)
         return template
     }
 
-    private func zones(of catalog: CloudCatalog) throws -> [String] {
-        if zones.isEmpty, catalog == .aws {
-            throw CommandFailure("--cloud aws requires --zones", remedy: "name one, such as us-east-1c")
+    private func zones(of catalog: any CloudRules) throws -> [String] {
+        if zones.isEmpty, catalog.hasRegions {
+            throw CommandFailure(
+                "--cloud \(catalog.name) requires --zones",
+                remedy: "name one, such as \(catalog.defaults.suggestedZone)"
+            )
         }
-        guard let zones = zones.commaSeparated else { return catalog.zones }
+        guard let zones = zones.commaSeparated else { return catalog.defaults.zones }
         let names = zones.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
         for (number, zone) in names.enumerated() {
             guard catalog.hasZone(zone) else {
                 throw CommandFailure(
-                    ClusterCheck.unknownZone(
+                    catalog.unknownZone(
                         zone,
-                        zones: catalog.zones,
-                        cloud: catalog.name,
                         at: SpecPath("--zones")
                     ).description
                 )
             }
             guard !names[..<number].contains(zone) else { throw CommandFailure("--zones: \(zone) is listed twice") }
+        }
+        let regions = catalog.regions(of: names + (topology.chosenZones ?? []))
+        guard regions.count < 2 || !catalog.has(.regionalSubnets) else {
+            throw CommandFailure(
+                "--zones: a cluster cannot span \(regions.joined(separator: " and "))",
+                remedy: "use the zones of one region"
+            )
         }
         return names
     }

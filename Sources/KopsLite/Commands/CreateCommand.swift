@@ -52,9 +52,9 @@ struct CreateCommand: ContextCommand {
 
 extension CreateCommand {
     static func next(after declaration: Declaration, in repository: ClusterRepository) async -> String {
-        if let cloud = declaration.cluster?.spec.cloudProvider, CloudCatalog.isPlanned(cloud) {
+        if let cloud = declaration.cluster?.spec.cloudProvider, KnownClouds.supported.isPlanned(cloud) {
             return
-                "\(declaration.clusterName) cannot be deployed: \(CloudCatalog.refusal(of: cloud).message)"
+                "\(declaration.clusterName) cannot be deployed: \(KnownClouds.supported.refusal(of: cloud).message)"
         }
         do {
             _ = try await repository.resolved(declaration.clusterName)

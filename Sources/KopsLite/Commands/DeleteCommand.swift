@@ -3,6 +3,7 @@ import ArgumentParser
 import CloudObjects
 import Clouds
 import ClusterAPI
+import Core
 import Operations
 import StateStore
 import Synchronization
@@ -31,8 +32,11 @@ struct DeleteClusterCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(help: "Delete the cloud resources of a cluster that is not in the state store.")
     var external = false
-    @Option(help: "With --external: the region of a cluster on AWS.")
+    @Option(help: "With --external: the region of a cluster in a public cloud.")
     var region: String?
+
+    @Option(help: "With --region: the project, in a cloud that has them.")
+    var project: String?
     @Flag(help: "Delete a cluster whose keyring is lost; implied by --external.")
     var withoutKeyring = false
     @Flag(name: [.short, .long], help: "Delete the cluster.")
@@ -40,6 +44,7 @@ struct DeleteClusterCommand: ContextCommand {
 
     func validate() throws {
         if region != nil, !external { throw ValidationError("--region requires --external") }
+        if project != nil, region == nil { throw ValidationError("--project requires --region") }
     }
 
     func run(in context: CommandContext) async throws {
@@ -87,27 +92,41 @@ struct DeleteClusterCommand: ContextCommand {
         in repository: ClusterRepository,
         _ context: CommandContext
     ) async throws -> [any Cloud] {
-        let spec = (try? await repository.cluster(name))?.spec
-        let declared = spec?.cloudProvider
-        if let region, let spec, !spec.subnets.contains(where: { $0.zone.hasPrefix(region) }) {
+        let (spec, known) = ((try? await repository.cluster(name))?.spec, KnownClouds.supported)
+        func hasRegions(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.hasRegions == true }
+        if let region, let spec, known.named(spec.cloudProvider)?.region(of: spec) != region {
             throw CommandFailure(
                 "the cluster \(name) in this state store is not in \(region)",
                 remedy: "to delete another cluster of that name, pass its own store with --state"
             )
         }
-        // Whatever has its name on AWS then belongs to a cluster in another store.
-        if declared == CloudCatalog.aws.name, !external, try await repository.wasNeverUpdated(name) { return [] }
-        if declared == nil, let region { return [context.world.aws(for: repository, region: region)] }
+        if let declared = spec?.cloudProvider {
+            // Whatever has its name in the cloud then belongs to a cluster in another store.
+            if hasRegions(declared), !external, try await repository.wasNeverUpdated(name) { return [] }
+            return [try context.world.cloud(named: declared, for: repository)]
+        }
+        if let region {
+            guard let cloud = known.withRegion(region) else {
+                let examples = known.all.flatMap { $0.regions(of: $0.defaults.zones) }.joined(separator: " or ")
+                throw CommandFailure(
+                    "--region: no cloud has the region \(region)",
+                    remedy: "use one such as \(examples)"
+                )
+            }
+            let place = CloudPlace(
+                region: region,
+                settings: CloudSettings(["project": project.map(JSONValue.string) ?? .null])
+            )
+            return [try context.world.cloud(named: cloud.name, at: place, for: repository)]
+        }
         // Forgetting the cluster would leave its machines running, and costing money.
-        if declared == nil, (try? await repository.cloudName(of: name)) == CloudCatalog.aws.name {
+        if hasRegions(try? await repository.cloudName(of: name)) {
             throw CommandFailure(
                 "the spec of \(name), which names its region, is lost",
                 remedy: "add --external --region REGION"
             )
         }
-        return try (declared.map { [$0] } ?? [CloudCatalog.local.name, CloudCatalog.metal.name]).map {
-            try context.world.cloud(named: $0, for: repository)
-        }
+        return try known.all.filter { !$0.hasRegions }.map { try context.world.cloud(named: $0.name, for: repository) }
     }
 
     private func preview(_ name: String, _ clouds: [any Cloud], objects: Int, _ context: CommandContext) async throws {

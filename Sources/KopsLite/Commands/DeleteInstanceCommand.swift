@@ -10,7 +10,7 @@ struct DeleteInstanceCommand: ContextCommand {
         commandName: "instance",
         abstract: "Delete a machine; without --yes, only show what would be deleted.",
         discussion: """
-            If the machine is part of the cluster's spec, the next update cluster --yes creates it again; on AWS, its \
+            If the machine is part of the cluster's spec, the next update cluster --yes creates it again, or its \
             group launches a successor. If it no longer exists, its reports and its Node are cleaned up. A machine \
             whose etcd members are needed for a quorum is not deleted. A bare-metal machine only leaves the cluster: \
             clean it up with nodeup reset.

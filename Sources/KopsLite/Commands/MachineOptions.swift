@@ -8,9 +8,9 @@ import Operations
 struct MachineOptions: ParsableArguments {
     @Option(help: "Labels for all cloud resources, as KEY=VALUE, comma-separated.")
     var cloudLabels: [String] = []
-    @Option(help: "On AWS: a file with the public key for SSH logins.")
+    @Option(help: "In a public cloud: a file with the public key for SSH logins.")
     var sshPublicKey: String?
-    @Option(help: "On AWS: the size of the workers' own disks, in GiB; defaults to 128.")
+    @Option(help: "In a public cloud: the size of the workers' own disks, in GiB; defaults to 128.")
     var nodeVolumeSize: Int?
     @Option(help: "The workers' image; defaults to --image.")
     var nodeImage: String?
@@ -21,7 +21,7 @@ struct MachineOptions: ParsableArguments {
     var controlPlaneImage: String?
     @Option(
         name: [.customLong("control-plane-volume-size"), .customLong("master-volume-size")],
-        help: "On AWS: the size of the control plane's own disks, in GiB; defaults to 64."
+        help: "In a public cloud: the size of the control plane's own disks, in GiB; defaults to 64."
     )
     var controlPlaneVolumeSize: Int?
     @Option(help: "On AWS: the IDs of further security groups for workers, comma-separated.")
@@ -38,11 +38,14 @@ struct MachineOptions: ParsableArguments {
         help: "On AWS: the tenancy of the control plane, default or dedicated."
     )
     var controlPlaneTenancy: String?
-    @Flag(inversion: .prefixedNo, help: "On AWS: give machines in public subnets a public address; the default.")
+    @Flag(
+        inversion: .prefixedNo,
+        help: "In a public cloud: give machines in public subnets a public address; the default."
+    )
     var associatePublicIp: Bool?
     @Flag(inversion: .prefixedNo, help: "On AWS: encrypt etcd's volumes; the default.")
     var encryptEtcdStorage: Bool?
-    @Option(help: "On AWS: the type of etcd's volumes; defaults to gp3.")
+    @Option(help: "In a public cloud: the type of etcd's volumes; defaults to an SSD.")
     var etcdStorageType: String?
 
     /// The values are checked as fields of the specs, and so is whether the cloud has them.
@@ -81,8 +84,8 @@ struct MachineOptions: ParsableArguments {
         return String(text.wholeMatch(of: /"(.*)"/)?.1 ?? text)
     }
 
-    private func settings(securityGroups: [String], tenancy: String?) -> AWSSettings {
-        var settings = AWSSettings()
+    private func settings(securityGroups: [String], tenancy: String?) -> CloudSettings {
+        var settings = CloudSettings()
         settings.values["additionalSecurityGroups"] =
             securityGroups.isEmpty ? nil : .array(securityGroups.items.map(JSONValue.string))
         settings.values["associatePublicIp"] = associatePublicIp.map(JSONValue.bool)

@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import Core
+import ObjectStores
 import Operations
 import StateStore
 
@@ -11,10 +12,18 @@ struct ToolboxPolicy: ContextCommand {
         abstract: "Print the minimal access to the state store that a role's machines need."
     )
 
-    enum Format: String, ExpressibleByArgument, CaseIterable {
-        case table
-        case aws
-        case gcs
+    /// A table, or the policy language of a kind of bucket.
+    struct Format: RawRepresentable, ExpressibleByArgument, CaseIterable, Equatable {
+        static let table = Self(name: "table")
+        static let allCases = [table] + BucketLocation.policyLanguages.map { Self(name: $0.name) }
+        let rawValue: String
+
+        private init(name: String) { rawValue = name }
+
+        init?(rawValue: String) {
+            guard let known = Self.allCases.first(where: { $0.rawValue == rawValue }) else { return nil }
+            self = known
+        }
     }
 
     @Argument(help: "The cluster's name.")
@@ -36,7 +45,7 @@ struct ToolboxPolicy: ContextCommand {
         let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let known = cluster.machines.first { $0.names.contains(machine ?? "") }
         // A host needs its credentials before it is enrolled.
-        let isNewHost = cluster.isMetal && known == nil && DNSName.isLabel(machine ?? "")
+        let isNewHost = cluster.facts.launch == .enrolled && known == nil && DNSName.isLabel(machine ?? "")
         guard machine == nil || known?.role == role || isNewHost else {
             throw CommandFailure("there is no machine \(machine ?? "") with role \(role.rawValue) in \(cluster.name)")
         }
@@ -45,10 +54,14 @@ struct ToolboxPolicy: ContextCommand {
             in: ClusterLayout(clusterName: cluster.name),
             group: known?.group,
             instance: machine,
-            isMetal: cluster.isMetal
+            joins: cluster.facts.keys == .joinDocument
         )
-        if cluster.cluster.isAWS {
-            access = StoreAccess(ofAutoscaled: role, in: ClusterLayout(clusterName: cluster.name))
+        if cluster.facts.keys == .admission {
+            access = BucketLocation.access(
+                ofAutoscaled: role,
+                in: ClusterLayout(clusterName: cluster.name),
+                at: repository.store.url
+            )
         }
         guard format != .table else {
             let rows = access.rules.map { rule in
@@ -60,11 +73,14 @@ struct ToolboxPolicy: ContextCommand {
             return context.console.output(Table(["MAY", "OBJECTS", "FOR"], rows: rows, isSorted: false).text)
         }
         guard let location = BucketLocation(url: repository.store.url),
-            (location.scheme == "s3") == (format == .aws)
+            BucketLocation.policyLanguages.contains(where: { $0 == (format.rawValue, location.scheme) })
         else {
+            let uses = BucketLocation.policyLanguages.map { "\($0.name) for \($0.scheme):// stores" }.joined(
+                separator: ", "
+            )
             throw CommandFailure(
                 "this policy format does not apply to \(repository.store.url)",
-                remedy: "use aws for s3:// stores, gcs for gs:// stores; an https:// store needs no policy"
+                remedy: "use \(uses); an https:// store needs no policy"
             )
         }
         let document = location.policy(for: access)

@@ -3,15 +3,16 @@ import ArgumentParser
 import ClusterAPI
 import Operations
 
-/// The options of `create cluster` that shape a network on AWS.
+/// The options of `create cluster` that shape a network.
 struct TopologyOptions: ParsableArguments {
-    @Option(name: [.short, .long], help: "On AWS: public, or private for machines behind NAT gateways.")
+    @Option(name: [.short, .long], help: "In a public cloud: public, or private for machines behind NAT gateways.")
     var topology: String?
     @Flag(help: "On AWS: add a bastion host for SSH access to private machines.")
     var bastion = false
     @Option(
         name: .customLong("api-loadbalancer-type"),
-        help: "On AWS: public or internal; a private topology or several control planes get a public one by default."
+        help:
+            "In a public cloud: public or internal; a private topology or several control planes get a public one by default."
     )
     var balancer: String?
     @Option(name: .customLong("api-loadbalancer-class"), help: "On AWS: network, the only class of load balancer.")
@@ -51,12 +52,21 @@ struct TopologyOptions: ParsableArguments {
             }
             template.topology.controlPlaneZones = zones
         }
-        let given = [
-            "--topology": topology, "--bastion": bastion ? "" : nil, "--api-loadbalancer-type": balancer, "--dns": dns,
-            "--dns-zone": dnsZone, "--network-id": networkID, "--subnets": subnets.commaSeparated,
-            "--utility-subnets": utilitySubnets.commaSeparated, "--api-loadbalancer-class": balancerClass,
-        ]
-        guard try template.isAWS(given) else { return }
+        try template.require(
+            .loadBalancer,
+            for: ["--api-loadbalancer-type": balancer, "--api-loadbalancer-class": balancerClass]
+        )
+        try template.require(.bastion, for: ["--bastion": bastion ? "" : nil])
+        try template.require(.privateTopology, for: ["--topology": topology, "--dns": dns])
+        try template.require(.dnsZone, for: ["--dns-zone": dnsZone])
+        try template.require(
+            .existingNetwork,
+            for: [
+                "--network-id": networkID, "--subnets": subnets.commaSeparated,
+                "--utility-subnets": utilitySubnets.commaSeparated,
+            ]
+        )
+        guard template.cloud.has(.loadBalancer) else { return }
         if let balancerClass, balancerClass.lowercased() != "network" {
             throw CommandFailure(
                 "--api-loadbalancer-class: \"\(balancerClass)\" is not supported",

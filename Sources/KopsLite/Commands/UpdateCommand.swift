@@ -59,7 +59,7 @@ struct UpdateClusterCommand: ContextCommand {
         let cluster = try await repository.resolvedToUpdate(name)
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines
-        request.awsTarget = scope.awsTarget
+        request.cloudTarget = scope.cloudTarget
         request.expectedPlan = approval.expectPlan
         rollback.apply(to: &request)
         digests.apply(to: &request)

@@ -14,7 +14,7 @@ struct UpdateTargetOptions: ParsableArguments {
     @Option(
         help: """
             direct: publish the changes and manage the machines; store: only publish the changes; terraform or \
-            cloudformation: publish the changes and write a template for AWS.
+            cloudformation: publish the changes and write a template.
             """
     )
     var target = Target.direct
@@ -23,7 +23,7 @@ struct UpdateTargetOptions: ParsableArguments {
 
     var leavesMachines: Bool { target == .store }
 
-    var awsTarget: AWSTarget? {
+    var cloudTarget: CloudTarget? {
         switch target {
         case .direct, .store: nil
         case .terraform: .terraform(directory: out ?? "out/terraform")
@@ -32,6 +32,8 @@ struct UpdateTargetOptions: ParsableArguments {
     }
 
     func validate() throws {
-        if out != nil, awsTarget == nil { throw ValidationError("--out requires --target terraform or cloudformation") }
+        if out != nil, cloudTarget == nil {
+            throw ValidationError("--out requires --target terraform or cloudformation")
+        }
     }
 }

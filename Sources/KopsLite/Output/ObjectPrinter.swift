@@ -43,7 +43,7 @@ struct ObjectPrinter {
 
     func clusters(_ clusters: [Cluster]) {
         let rows = clusters.map { cluster in
-            let zones = Set(cluster.spec.subnets.map(\.zone)).subtracting([""]).sorted()
+            let zones = Set(cluster.spec.subnets.map { $0.region ?? $0.zone }).subtracting([""]).sorted()
             return [cluster.metadata.name, cluster.spec.cloudProvider, zones.joined(separator: ",")]
         }
         console.output(Table(["NAME", "CLOUD", "ZONES"], rows: rows).text)
@@ -63,7 +63,6 @@ struct ObjectPrinter {
 
     /// The zones of a group's subnets, sorted and without duplicates.
     private static func zones(of group: InstanceGroup, in cluster: Cluster) -> [String] {
-        let names = group.completed(in: cluster).spec.subnets
-        return Set(cluster.spec.subnets.filter { names.contains($0.name) }.map(\.zone)).sorted()
+        cluster.spec.zones(of: group.completed(in: cluster))
     }
 }

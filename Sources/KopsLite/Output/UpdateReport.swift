@@ -57,11 +57,11 @@ struct UpdateReport {
         console.line()
         let progress = try await FollowProgress(of: update.cluster, head: head, in: update.repository)
         for line in progress.outlook { console.line(line) }
-        if let target = update.request.awsTarget {
+        if let target = update.request.cloudTarget {
             return console.line("Cluster changes have been published; now apply the template with \(target.name).")
         }
-        let isMetal = update.cluster.isMetal
-        guard !update.request.leavesMachines || isMetal else {
+        let isEnrolled = update.cluster.facts.launch == .enrolled
+        guard !update.request.leavesMachines || isEnrolled else {
             console.line("Cluster changes have been published, but no machines were created.")
             console.line()
             console.line("Each machine needs:")
@@ -73,7 +73,7 @@ struct UpdateReport {
             console.line(" * the key of its role: kopslite toolbox reader-key \(name) --role ROLE")
             return
         }
-        console.line("Cluster changes have been \(isMetal ? "published" : "applied to the cloud").")
+        console.line("Cluster changes have been \(isEnrolled ? "published" : "applied to the cloud").")
         console.line()
         console.line("Suggestions:")
         for group in update.cluster.incompleteGroups {

@@ -137,7 +137,7 @@ struct KubeProxyAddon {
             Manifest.hostPath("xtables-lock", "/run/xtables.lock", type: "FileOrCreate"),
             Manifest.hostPath("modules", "/lib/modules", type: "DirectoryOrCreate"),
         ]
-        if config.isAWS {
+        if config.facts.apiAddress == .perMachine {
             mounts.append(["name": "hosts", "mountPath": "/etc/hosts", "readOnly": true])
             volumes.append(Manifest.hostPath("hosts", NodePaths.hostsCopy.string, type: "File"))
         }

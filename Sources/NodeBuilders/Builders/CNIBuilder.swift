@@ -34,5 +34,7 @@ extension NodeConfig {
     /// Whether there is an image for a pod that keeps up the pod network.
     var hasPodNetworkImage: Bool { assets["pod-network"] != nil }
     /// Whether nodeup keeps up the pod network, or at least kube-proxy's hosts file.
-    var hasNetworkService: Bool { network.hasExternalCNI == true ? isAWS : !hasPodNetworkImage }
+    var hasNetworkService: Bool {
+        network.hasExternalCNI == true ? facts.apiAddress == .perMachine : !hasPodNetworkImage
+    }
 }

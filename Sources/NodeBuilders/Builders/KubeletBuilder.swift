@@ -105,7 +105,8 @@ struct KubeletBuilder: NodeBuilder {
         // A pod network's installer would create a directory where the link to the plugins belongs.
         let plugins = context.network.hasExternalCNI == true ? try CNIBuilder.plugins(context).map(\.id) : []
         let base: [TaskID] = [.service(context.runtimeService), .file(NodePaths.authority), .hosts]
-        return base + credentials + kernel + plugins
+        let guards: [TaskID] = context.config.facts.metadataAnswersPods ? [.service(MetadataGuardBuilder.service)] : []
+        return base + credentials + kernel + plugins + guards
     }
 
     private func command(_ context: NodeContext, program: String) -> [String] {

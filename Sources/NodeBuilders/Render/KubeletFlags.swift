@@ -18,7 +18,11 @@ struct KubeletFlags: Sendable {
             "node-ip": context.boot.address,
         ]
         if !context.isControlPlane { flags["bootstrap-kubeconfig"] = NodePaths.kubeletBootstrapKubeconfig.string }
-        let labels = KubeletLabels(context.config.nodeLabels).own
+        flags["provider-id"] = context.boot.placement?.providerID
+        let labels = KubeletLabels(context.config.nodeLabels).own.merging(context.boot.placement?.nodeLabels ?? [:]) {
+            declared,
+            _ in declared
+        }
         if !labels.isEmpty {
             flags["node-labels"] = labels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }.joined(
                 separator: ","

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
 import ClusterAPI
 import Core
 import FoundationEssentials
 import NodeOS
 import PKI
+import Platform
 import StateStore
 import SystemPackage
 
@@ -14,8 +14,10 @@ struct InstanceKeys {
     let store: any StateStore
     let node: any NodeWriter
     let clock: any Clock<Duration>
+    /// `nil` in a cloud that delivers keys in another way.
+    var cloud: (any Attestation)?
 
-    /// Less than the 15 minutes for which AWS accepts a proof.
+    /// Less than a cloud accepts a proof for.
     private static let patience = Duration.seconds(600)
     private static let pause = Duration.seconds(2)
 
@@ -24,18 +26,18 @@ struct InstanceKeys {
     /// - Throws: ``Failure``, `not-admitted` (waiting) if the control plane does not answer, `admission-forged`
     ///   (waiting) if only somebody else does.
     func fetch(now: Date) async throws {
-        guard let region = boot.awsRegion, try await node.status(of: FilePath(MachineKey.path)) == nil else { return }
-        let client = AWSClient(ofMachineIn: region)
+        guard let cloud, try await node.status(of: FilePath(MachineKey.path)) == nil else { return }
+
         let keys: IssuedKeys
         do {
             let config = try await boot.configuration(in: store, after: nil, now: now).config
             if config.role == .controlPlane {
-                keys = try await client.roleKeys(of: boot.clusterName).keys(
+                keys = try await cloud.roleKeys().keys(
                     ofInstance: boot.instance,
                     as: .controlPlane
                 )
             } else {
-                keys = try await admission(under: config) { try await client.proof(of: $0) }
+                keys = try await admission(under: config) { try await cloud.proof(of: $0) }
             }
         } catch {
             throw Failure(acquiringFrom: store.url, error)

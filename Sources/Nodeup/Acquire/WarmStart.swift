@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
 import ClusterAPI
 import Core
 import NodeOS
+import Platform
+import Platforms
 import SystemPackage
 
-/// Keeps an instance of a group with a warm pool out of the cluster until AWS puts it into service.
+/// Keeps an instance of a group with a warm pool out of the cluster until its group puts it into service.
 ///
-/// The state is asked for at every run, because AWS may stop or start the instance at any point.
+/// The state is asked for at every run, because the cloud may stop or start the instance at any point.
 struct WarmStart {
     let node: any NodeWriter
     let clock: any Clock<Duration>
@@ -59,7 +60,7 @@ struct WarmStart {
         try await node.write([], to: Self.marker, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))
     }
 
-    /// Only AWS knows whether there is a hook, which may be younger than this instance; if not, it refuses.
+    /// Only the cloud knows whether there is a hook, which may be younger than this instance; if not, it refuses.
     ///
     /// It also refuses until the hook has begun to wait, and would later terminate an instance that gave up then.
     private func passHook() async throws {
@@ -80,19 +81,12 @@ struct WarmStart {
 extension WarmStart {
     /// `nil` unless the machine's group had a warm pool when it was launched.
     init?(of boot: BootConfig, on node: any NodeWriter) {
-        guard boot.hasWarmPool == true, let region = boot.awsRegion else { return nil }
-        let action: JSONValue = [
-            "AutoScalingGroupName": .string(AWSNames(boot.clusterName).group(boot.instanceGroup, role: .node)),
-            "InstanceId": .string(boot.instance), "LifecycleHookName": .string(WarmPool.hook),
-            "LifecycleActionResult": "CONTINUE",
-        ]
+        guard boot.hasWarmPool == true, let pool = boot.services.warmPool else { return nil }
         self.init(
             node: node,
             clock: ContinuousClock(),
-            targetState: { try await InstanceIdentity.targetLifecycleState() },
-            completeAction: {
-                _ = try await AWSClient(ofMachineIn: region).call(.autoscaling, "CompleteLifecycleAction", action)
-            }
+            targetState: pool.targetState,
+            completeAction: pool.completeAction
         )
     }
 }

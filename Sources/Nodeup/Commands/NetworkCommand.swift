@@ -7,7 +7,7 @@ import NodeBuilders
 import NodeOS
 import SystemPackage
 
-/// `network` keeps up the pod network on a machine that is on AWS, or whose file repository has no image for it.
+/// `network` keeps up the pod network on a machine whose pods need a tunnel, or whose file repository has no image for it.
 struct NetworkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "network",
@@ -24,7 +24,7 @@ struct NetworkCommand: AsyncParsableCommand {
             var line = ""
             var routes: PodRoutes?
             do {
-                if inputs.config.isAWS {
+                if inputs.config.facts.apiAddress == .perMachine {
                     try HostsCopy(path: NodePaths.hostsCopy).write(try await node.read("/etc/hosts"))
                 }
                 if inputs.config.network.hasExternalCNI == true {
@@ -51,7 +51,7 @@ struct NetworkCommand: AsyncParsableCommand {
             throw Failure(.permanent, code: "config-damaged", "\(network.podCIDR) is not a network")
         }
         var podNetwork = PodNetwork(node: node, runner: SubprocessRunner(), pods: pods)
-        if inputs.config.isAWS, let address = IPv4Address(inputs.boot.address) {
+        if inputs.config.facts.podRouting == .tunnel, let address = IPv4Address(inputs.boot.address) {
             podNetwork.tunnel = PodTunnel(runner: podNetwork.runner, address: address)
         }
         let nodes = try await LiveNodeRegistry(inputs: inputs, node: node, http: http).nodes()

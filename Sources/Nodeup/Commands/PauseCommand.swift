@@ -5,6 +5,7 @@ import FoundationEssentials
 import NodeBuilders
 import NodeOS
 import Platform
+import Platforms
 import StateStore
 import SystemPackage
 

@@ -14,7 +14,8 @@ public struct GCSStore: StateStore {
     public let url: String
     let location: GCSLocation
     private let context: StoreContext
-    private let credentials: GCSTokens
+    /// `nil` for an emulator.
+    private let credentials: GoogleTokens?
     private let retries: Retries
 
     /// Creates a store without accessing it.
@@ -24,7 +25,9 @@ public struct GCSStore: StateStore {
         location = try GCSLocation(url, context)
         self.url = location.url
         self.context = context
-        credentials = GCSTokens(context, needsNone: location.endpoint != nil)
+        credentials =
+            location.endpoint == nil
+            ? GoogleTokens(context, scope: "https://www.googleapis.com/auth/devstorage.read_write") : nil
         retries = Retries(clock: context.clock)
     }
 
@@ -150,10 +153,7 @@ public struct GCSStore: StateStore {
     }
 
     private func send(_ method: String, _ address: String, _ body: [UInt8]) async throws -> HTTPResponse {
-        var headers: [(name: String, value: String)] = []
-        if let token = try await credentials.current(for: location.shown) {
-            headers.append(("Authorization", "Bearer \(token)"))
-        }
+        var headers = try await credentials?.headers(for: location.shown) ?? []
         if method == "POST" { headers.append(("Content-Type", "application/octet-stream")) }
         return try await context.http.send(
             HTTPRequest(

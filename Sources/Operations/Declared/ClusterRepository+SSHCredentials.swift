@@ -27,7 +27,7 @@ extension ClusterRepository {
     }
 
     func withSSHCredential(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
-        guard cluster.cluster.isAWS else { return cluster }
+        guard cluster.rules.has(.sshKey) else { return cluster }
         let credentials = try await sshCredentials(of: cluster.name)
         let errors = cluster.cluster.errors(of: credentials)
         guard errors.isEmpty else { throw InvalidCluster(errors: errors) }

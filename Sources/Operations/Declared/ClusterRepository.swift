@@ -33,6 +33,7 @@ public struct ClusterRepository: Sendable {
     public func cluster(_ name: String) async throws -> Cluster? {
         let key = try ClusterLayout(clusterName: name).cluster()
         guard let document = try await document(at: key) else { return nil }
+        await authenticated.keys.note(cloud: document["spec"]?["cloudProvider"]?.string ?? "", of: name)
         return try reading(key) { () throws(SpecError) in
             guard case .cluster(let cluster) = try APIObject(tolerating: document) else {
                 return try Cluster(document: document)

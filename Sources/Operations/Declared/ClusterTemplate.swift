@@ -9,7 +9,7 @@ package import Core
 ///   group `nodes`.
 package struct ClusterTemplate {
     package var name: String
-    package var cloud: CloudCatalog
+    package var cloud: any CloudRules
     package var zones: [String]
     package var nodeCount = 2
     package var controlPlaneCount = 1
@@ -27,19 +27,19 @@ package struct ClusterTemplate {
     package var apiAddress: String?
     /// The networks of other clusters in the store, which may share the host's bridges.
     package var takenNetworks: [IPv4CIDR] = []
-    /// The instance types on AWS, by role.
+    /// The machine types, by role.
     package var machineTypes: [InstanceRole: String] = [:]
     package var image: String?
     package var machines = MachineChoices()
-    /// The networks that reach the API server on AWS.
+    /// The networks that reach the API server.
     package var adminAccess: [String] = []
     package var sshAccess: [String] = []
     package var topology = TopologyTemplate()
 
-    package init(name: String, cloud: CloudCatalog) {
+    package init(name: String, cloud: any CloudRules) {
         self.name = name
         self.cloud = cloud
-        zones = cloud.zones
+        zones = cloud.defaults.zones
     }
 
     /// Chooses the file repository, and the releases that the operator has left open.
@@ -53,7 +53,7 @@ package struct ClusterTemplate {
         fileRepository = repository ?? mirror ?? AssetCatalogue.releaseSite
         let listed = ListedReleases(in: fileRepository)
         // A local cluster's own repository may hold nothing but what Debian 12's source gives: 1.20.2 and the oldest etcd.
-        let isOwn = cloud == .local && repository != nil
+        let isOwn = cloud.name == Providers.embedded.name && repository != nil
         let unlisted = isOwn ? KubernetesVersion(major: 1, minor: 20, patch: 2) : KubernetesVersion.standard
         kubernetesVersion = kubernetes ?? listed.kubernetes(runtime: containerRuntime, etcd: etcd) ?? unlisted
         let usual = isOwn ? nil : VersionPolicy.etcd(forNew: kubernetesVersion.minor)
@@ -69,6 +69,7 @@ package struct ClusterTemplate {
         spec.bootstrapper = bootstrapper
         spec.channel = channel ?? spec.channel
         spec.cloudLabels = machines.cloudLabels
+        spec.cloudSettings = machines.cluster
         spec.encryptionConfig = true
         spec.etcdClusters = etcdClusters
         spec.kubelet = ["anonymousAuth": .bool(false)]
@@ -82,6 +83,7 @@ package struct ClusterTemplate {
         topology.apply(
             to: &spec,
             of: name,
+            in: cloud,
             zones: zones + (topology.controlPlaneZones ?? []).filter { !zones.contains($0) }
         )
         var metadata = ObjectMeta(name: name)
@@ -93,9 +95,9 @@ package struct ClusterTemplate {
     }
 
     package var groups: [InstanceGroup] {
-        controlPlanes.map { group($0.name, SpecRole(.controlPlane), size: 1, subnets: [$0.zone]) }
-            + [group("nodes", SpecRole(.node), size: nodeCount, subnets: zones)]
-            + (topology.hasBastion ? [group("bastions", .bastion, size: 1, subnets: zones)] : [])
+        controlPlanes.map { group($0.name, SpecRole(.controlPlane), size: 1, in: [$0.zone]) }
+            + [group("nodes", SpecRole(.node), size: nodeCount, in: zones)]
+            + (topology.hasBastion ? [group("bastions", .bastion, size: 1, in: zones)] : [])
     }
 
     /// One group per control-plane machine, because etcd members refer to groups; they are spread over the zones in
@@ -120,39 +122,54 @@ package struct ClusterTemplate {
         return EtcdClusterConfig.names.map { name in
             var etcd = EtcdClusterSpec(name: name, members: members)
             etcd.version = etcdVersion ?? (isStandardEnough ? nil : VersionPolicy.recommendedEtcd)
-            for index in members.indices { etcd.etcdMembers[index].awsSettings = machines.etcd }
+            for index in members.indices { etcd.etcdMembers[index].cloudSettings = machines.etcd }
             return etcd
         }
     }
 
     /// A new group for a cluster, with the default size; by default in all subnets, or a control plane in the first.
+    ///
+    /// Where subnets span a region, the same goes for the zones of the cluster's other groups.
     package static func group(
         _ name: String,
         _ role: SpecRole,
         subnets: [String]?,
-        in cluster: Cluster
-    )
-        -> InstanceGroup
-    {
-        let cloud = CloudCatalog.named(cluster.spec.cloudProvider) ?? .local
-        let template = Self(name: cluster.metadata.name, cloud: cloud)
+        in cluster: Cluster,
+        beside others: [InstanceGroup]
+    ) -> InstanceGroup {
+        let template = Self(name: cluster.metadata.name, cloud: cluster.provider ?? Providers.embedded)
+        let isNode = role == SpecRole(.node)
         let all = cluster.spec.subnets.filter { $0.type != .utility }.map(\.name)
-        return role == SpecRole(.node)
-            ? template.group(name, role, size: template.nodeCount, subnets: subnets ?? all)
-            : template.group(name, role, size: 1, subnets: subnets ?? Array(all.prefix(1)))
+        var group = template.group(
+            name,
+            role,
+            size: isNode ? template.nodeCount : 1,
+            subnets: subnets ?? (isNode ? all : Array(all.prefix(1)))
+        )
+        let zones = Set(others.flatMap(\.spec.zones)).sorted()
+        if template.cloud.has(.regionalSubnets) { group.spec.zones = isNode ? zones : Array(zones.prefix(1)) }
+        return group
+    }
+
+    /// A group in the subnets that a new cluster has for some zones.
+    private func group(_ name: String, _ role: SpecRole, size: Int, in zones: [String]) -> InstanceGroup {
+        guard cloud.has(.regionalSubnets) else { return group(name, role, size: size, subnets: zones) }
+        var group = group(name, role, size: size, subnets: cloud.regions(of: zones))
+        group.spec.zones = zones
+        return group
     }
 
     private func group(_ group: String, _ written: SpecRole, size: Int, subnets: [String]) -> InstanceGroup {
         let role = written.role
         var spec = InstanceGroupSpec(role: role, size: size, subnets: subnets)
-        (spec.role, spec.image) = (written, image ?? cloud.imageOfNewGroups)
+        (spec.role, spec.image) = (written, image ?? cloud.defaults.imageOfNewGroups)
         guard !written.isBastion else { return InstanceGroup(name: group, cluster: name, spec: spec) }
         // Adding a host should not take an edit of its group.
-        if cloud == .metal, role == .node { spec.maxSize = 1000 }
+        if cloud.facts.launch == .enrolled, role == .node { spec.maxSize = 1000 }
         spec.image = machines.images[role] ?? spec.image
         spec.machineType = machineTypes[role]
         spec.rootVolumeSize = machines.rootVolumeSizes[role]
-        spec.awsSettings = machines.groups[role] ?? AWSSettings()
+        spec.cloudSettings = machines.groups[role] ?? CloudSettings()
         spec.nodeLabels = ["kops.k8s.io/instancegroup": group]
         return InstanceGroup(name: group, cluster: name, spec: spec)
     }
@@ -160,7 +177,7 @@ package struct ClusterTemplate {
     /// The first network of the cloud's size that no other cluster in the store uses; the cloud's default if 256 are
     /// taken.
     private var network: IPv4CIDR? {
-        guard let first = cloud.networkCIDR, cloud != .aws else { return cloud.networkCIDR }
+        guard let first = cloud.defaults.networkCIDR, !cloud.has(.ownNetwork) else { return cloud.defaults.networkCIDR }
         let around = IPv4CIDR(containing: first.base, prefix: max(0, first.prefix - 8))
         let free = (0..<256).lazy.compactMap { around.subnet(addingBits: first.prefix - around.prefix, number: $0) }
             .first { candidate in !takenNetworks.contains { $0.overlaps(candidate) } }

@@ -8,11 +8,11 @@ extension Declaration {
         // What is replaced is not parsed, so that a damaged spec can be.
         let cluster = if let cluster { cluster } else { try await repository.existing(clusterName) }
         // The specs of planned clouds are kept until a version supports them.
-        if CloudCatalog.isPlanned(cluster.spec.cloudProvider) { return all.compactMap(\.malformation) }
+        if KnownClouds.supported.isPlanned(cluster.spec.cloudProvider) { return all.compactMap(\.malformation) }
         var groups = groups
         var keys = others.compactMap { if case .sshCredential(let key) = $0 { key } else { nil } }
         if try await repository.hasSpec(clusterName) {
-            if cluster.isAWS {
+            if cluster.provider?.has(.sshKey) == true {
                 keys = try await repository.sshCredentials(of: clusterName, except: keys.map(\.metadata.name)) + keys
             }
             groups += try await repository.groups(of: clusterName, except: groups.map(\.metadata.name))

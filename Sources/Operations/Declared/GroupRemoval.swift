@@ -15,8 +15,8 @@ struct GroupRemoval {
     /// - Throws: ``CommandFailure`` if a group does not exist, or if the cluster cannot do without it.
     func rest() throws -> (cluster: Cluster, groups: [InstanceGroup]) {
         try refuseStrangers()
-        if CloudCatalog.isPlanned(cluster.spec.cloudProvider) {
-            let refusal = CloudCatalog.refusal(of: cluster.spec.cloudProvider)
+        if KnownClouds.supported.isPlanned(cluster.spec.cloudProvider) {
+            let refusal = KnownClouds.supported.refusal(of: cluster.spec.cloudProvider)
             throw CommandFailure("cannot change \(clusterName): \(refusal.message)", remedy: refusal.remedy)
         }
         let rest = groups.filter { !names.contains($0.metadata.name) }

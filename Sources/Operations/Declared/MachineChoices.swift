@@ -7,8 +7,10 @@ package struct MachineChoices {
     package var images: [InstanceRole: String] = [:]
     /// In GiB.
     package var rootVolumeSizes: [InstanceRole: Int] = [:]
+    /// The settings of the cluster.
+    package var cluster = CloudSettings()
     /// The settings of each role's groups.
-    package var groups: [InstanceRole: AWSSettings] = [:]
+    package var groups: [InstanceRole: CloudSettings] = [:]
     /// The settings of every etcd member.
-    package var etcd = AWSSettings()
+    package var etcd = CloudSettings()
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 
-/// The network that `create cluster` declares; only AWS has a choice.
+/// The network that `create cluster` declares.
 package struct TopologyTemplate {
     package var isPrivate = false
     package var hasBastion = false
@@ -18,14 +18,22 @@ package struct TopologyTemplate {
 
     package init() {}
 
-    func apply(to spec: inout ClusterSpec, of cluster: String, zones: [String]) {
+    func apply(to spec: inout ClusterSpec, of cluster: String, in cloud: any CloudRules, zones: [String]) {
         var loadBalancer = LoadBalancerSpec()
         loadBalancer.type = balancer
         spec.api = APIAccess(loadBalancer: balancer == nil ? nil : loadBalancer)
         (spec.dnsZone, spec.networkID) = (dnsZone, networkID)
-        spec.subnets = (isPrivate ? [.private, .utility] : [.public]).flatMap { subnets($0, in: zones) }
+        if cloud.has(.regionalSubnets) {
+            spec.subnets = cloud.regions(of: zones).map { region in
+                var subnet = SubnetSpec()
+                (subnet.name, subnet.region, subnet.type) = (region, region, isPrivate ? .private : .public)
+                return subnet
+            }
+        } else {
+            spec.subnets = (isPrivate ? [.private, .utility] : [.public]).flatMap { subnets($0, in: zones) }
+        }
         // Written down, so that they stay when the list is edited.
-        if spec.cloudProvider == CloudCatalog.aws.name { spec.assignSubnetCIDRs() }
+        cloud.complete(&spec, from: spec)
         var topology = TopologySpec()
         topology.dns = TopologySpec.DNSTopology()
         topology.dns?.type = dns

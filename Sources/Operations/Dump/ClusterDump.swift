@@ -189,8 +189,8 @@ package struct ClusterDump {
         let names = inventory.machines.map(\.name)
         if let control = cloud as? any MachineControl {
             files.add(await MachineLogs(cloud: control, cluster: name).files(of: names))
-        } else if let amazon = cloud as? AWSCloud {
-            files.add(await AWSConsoles(cloud: amazon, cluster: name).files(of: names))
+        } else if let consoles = cloud as? any MachineConsole {
+            files.add(await MachineConsoles(cloud: consoles, cluster: name).files(of: names))
         }
     }
 }

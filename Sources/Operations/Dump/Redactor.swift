@@ -65,7 +65,7 @@ struct Redactor {
             let words: [String] = all.map { String($0) }.filter { word in
                 word.count >= 8 && word.contains(where: \.isNumber) && word.contains(where: \.isLetter)
                     // Every ARN names a region, as do the zones and most groups.
-                    && AWSNames.region(ofZone: word + "a") == nil
+                    && KnownClouds.supported.withRegion(word) == nil
             }
             for part in Set([form] + found + words) { learn(Array(part.utf8)) }
         }

@@ -13,9 +13,9 @@ extension ClusterRepository {
     func withHosts(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
         var cluster = cluster
         let addresses = MachineAddresses(store: store, layout: ClusterLayout(clusterName: cluster.name))
-        if cluster.isMetal {
+        if cluster.facts.launch == .enrolled {
             cluster.hosts = try await addresses.hosts()
-        } else if cluster.cluster.isAWS {
+        } else if cluster.facts.launch == .byGroup {
             cluster.instances = try await addresses.groups()
         } else {
             let recorded = try await addresses.all()

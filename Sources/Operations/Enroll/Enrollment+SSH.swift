@@ -34,7 +34,7 @@ extension Enrollment {
     private func withdraw(_ document: JoinDocument) async throws {
         _ = try await JoinTicket(of: document, in: repository.store).redeem()
         guard known == nil else { return }
-        try await MetalCloud(store: repository.store, shell: world.shell, now: world.now)
+        try await world.cloud(named: cluster.rules.name, deletingFor: repository)
             .deleteMachine(document.boot.instance, of: cluster.name)
     }
 

@@ -33,10 +33,11 @@ public struct Enrollment: Sendable {
         in repository: ClusterRepository,
         _ world: any World
     ) throws {
-        guard cluster.isMetal else {
+        guard cluster.facts.launch == .enrolled else {
+            let others = Providers.all.filter { $0.facts.launch == .enrolled }.map(\.name).joined(separator: " or ")
             throw CommandFailure(
                 "the cloud \(cluster.cluster.spec.cloudProvider) launches the machines of \(cluster.name) itself",
-                remedy: "raise the group's minSize, or create a cluster with --cloud metal"
+                remedy: "raise the group's minSize, or create a cluster with --cloud \(others)"
             )
         }
         guard let found = cluster.groups.first(where: { $0.metadata.name == group }) else {

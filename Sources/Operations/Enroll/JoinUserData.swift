@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
+import ObjectStores
 import StateStore
 
 /// User-data with which one bare-metal machine joins at its first boot, from the templates in `cloud-init`.

@@ -41,7 +41,9 @@ extension ClusterRepository {
         }
         let reports = try await authenticated.base.read(keys)
         return try zip(cluster.machines.map(\.name), keys).filter { name, key in
-            try !Authentication(by: keyring.authenticators(ofMachine: name)).accepts(reports[key]?.bytes ?? [], at: key)
+            try !Authentication(
+                by: keyring.authenticators(ofMachine: name, isAdmitted: cluster.facts.keys == .admission)
+            ).accepts(reports[key]?.bytes ?? [], at: key)
         }.map(\.0)
     }
 

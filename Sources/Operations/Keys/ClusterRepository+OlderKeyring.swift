@@ -12,7 +12,8 @@ extension ClusterRepository {
     /// - Returns: What the operator has to know; nothing if no keyring was moved.
     package func adoptOlderKeyring(of cluster: String, in world: any World) async throws -> [String] {
         let location = keyringPlace(of: cluster)
-        guard try await location.isOnlyInStore(), let cloud = try world.cloud(named: "local") as? any MachineControl,
+        guard try await location.isOnlyInStore(),
+            let cloud = try world.cloud(named: Providers.embedded.name) as? any MachineControl,
             let machine = try await cloud.inventory(of: cluster).machines
                 .first(where: { $0.role == .controlPlane && $0.state == "running" })
         else { return [] }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
+import Core
 import StateStore
 
 /// Finds an operator's keys for each cluster in a store.
@@ -13,6 +15,8 @@ actor OperatorKeys: AuthenticationKeys {
     private var fitting: Set<String> = []
     /// Whether the current generation says that machines have their own keys, by cluster.
     private var publishesMachineKeys: [String: Bool] = [:]
+    /// Whether the control plane issues the keys of machines, by cluster.
+    private var admitting: [String: Bool] = [:]
     /// What was known of each object before this program last changed it.
     private var replaced: [StoreKey: Sightings.Sighting] = [:]
 
@@ -39,7 +43,11 @@ actor OperatorKeys: AuthenticationKeys {
         switch kind {
         case .report(let machine):
             let hasMachineKeys = await hasMachineKeys(keyring)
-            return Authentication(by: try keyring.authenticators(ofMachine: machine), isRequired: hasMachineKeys)
+            let isAdmitted = await admitsMachines(cluster)
+            return Authentication(
+                by: try keyring.authenticators(ofMachine: machine, isAdmitted: isAdmitted),
+                isRequired: hasMachineKeys
+            )
         case .etcdRecord, .addresses:
             let hasMachineKeys = await hasMachineKeys(keyring)
             let key = try keyring.key(of: .controlPlane)
@@ -59,7 +67,7 @@ actor OperatorKeys: AuthenticationKeys {
     ) async throws -> ObjectAuthenticator? {
         guard let keyring = try await required(for: cluster) else { return nil }
         switch kind {
-        case .report(let machine): return try keyring.authenticators(ofMachine: machine).first
+        case .report(let machine): return try keyring.authenticators(ofMachine: machine, isAdmitted: false).first
         case .etcdRecord, .addresses: return ObjectAuthenticator(try keyring.primaryKey(of: .controlPlane))
         case .certificates, .rollout: return ObjectAuthenticator(try keyring.key(of: .admin))
         case .spec, .secret:
@@ -103,6 +111,22 @@ actor OperatorKeys: AuthenticationKeys {
         try? location(of: keyring.cluster).own?.changeSightings(for: keyring) {
             $0.objects[key.description] = replaced[key]
         }
+    }
+
+    /// Notes the cloud in a cluster's spec, which saves reading that again.
+    func note(cloud name: String, of cluster: String) {
+        admitting[cluster] = Providers.named(name).map { $0.facts.keys == .admission }
+    }
+
+    /// Without a spec to say so, machines are not all taken for forgers.
+    private func admitsMachines(_ cluster: String) async -> Bool {
+        if admitting[cluster] == nil {
+            let spec = try? await JSONValue(
+                parsing: store.read(ClusterLayout(clusterName: cluster).cluster())?.bytes ?? []
+            )
+            note(cloud: spec?["spec"]?["cloudProvider"]?.string ?? "", of: cluster)
+        }
+        return admitting[cluster] ?? true
     }
 
     /// Another operator, with another copy of the keyring, may have started to require them.

@@ -3,6 +3,7 @@ package import ClusterAPI
 import Core
 import Foundation
 import HTTP
+import ObjectStores
 import StateStore
 
 /// Checks everything a cluster's machines will need before they exist: each role's reads and writes, and every
@@ -230,10 +231,6 @@ package struct Preflight {
             return endpoint
         }
         if url.hasPrefix("https://") || url.hasPrefix("http://") { return url }
-        switch BucketLocation(url: url)?.scheme {
-        case "s3": return "https://s3.amazonaws.com"
-        case "gs": return "https://storage.googleapis.com"
-        default: return nil
-        }
+        return BucketLocation(url: url)?.serviceURL
     }
 }

@@ -15,7 +15,7 @@ public struct Reconciliation {
     public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
     {
         var request = request
-        request.defersWorkers = try !request.cluster.isMetal && !(world.cloud(for: request) is any Autoscaling)
+        request.defersWorkers = request.cluster.facts.launch == .byName
         // The digest covers the rolling update, which is planned last.
         let expected = request.expectedPlan
         request.expectedPlan = nil

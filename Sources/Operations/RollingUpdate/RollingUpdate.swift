@@ -136,7 +136,9 @@ public struct RollingUpdate: Sendable {
     }
 
     private func refuseReplacingHosts(_ plan: RolloutPlan) throws {
-        guard cluster.isMetal, let host = plan.groups.flatMap(\.outdated).first(where: { $0.cost == .replace }) else {
+        guard cluster.facts.launch == .enrolled,
+            let host = plan.groups.flatMap(\.outdated).first(where: { $0.cost == .replace })
+        else {
             return
         }
         throw CommandFailure(

@@ -42,7 +42,7 @@ public struct RolloutOptions: Sendable {
         if let bastion = cluster.bastions.map(\.metadata.name).first(where: { groups.contains($0) }) {
             throw CommandFailure(
                 "instance group \(bastion) has bastions, which rolling updates leave alone",
-                remedy: "terminate a bastion in EC2 to get its successor"
+                remedy: "terminate a bastion in the cloud to get its successor"
             )
         }
         if let unknown = groups.first(where: { !names.contains($0) }) {

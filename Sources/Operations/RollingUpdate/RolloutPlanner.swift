@@ -67,7 +67,7 @@ struct RolloutPlanner {
     private func plan(_ spec: InstanceGroup) -> RolloutPlan.Group {
         let places = target.places(of: spec, among: launched)
         let existing = launched.filter { $0.instanceGroup == spec.metadata.name }
-        let isResizing = options.resizes && spec.spec.role.role == .node && !target.cluster.isMetal
+        let isResizing = options.resizes && spec.spec.role.role == .node && target.cluster.facts.launch != .enrolled
         var group = RolloutPlan.Group(spec: spec)
         group.nodes = nodes.map { nodes in existing.count { nodes[$0.name] != nil } }
         group.outdatedWarmed = outdatedWarmed(of: spec.metadata.name)

@@ -51,7 +51,7 @@ struct RolloutTarget: Sendable {
         return cluster.certain.spec.subnets.contains { subnet in
             let isInside =
                 IPv4Address(machine.address).flatMap { subnet.cidr?.contains($0) } ?? !machine.isOutsideItsGroup
-            return subnets.contains(subnet.name) && subnet.zone == machine.zone && isInside
+            return subnets.contains(subnet.name) && subnet.covers(zone: machine.zone) && isInside
         }
     }
 }

@@ -35,6 +35,6 @@ package struct TokenHolder: Codable, Sendable {
     func view(of store: any StateStore) -> any StateStore {
         guard let machine else { return store }
         let layout = ClusterLayout(clusterName: machine.cluster)
-        return RestrictedStore(store, to: StoreAccess(of: machine.role, in: layout, instance: name, isMetal: true))
+        return RestrictedStore(store, to: StoreAccess(of: machine.role, in: layout, instance: name, joins: true))
     }
 }

@@ -30,7 +30,7 @@ struct AssetInventory {
             installed: installed
         )
         // Only nodeup's pod network has a tunnel.
-        let usesImage = !cluster.cluster.isAWS && cluster.network.hasExternalCNI != true
+        let usesImage = cluster.facts.podRouting == .link && cluster.network.hasExternalCNI != true
         let optional = AssetCatalogue.optionalImages.filter { $0 != "pod-network" || usesImage }
         for role in roles {
             let required = catalogue.requests(for: role)

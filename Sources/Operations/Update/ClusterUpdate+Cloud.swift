@@ -47,7 +47,7 @@ extension ClusterUpdate {
         if !removal.retained.isEmpty { try await apply(desired) }
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }
-        for machine in deleted where cluster.isMetal {
+        for machine in deleted where cluster.facts.keys == .joinDocument {
             if let advice = TokenAdvice.revoking(machine, of: cluster.name, store: store.url) { progress(advice) }
         }
         let remains = MachineLeftovers(
@@ -60,12 +60,12 @@ extension ClusterUpdate {
         for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
     }
 
-    /// On AWS, drains control planes before the generation without their etcd members is published.
+    /// Where API servers share no address, drains control planes before the generation without their etcd members is published.
     ///
     /// Their kubelets know only their own API servers, which end with those members.
     func drainDeparting(_ removal: MachineRemoval, progress: (String) -> Void) async throws {
         let machines = removal.drained.filter(removal.controlPlanes.contains)
-        guard cluster.cluster.isAWS, !removal.departures.isEmpty, !machines.isEmpty else { return }
+        guard cluster.facts.apiAddress == .perMachine, !removal.departures.isEmpty, !machines.isEmpty else { return }
         try await drain(machines, progress: progress)
     }
 

@@ -20,9 +20,9 @@ extension ClusterUpdate {
         return try Dictionary(uniqueKeysWithValues: machines.map { ($0.name, try issuer.key(of: $0)) })
     }
 
-    /// The existing machines whose addresses the store lacks; on AWS, the control plane records them.
+    /// The existing machines whose addresses the store lacks; the control plane records those that groups launch.
     func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [PlanEntry] {
-        guard !cluster.cluster.isAWS else { return [] }
+        guard cluster.facts.launch != .byGroup else { return [] }
         let known = if let recorded = cluster.recordedAddresses { recorded } else { try await addresses.all() }
         let absent = cluster.absentTwins(beside: Set(launched.map(\.name)))
         let added = launched.filter { known[$0.name] != $0.address }.map { Change("+", "\($0.name) \($0.address)") }

@@ -8,7 +8,7 @@ import StateStore
 extension ClusterUpdate {
     /// The keys for discovery stores: all that API servers accept, so that each is known there before it signs.
     func tokenKeys(_ keyring: Keyring?) async throws -> [JSONValue] {
-        guard let keyring, cluster.cluster.isAWS, cluster.tokenIssuers.count > 1 else { return [] }
+        guard let keyring, cluster.facts.launch == .byGroup, cluster.tokenIssuers.count > 1 else { return [] }
         do {
             let secrets = try await ClusterSecrets(store: store, layout: layout, keyring: keyring)
             let keyset = try await secrets.keyset(KeysetName.serviceAccount).keyset.publicPart

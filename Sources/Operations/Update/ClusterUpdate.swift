@@ -30,8 +30,8 @@ public struct ClusterUpdate: Sendable {
 
     /// The changes, without making any; throws if the request expects another plan.
     public func plan() async throws -> UpdatePlan {
-        // Before AWS is called, since no credentials would help.
-        if cluster.cluster.isAWS { try repository.requireAWSBucket() }
+        // Before the cloud is called, since no credentials would help.
+        try repository.requireStore(for: cluster.rules)
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
         try await repository.refuseOtherAccount(of: cluster.name) { await found?.location()?.account }
         let view = try await repository.pinned(cluster.name)
@@ -96,9 +96,13 @@ public struct ClusterUpdate: Sendable {
         }
         // Launch templates name the generation, so they change with it.
         var launching = machines(lock, keyring)
-        launching.generation = standing.place.number + (changes.contains { $0.kind == "generation" } ? 1 : 0)
+        let publishes = changes.contains { $0.kind == "generation" }
+        launching.generation = standing.place.number + (publishes ? 1 : 0)
         var wanted = desired.cloud
-        wanted.aws = try await launching.aws(tokenKeys: tokenKeys(keyring))
+        wanted.launch = try await launching.launch(tokenKeys: tokenKeys(keyring), retiring: removal)
+        if publishes || !missing.isEmpty { wanted.launch?.unknown.insert(.userData) }
+        if own?.isRecovering != false { wanted.launch?.unknown.formUnion([.userData, .keys]) }
+        if !missing.isEmpty { wanted.launch?.unknown.insert(.tokenKeys) }
         changes += try await found?.plan(wanted) ?? []
         changes += try await addressChanges(of: found?.inventory.machines ?? [])
         return UpdatePlan(
@@ -151,8 +155,8 @@ public struct ClusterUpdate: Sendable {
         renderer.generation = published ?? plan.standing.generation?.number
         renderer.keys = try await machineKeys(for: plan)
         cloud.machines = try renderer.all()
-        cloud.aws = try await renderer.aws(tokenKeys: checked.tokenKeys(keyring))
-        cloud.aws?.isRerun = published == nil
+        cloud.launch = try await renderer.launch(tokenKeys: checked.tokenKeys(keyring), retiring: plan.removal)
+        cloud.launch?.isRerun = published == nil
         try await applyCloud(cloud.withNodeup(of: plan.lock, in: store), plan, published, progress: progress)
         return head
     }

@@ -56,7 +56,8 @@ struct CurrentConfiguration: Sendable {
     func apiAddress(for cluster: ResolvedCluster) -> String? {
         guard number == nil else { return apiAddress }
         // On bare metal only the operator chooses it: the network's last address may be a router's.
-        return !cluster.isMetal && apiAddress == cluster.networkCIDR.lastUsable?.description ? apiAddress : nil
+        return cluster.facts.apiAddress == .floating && apiAddress == cluster.networkCIDR.lastUsable?.description
+            ? apiAddress : nil
     }
 
     /// Whether a verified generation says that every machine has its own key.

@@ -55,6 +55,7 @@ struct GenerationRenderer {
             sysctls: sysctls(of: group),
             flags: cluster.flags(for: group)
         )
+        config.facts = cluster.facts
         let files = cluster.files(for: group)
         if !files.isEmpty { config.files = files }
         config.containerd = cluster.containerd(for: group)
@@ -94,9 +95,7 @@ struct GenerationRenderer {
         controlPlane.encryptsSecrets = cluster.cluster.spec.encryptionConfig
         controlPlane.resources = cluster.cluster.spec.podResources
         if cluster.cluster.spec.omitsKubeProxy { controlPlane.omitsKubeProxy = true }
-        if cluster.cluster.spec.terminationHandler != nil {
-            controlPlane.terminationQueue = AWSNames(cluster.name).terminationQueue
-        }
+        controlPlane.terminationQueue = cluster.rules.noticeQueue(of: cluster.cluster)
         var complete = config
         complete.controlPlane = controlPlane
         controlPlane.addons = try AddonSet.manifests(for: complete).map(\.name)

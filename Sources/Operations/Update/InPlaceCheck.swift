@@ -46,7 +46,7 @@ struct InPlaceCheck {
         }
         if let address = addresses.first(where: isOutsideOfNetworks) {
             let change =
-                cluster.cluster.isAWS
+                cluster.rules.support.cluster["additionalNetworkCIDRs"] != nil
                 ? "spec.networkCIDR and spec.additionalNetworkCIDRs of \(cluster.name) cannot lose a network"
                 : "spec.networkCIDR of \(cluster.name) cannot be changed to \(cluster.networkCIDR)"
             throw CommandFailure("\(change), because a machine has the address \(address)", remedy: undo)
@@ -61,7 +61,7 @@ struct InPlaceCheck {
 
     private func refuseNetwork(from old: NetworkConfig) throws {
         let new = cluster.network
-        if cluster.isMetal, let address = new.apiAddress,
+        if cluster.facts.apiAddress == .declared, let address = new.apiAddress,
             address != old.apiAddress ?? address || addresses.contains(address)
         {
             let reason = old.apiAddress.map { "machines use \($0)" } ?? "a machine has it"

@@ -43,7 +43,7 @@ package struct MachineDeletion {
         let comeback =
             switch cloud {
             case is any Autoscaling: "its group has launched another machine"
-            case is MetalCloud: "a machine with its data is enrolled"
+            case _ where cloud.isOfEnrolledMachines: "a machine with its data is enrolled"
             default: "update cluster --yes creates the machine again"
             }
         duties = try await Self.duties(
@@ -67,7 +67,7 @@ package struct MachineDeletion {
         // A machine can be deleted while no API server answers.
         let left = try await remains.remove(of: [machine])
         // A declared machine is created again with the same name, and takes over its Node.
-        return isDeclared && !(cloud is MetalCloud) ? [] : left
+        return isDeclared && !cloud.isOfEnrolledMachines ? [] : left
     }
 
     /// What deleting a machine means for etcd, one line for each of its members.
@@ -109,4 +109,8 @@ package struct MachineDeletion {
         }
         return duties
     }
+}
+
+extension Cloud {
+    fileprivate var isOfEnrolledMachines: Bool { Providers.named(name)?.facts.launch == .enrolled }
 }

@@ -150,9 +150,9 @@ extension ClusterUpdate {
     /// On AWS members leave before the cloud changes, so those that should join first would have no machines yet.
     private func refuseExchange(in etcdState: EtcdClusterState, for declared: [String]) throws {
         let joining = declared.filter { name in !etcdState.members.contains { $0.name == name } }
-        guard cluster.cluster.isAWS, !joining.isEmpty else { return }
+        guard cluster.facts.launch == .byGroup, !joining.isEmpty else { return }
         throw CommandFailure(
-            "on AWS, members cannot leave etcd \(etcdState.etcdCluster) of \(cluster.name) while others have yet"
+            "on \(cluster.rules.title), members cannot leave etcd \(etcdState.etcdCluster) of \(cluster.name) while others have yet"
                 + " to join: \(joining.joined(separator: ", "))",
             remedy: "add members in one update, and remove members in another"
         )
@@ -167,7 +167,7 @@ extension ClusterUpdate {
         let groups = Set(cluster.groups.map(\.metadata.name))
         // A host may have been enrolled since the specs were read.
         var surplus = launched.filter {
-            cluster.isMetal || cloud is any Autoscaling
+            cluster.facts.launch != .byName
                 ? !groups.contains($0.instanceGroup) : !declared.contains($0.name)
         }
         let excess = try await excess(among: launched)
@@ -215,10 +215,10 @@ extension ClusterUpdate {
     /// The oldest machines of groups that exceed their new maximum, which the cloud would otherwise choose itself.
     private func excess(among launched: [CloudInventory.Machine]) async throws -> [CloudInventory.Machine] {
         let crowded = cluster.groups.filter { group in
-            group.spec.awsSettings.flag("instanceProtection") != true
+            group.spec.cloudSettings.flag("instanceProtection") != true
                 && launched.count { $0.instanceGroup == group.metadata.name } > group.spec.maxSize ?? .max
         }
-        guard let cloud = cloud as? any Autoscaling, request.awsTarget == nil, !crowded.isEmpty else { return [] }
+        guard let cloud = cloud as? any Autoscaling, request.cloudTarget == nil, !crowded.isEmpty else { return [] }
         let found = try await cloud.groups(of: cluster.name)
         return crowded.flatMap { group in
             let members = found.members(of: group.metadata.name)

@@ -25,10 +25,11 @@ extension MachineRenderer {
         var parts: [String: [String: JSONValue]] = [
             "additionalUserData": [:], "disk": [:], "machine type": [:],
             "setting": ["isPrivate": .bool(spec.subnets(of: group).contains { $0.type == .private })],
-            "SSH key": ["key": .string(spec.awsSettings.text("sshKeyName") ?? cluster.sshCredential?.line ?? "")],
+            "SSH key": ["key": .string(spec.cloudSettings.text("sshKeyName") ?? cluster.sshCredential?.line ?? "")],
             "nodeup": ["sha256": .string(nodeup?.sha256 ?? "")],
             "reader key": ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
         ]
+        for (field, value) in spec.cloudSettings.part("cloudConfig")?.values ?? [:] { parts["setting"]?[field] = value }
         if spec.hasIPv6(group) { parts["setting"]?["hasIPv6"] = .bool(true) }
         for (field, value) in group.document["spec"]?.object ?? [:] where !Self.harmless.contains(field) {
             parts[Self.part(with: field)]?[field] = value

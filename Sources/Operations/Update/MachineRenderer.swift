@@ -37,7 +37,7 @@ struct MachineRenderer {
     }
 
     func all() throws -> [DesiredMachine] {
-        cluster.isMetal || cluster.cluster.isAWS ? [] : try cluster.machines.map(machine)
+        cluster.facts.launch == .byName ? try cluster.machines.map(machine) : []
     }
 
     func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
@@ -51,6 +51,7 @@ struct MachineRenderer {
             trust: keyring?.trust ?? [],
             minimumGeneration: generation,
             nodeup: nodeup.asset,
+            platform: cluster.rules.name,
             proxy: cluster.egressProxy
         )
         let group = cluster.groups.first { $0.metadata.name == machine.group }?.spec
@@ -69,7 +70,7 @@ struct MachineRenderer {
         )
         desired.image = group?.image
         desired.template = [
-            "image": group?.image ?? CloudCatalog.localImages[0],
+            "image": group?.image ?? cluster.rules.defaults.image ?? "",
             "additionalUserData": UserData.combining("", with: group?.additionalUserData ?? []).utf8.sha256,
             "nodeup": nodeup.sha256,
             "reader key": try keyring?.key(of: SecretReader(machine.role)).id ?? "",

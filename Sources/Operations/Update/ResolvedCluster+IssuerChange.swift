@@ -15,7 +15,7 @@ extension ResolvedCluster {
         }
         // They restart one after the other.
         let hasSeveral = groups.count(where: { $0.spec.role.role == .controlPlane }) > 1
-        guard hasSeveral, cluster.discoveryLocation != nil, let new = tokenIssuers.first, !old.contains(new) else {
+        guard hasSeveral, publicIssuer != nil, let new = tokenIssuers.first, !old.contains(new) else {
             return
         }
         throw CommandFailure(

@@ -58,7 +58,7 @@ extension RolloutPlan.Group {
 extension UpdateRequest {
     /// The options with which the same changes have another effect.
     var scope: String {
-        let target: String = leavesMachines ? "store" : awsTarget.map { "\($0)" } ?? "direct"
+        let target: String = leavesMachines ? "store" : cloudTarget.map { "\($0)" } ?? "direct"
         return "\(target), defers workers: \(defersWorkers), accepts rollback: \(acceptsRollback)"
     }
 }

@@ -12,7 +12,7 @@ public struct UpdateRequest: Sendable {
     /// Whether to publish the changes without managing machines.
     public var leavesMachines = false
     /// Who creates the resources on AWS; `nil` for this program.
-    package var awsTarget: AWSTarget?
+    package var cloudTarget: CloudTarget?
     /// The generation to revert to; `nil` for none.
     var past: PastGeneration?
     /// New specs that replace those in the store; `nil` for none.

@@ -38,7 +38,8 @@ enum UserData {
         trust: [TrustedKey],
         minimumGeneration: Int? = nil,
         nodeup: Asset,
-        platform: BootFile.PlatformName = .local,
+        platform: String,
+        keepsTrying: Bool = false,
         hasWarmPool: Bool = false,
         proxy: EgressProxy? = nil
     ) throws -> String {
@@ -60,7 +61,7 @@ enum UserData {
             "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
         ]
         var script = exporting(proxy, in: filling(PackageResources.user_data_sh, with: values))
-        if platform == .aws { script.replace("\nset -eu\n", with: "\nset -eu\nretry_after=30\n", maxReplacements: 1) }
+        if keepsTrying { script.replace("\nset -eu\n", with: "\nset -eu\nretry_after=30\n", maxReplacements: 1) }
         return hasWarmPool ? resumable(script) : script
     }
 

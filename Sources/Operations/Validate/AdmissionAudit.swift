@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
+import Core
 import StateStore
 
 /// The part of a ``StoreAudit`` for the requests and answers by which autoscaled workers get their keys.
@@ -13,14 +14,14 @@ struct AdmissionAudit {
     /// Those of workers that have reported decide nothing any more, and are read only for a check of the whole store.
     func findings(beside observation: ClusterObservation, isWhole: Bool) async throws -> [String] {
         let (layout, board) = (ClusterLayout(clusterName: keyring.cluster), observation.board)
-        let launched = observation.machines.filter { $0.role == .node }.map(\.name).filter(AWSNames.isInstanceID)
-        let admitted = Set(board.reports.filter { $0.role == .node }.map(\.instance).filter(AWSNames.isInstanceID))
+        let launched = observation.machines.filter { $0.role == .node }.map(\.name)
+        let admitted = Set(board.reports.filter { $0.role == .node }.map(\.instance))
         let listed = try await store.list(layout.admissions()).compactMap { $0.parts.last?.dropLast(".json".count) }
-        let written = Set(listed.map(String.init).filter(AWSNames.isInstanceID))
+        let written = Set(listed.map(String.init).filter(DNSName.isLabel))
         var lines: [String] = []
         for instance in (isWhole ? written.union(admitted).union(launched) : written.subtracting(admitted)).sorted() {
             let state = try await Admission(of: instance, in: store, layout: layout)
-                .state(by: keyring.authenticators(ofMachine: instance))
+                .state(by: keyring.authenticators(ofMachine: instance, isAdmitted: true))
             let key = try layout.admission(of: instance)
             if let fault = Self.fault(in: state, isAdmitted: admitted.contains(instance)) {
                 lines.append("\(key) \(fault); check who can write to the store")

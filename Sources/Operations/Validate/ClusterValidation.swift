@@ -81,7 +81,7 @@ struct ClusterValidation {
             let count = machines(of: name).count
             guard let least = group.spec.minSize, count < least else { return nil }
             let remedy =
-                cluster.isMetal
+                cluster.facts.launch == .enrolled
                 ? "; add one with \(Enrollment.command(for: name, of: cluster.name))"
                 : observation.machines.isEmpty ? "" : "; create them with kopslite update cluster \(cluster.name) --yes"
             // An update refuses a damaged store, and the group itself may be an old copy.
@@ -149,7 +149,7 @@ struct ClusterValidation {
     /// How to find out what is wrong on a machine; those on AWS cannot be entered.
     private func inspection(of machine: String) -> String {
         let advice = "; for kubelet's log, run journalctl -u kubelet on it; to see what is stopped or missing, run "
-        if cluster.cluster.isAWS { return advice + "nodeup plan" }
+        if cluster.facts.launch == .byGroup { return advice + "nodeup plan" }
         return advice + "kopslite toolbox exec \(machine) --name \(cluster.name) -- nodeup plan"
     }
 

@@ -65,11 +65,13 @@ package struct StoreAudit {
             try await weaknesses() + missing() + certificates() + trust(current)
             + EndpointAudit(cluster: cluster.name, repository: repository).findings(beside: observation)
         warnings += try await etcd() + drift(observation)
-        warnings += try await AdmissionAudit(store: store, keyring: keyring)
-            .findings(beside: observation, isWhole: isWhole)
-        if cluster.isMetal {
-            let metal = MetalAudit(cluster: cluster, store: store)
-            warnings += try await metal.unlistedMachines() + metal.alteredTickets()
+        if cluster.facts.keys == .admission {
+            warnings += try await AdmissionAudit(store: store, keyring: keyring)
+                .findings(beside: observation, isWhole: isWhole)
+        }
+        if cluster.facts.launch == .enrolled {
+            let hosts = EnrollmentAudit(cluster: cluster, store: store)
+            warnings += try await hosts.unlistedMachines() + hosts.alteredTickets()
         }
         var damage = try await damage(in: history) + damagedAgents(of: current)
         if isWhole {
@@ -151,7 +153,7 @@ package struct StoreAudit {
             }
         }
         if try await !store.list(layout.etcd()).isEmpty { expected.insert(try layout.addresses()) }
-        if cluster.isMetal {
+        if cluster.facts.launch == .enrolled {
             remedies[try layout.addresses()] =
                 "restore it, or list each machine again with kopslite export join \(cluster.name) --instance-group GROUP"
                 + " --machine MACHINE --host ADDRESS"
@@ -227,7 +229,7 @@ package struct StoreAudit {
             let etcd = audit(of: backups.etcdCluster)
             lines += try await etcd.request(answeredBy: backups.all)
             // Members on bare metal may use directories, which are not claimed.
-            if !cluster.isMetal { lines += try await etcd.claims() }
+            if cluster.facts.launch != .enrolled { lines += try await etcd.claims() }
         }
         return lines
     }

@@ -77,7 +77,7 @@ struct ControlPlaneAccess {
         }
         var records = try await PublishedEndpoints(of: cluster.name, in: repository).authentic()
             .sorted { $0.key < $1.key }.map(\.value)
-        if cluster.cluster.isAWS {
+        if cluster.facts.apiAddress == .perMachine {
             records = records.compactMap { record in
                 publicAddresses[record.address].map {
                     EndpointRecord(address: $0, port: record.port, updated: record.updated)
@@ -138,14 +138,15 @@ extension World {
         in repository: ClusterRepository
     ) async throws -> ControlPlaneAccess {
         var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
-        guard cluster.cluster.isAWS else { return access }
-        let cloud = aws(for: repository)
+        guard cluster.facts.apiAddress == .perMachine,
+            let cloud = try cloud(named: cluster.rules.name, for: repository) as? any APIAddressing
+        else { return access }
         if cluster.cluster.spec.api?.loadBalancer != nil {
             access.balancer = try await cloud.apiBalancer(of: cluster.name)
         }
         guard access.balancer == nil else { return access }
         for machine in try await cloud.machines(of: cluster.name) where machine.role == .controlPlane {
-            // Without a public address, the operator has to be in the VPC.
+            // Without a public address, the operator has to be in the machines' network.
             access.publicAddresses[machine.address] = machine.publicAddress ?? machine.address
         }
         return access

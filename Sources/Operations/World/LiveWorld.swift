@@ -41,13 +41,7 @@ public struct LiveWorld: World {
     public func store(at url: String, credentialsFile: String?) throws -> any StateStore {
         var context = StoreContext.live
         context.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
-        if let credentialsFile {
-            context.environment = environment.filter {
-                !$0.key.hasPrefix("AWS_") || $0.key.hasPrefix("AWS_ENDPOINT_URL")
-            }
-            context.environment["KOPSLITE_CREDENTIALS"] = credentialsFile
-        }
-        return try openStore(url, context: context)
+        return try openStore(url, context: credentialsFile.map(context.using(credentialsFile:)) ?? context)
     }
 
     /// The file of that name next to this program.
@@ -56,13 +50,15 @@ public struct LiveWorld: World {
         return try PrivateFile(program.removingLastComponent().appending(name).string).read()
     }
 
-    /// One of the supported clouds.
+    /// The embedded cloud.
     public func cloud(named name: String) throws -> any Cloud {
-        guard name == "local" else {
-            throw CommandFailure("the cloud \(name) is not supported", remedy: "use local, metal or aws")
+        guard name == Providers.embedded.name else {
+            let refusal = KnownClouds.supported.refusal(of: name)
+            throw CommandFailure(refusal.message, remedy: refusal.remedy)
         }
-        let cache = FilePath(FileManager.default.currentDirectoryPath).pushing(cacheDirectory)
-        return LocalCloud(cache: cache.appending("machines"))
+        return Providers.embedded.cloud(
+            caching: FilePath(FileManager.default.currentDirectoryPath).pushing(cacheDirectory)
+        )
     }
 
     /// A client for the addresses that the control plane has published.

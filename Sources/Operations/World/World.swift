@@ -28,7 +28,7 @@ public protocol World: Sendable {
     func store(at url: String, credentialsFile: String?) throws -> any StateStore
     /// nodeup or protokube as it was installed along with this program; `nil` if it was not.
     func agent(named name: String) throws -> [UInt8]?
-    /// The cloud with the given name, other than bare metal and AWS.
+    /// The embedded cloud, given its name; throws for any other.
     func cloud(named name: String) throws -> any Cloud
     /// A cluster's API server, accessed as an administrator.
     func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubernetesAPI
@@ -43,21 +43,6 @@ public protocol World: Sendable {
 extension World {
     /// Opens the store at a URL with the operator's credentials.
     public func store(at url: String) throws -> any StateStore { try store(at: url, credentialsFile: nil) }
-
-    /// The cloud with the given name, for the clusters of a repository.
-    public func cloud(named name: String, for repository: ClusterRepository) throws -> any Cloud {
-        if name == CloudCatalog.aws.name { return aws(for: repository) }
-        guard name == CloudCatalog.metal.name else { return try cloud(named: name) }
-        return MetalCloud(store: repository.store, shell: shell, now: now)
-    }
-
-    /// The same cloud; throws if it cannot delete single machines.
-    package func cloud(named name: String, deletingFor repository: ClusterRepository) throws -> any MachineDeleting {
-        guard let cloud = try cloud(named: name, for: repository) as? any MachineDeleting else {
-            throw CommandFailure("the cloud \(name) cannot control single machines")
-        }
-        return cloud
-    }
 
     /// The directory for downloads and the local cloud's base images.
     var cacheDirectory: FilePath { FilePath(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite") }

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import FoundationEssentials
+import NodeBuilders
 import Platform
 import StateStore
 
@@ -93,7 +94,7 @@ struct ClusterState: Sendable {
 
     /// The instance group of each machine that an autoscaling group has launched.
     func groups(_ keys: NodeState) async throws -> [String: String] {
-        guard boot.awsRegion != nil else { return [:] }
+        guard try await keys.inputs().config.facts.launch == .byGroup else { return [:] }
         return try await reaching {
             try await MachineAddresses(store: authenticated($0, with: keys), layout: layout).groups()
         }

@@ -51,7 +51,7 @@ struct FirstNodeStep: Step {
     private static func podCIDR(in config: NodeConfig) -> IPv4CIDR? {
         let flags = config.flags["kube-controller-manager"] ?? [:]
         guard config.controlPlane?.etcdClusters.first?.members.count == 1, flags["controllers"] == nil,
-            config.network.hasExternalCNI != true, !config.isAWS,
+            config.network.hasExternalCNI != true, config.facts.podRouting == .link,
             let all = IPv4CIDR(config.network.podCIDR), let size = Int(flags["node-cidr-mask-size"] ?? "24")
         else { return nil }
         return all.subnet(addingBits: size - all.prefix, number: 0)

@@ -4,8 +4,8 @@ package import ClusterAPI
 extension StoreAccess {
     /// The access of a role whose machines an autoscaling group launches; see <doc:0020-autoscaled-machines>.
     ///
-    /// IAM replaces the default `userID` with that of the instance that makes a request.
-    package init(ofAutoscaled role: InstanceRole, in layout: ClusterLayout, userID: String = "${aws:userid}") {
+    /// `userID` is what a policy writes for the machine that makes a request; `*` where a store cannot tell them apart.
+    package init(ofAutoscaled role: InstanceRole, in layout: ClusterLayout, userID: String) {
         func rule(_ verbs: [Verb], _ pattern: String..., for purpose: String) -> Rule {
             Rule(pattern: [layout.clusterName] + pattern, verbs: verbs, purpose: purpose)
         }

@@ -58,13 +58,13 @@ public struct StoreAccess: Sendable, Equatable {
     ///   - layout: The cluster they belong to.
     ///   - group: The machines' instance group; `nil` for the whole role.
     ///   - instance: A single machine; `nil` for the whole role.
-    ///   - isMetal: Whether the machines join with a ``JoinDocument``.
+    ///   - joins: Whether the machines join with a ``JoinDocument``.
     public init(
         of role: InstanceRole,
         in layout: ClusterLayout,
         group: String? = nil,
         instance: String? = nil,
-        isMetal: Bool = false
+        joins: Bool = false
     ) {
         let cluster = layout.clusterName
         func rule(_ verbs: [Verb], _ pattern: String..., for purpose: String) -> Rule {
@@ -78,7 +78,7 @@ public struct StoreAccess: Sendable, Equatable {
             rule([.read], "generations", "*", "objects", "assets.lock.json", for: "the files that may be downloaded"),
             rule([.write], "status", instance ?? "*", "**", for: "the machine's status reports"),
         ]
-        if isMetal {
+        if joins {
             rules.append(
                 rule(
                     [.read, .write],

@@ -63,7 +63,7 @@ public struct ObjectAuthenticator: Sendable {
     }
 
     /// The generation after which the object was written, and its stamp, without checking the code.
-    static func order(of bytes: [UInt8]) -> (generation: Int?, stamp: Int) {
+    package static func order(of bytes: [UInt8]) -> (generation: Int?, stamp: Int) {
         let text = split(bytes).flatMap { orderText(in: $0.original) } ?? []
         let numbers = text.filter { $0 != UInt8(ascii: "\"") }
             .split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)

@@ -44,11 +44,13 @@ extension Keyring {
 
     /// The authenticators that a machine's reports may have been written with.
     ///
+    /// The control plane issues the key of a machine that `isAdmitted`.
+    ///
     /// - Throws: ``KeyringError/damaged(reason:)``.
-    public func authenticators(ofMachine name: String) throws -> [ObjectAuthenticator] {
+    public func authenticators(ofMachine name: String, isAdmitted: Bool) throws -> [ObjectAuthenticator] {
         let roles = readers.filter { $0.reader != .admin }
         var keys = try roles.map { try key(ofMachine: name, with: $0) }
-        if AWSNames.isInstanceID(name) {
+        if isAdmitted {
             keys += self.keys(of: .controlPlane).flatMap { issuer in
                 roles.map { issuer.key(ofInstance: name, with: $0) }
             }

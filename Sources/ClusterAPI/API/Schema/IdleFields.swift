@@ -22,7 +22,7 @@ enum IdleFields {
     static func removing(from spec: JSONValue, ofType type: String) -> JSONValue {
         var spec = spec
         // kops writes it for every cloud, but only AWS has such a registry.
-        if spec["cloudProvider"] != .string(CloudCatalog.aws.name) { spec["iam"]?["allowContainerRegistry"] = nil }
+        if spec["cloudProvider"] != "aws" { spec["iam"]?["allowContainerRegistry"] = nil }
         return pruned(spec, type)
     }
 

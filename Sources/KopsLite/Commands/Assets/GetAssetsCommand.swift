@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import Core
 import Foundation
+import ObjectStores
 import Operations
 import StateStore
 import SystemPackage

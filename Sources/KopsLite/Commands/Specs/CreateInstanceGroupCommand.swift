@@ -63,14 +63,21 @@ struct CreateInstanceGroupCommand: ContextCommand {
             throw CommandFailure("\"\(group)\" is not a valid instance group name", remedy: "use a-z, 0-9 and dashes")
         }
         let cluster = try await repository.existing(name)
-        guard try await !repository.groups(of: name).contains(where: { $0.metadata.name == group }) else {
+        let others = try await repository.groups(of: name)
+        guard !others.contains(where: { $0.metadata.name == group }) else {
             throw CommandFailure(
                 "instancegroup/\(group) of \(name) already exists",
                 remedy: "change it with kopslite edit instancegroup \(group) --name \(name)"
             )
         }
         let subnets = subnet.items
-        let template = ClusterTemplate.group(group, chosen, subnets: subnets.isEmpty ? nil : subnets, in: cluster)
+        let template = ClusterTemplate.group(
+            group,
+            chosen,
+            subnets: subnets.isEmpty ? nil : subnets,
+            in: cluster,
+            beside: others
+        )
         return try APIObject(document: FieldEdit.apply(fields.edits(), to: .instanceGroup(template)).document)
     }
 }

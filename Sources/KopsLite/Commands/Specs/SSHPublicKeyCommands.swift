@@ -7,7 +7,7 @@ import Operations
 struct CreateSSHPublicKeyCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "sshpublickey",
-        abstract: "Declare the public key for SSH logins to machines on AWS."
+        abstract: "Declare the public key for SSH logins to machines in a public cloud."
     )
 
     @Argument(help: "The cluster's name.")

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Core
+
+/// A cluster's part of a cloud, through which the calls for its objects go.
+package protocol CloudAccount: Sendable {
+    var ids: IDTable { get }
+}
+
+/// A kind of object that is described once, by its schema, and otherwise only says which calls it takes.
+package protocol CloudKind<Account>: Sendable {
+    associatedtype Account: CloudAccount
+
+    static var schema: KindSchema { get }
+    /// The cluster's objects, and those of others that may be in their way.
+    static func list(in account: Account) async throws -> [Resource]
+    /// One object as it is now.
+    static func read(_ resource: Resource, in account: Account) async throws -> Resource?
+    /// Creates an object, whose document is the request that follows from its attributes.
+    static func create(_ resource: Resource, in account: Account) async throws
+    /// Changes some attributes of a found object, or creates its next version.
+    static func update(
+        _ resource: Resource,
+        changing changed: Set<String>,
+        over found: Resource,
+        in account: Account
+    ) async throws
+    /// Deletes a found object, unless it is gone.
+    static func delete(_ found: Resource, in account: Account) async throws
+    /// Throws if a found object must not be changed in this way, for a reason that its schema cannot state.
+    static func check(_ resource: Resource, against found: Resource) throws
+    /// What Terraform needs besides the attributes.
+    static func terraformArguments(of resource: Resource, in account: Account) -> [String: HCL]
+}
+
+extension CloudKind {
+    package static func read(_ resource: Resource, in account: Account) async throws -> Resource? {
+        try await list(in: account).first { $0.name == resource.name }
+    }
+
+    package static func check(_ resource: Resource, against found: Resource) throws {}
+
+    package static func terraformArguments(of resource: Resource, in account: Account) -> [String: HCL] {
+        ["name": .text(resource.name)]
+    }
+
+    /// Declares an object.
+    package static func declared(_ name: String, _ attributes: [String: AttributeValue]) -> Resource {
+        Resource(kind: schema.kind, name: name, attributes: attributes)
+    }
+
+    /// An object as the cloud has answered; its attributes are read once all IDs are known.
+    package static func found(_ name: String, id: String, _ document: JSONValue, isOwn: Bool = true) -> Resource {
+        Resource(kind: schema.kind, name: name, id: id, document: document, isOwn: isOwn)
+    }
+
+    /// Refers to an object of this kind.
+    package static func reference(_ name: String) -> AttributeValue {
+        .reference(ObjectReference(kind: schema.kind, name: name))
+    }
+}
+
+/// What all objects of a kind have in common.
+package struct KindSchema: Sendable {
+    /// When objects go as their cluster is deleted; within a stage, references decide.
+    package enum DeletionStage: Sendable, CaseIterable {
+        /// The machines' groups, and what refers to those.
+        case machines
+        case rest
+        /// What says who owns the rest.
+        case last
+    }
+
+    /// The kind in plans.
+    package let kind: String
+    /// The type in Terraform; `nil` for what stays out of templates, and is always created by calls.
+    package let terraform: String?
+    package let attributes: [Attribute]
+    /// As ``CloudObject/isVersioned``.
+    let isVersioned: Bool
+    package let deletion: DeletionStage
+
+    package init(
+        _ kind: String,
+        terraform: String?,
+        isVersioned: Bool = false,
+        deletion: DeletionStage = .rest,
+        _ attributes: [Attribute]
+    ) {
+        (self.kind, self.terraform, self.attributes) = (kind, terraform, attributes)
+        (self.isVersioned, self.deletion) = (isVersioned, deletion)
+    }
+}
+
+/// A declared or found object of a ``CloudKind``.
+package struct Resource: Sendable {
+    package let kind: String
+    package var name: String
+    package var attributes: [String: AttributeValue] = [:]
+    /// The cloud's ID of a found object.
+    package var id = ""
+    /// Other texts by which the cloud refers to it.
+    package var aliases: [String] = []
+    /// What the cloud has answered, or is about to be sent.
+    package var document = JSONValue.null
+    /// Whether the cluster has created it; no other is ever changed.
+    package var isOwn = true
+    /// What is sent to the cloud but never compared or shown.
+    package var secret: String?
+
+    package var reference: ObjectReference { ObjectReference(kind: kind, name: name) }
+
+    /// An attribute as a plan shows it; empty if there is none.
+    package subscript(attribute: String) -> String { attributes[attribute]?.description ?? "" }
+
+    /// The refusal of a change that would cost data or machines.
+    package func refusal(of field: String, from old: String, to new: String, hint: String? = nil) -> Failure {
+        Failure(
+            .permanent,
+            code: "cloud-immutable",
+            "\(field) cannot be changed from \(old) to \(new), because \(reference) exists",
+            hint: hint ?? "undo the change, or create another cluster"
+        )
+    }
+
+    /// The refusal of a found object that has the name of one that the cluster needs.
+    package var nameIsTaken: Failure {
+        Failure(
+            .permanent,
+            code: "cloud-name-taken",
+            "metadata.name: the cluster needs the \(kind) \(name), but one of that name is somebody else's",
+            hint: "choose another name for the cluster, or delete \(id) if nobody needs it"
+        )
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import Clouds
+import ClusterAPI
+import Core
+import ObjectStores
+
+extension AWSModel {
+    /// How many characters IAM allows for the inline policies of a role.
+    private static let policyLimit = 10240
+
+    var roles: [any AWSResource] {
+        get throws {
+            let needed = InstanceRole.allCases.filter { $0.needsIAMRole(among: cluster.groups) }
+            return try needed.flatMap { role -> [any AWSResource] in
+                [try iamRole(role), InstanceProfile(name: names.iamRole(role), role: names.iamRole(role))]
+            }
+        }
+    }
+
+    private func iamRole(_ role: InstanceRole) throws -> IAMRole {
+        let (name, settings) = (names.iamRole(role), spec.cloudSettings)
+        let additional = try settings.part("additionalPolicies")?.text(role.policyKey).flatMap {
+            try JSONValue(parsing: Array($0.utf8)).array
+        }
+        var statements = storeStatements(of: role) + (role == .controlPlane ? controlPlaneStatements : [])
+        if settings.part("iam")?.flag("allowContainerRegistry") == true { statements.append(Self.registryStatement) }
+        if role == .node, !groupsWithWarmPoolHook.isEmpty {
+            statements.append(Self.allowing(["autoscaling:CompleteLifecycleAction"], on: groupsWithWarmPoolHook))
+        }
+        let policy: JSONValue = ["Version": "2012-10-17", "Statement": .array(statements + (additional ?? []))]
+        guard policy.line.count <= Self.policyLimit else {
+            throw Failure(
+                .permanent,
+                code: "policy-too-large",
+                "Cluster \(cluster.name): spec.additionalPolicies.\(role.policyKey): the policy would have"
+                    + " \(policy.line.count) characters, but AWS allows \(Self.policyLimit)",
+                hint: "create a managed policy, and name it in spec.externalPolicies"
+            )
+        }
+        return IAMRole(
+            name: name,
+            policy: policy,
+            attached: Set(settings.part("externalPolicies")?.texts(role.policyKey) ?? []),
+            boundary: settings.part("iam")?.text("permissionsBoundary"),
+            tags: tags(name).adding([AWSAccount.regionTag: region])
+        )
+    }
+
+    private static let registryStatement = allowing(
+        [
+            "ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:DescribeRepositories",
+            "ecr:GetAuthorizationToken", "ecr:GetDownloadUrlForLayer", "ecr:GetRepositoryPolicy", "ecr:ListImages",
+        ],
+        on: ["*"]
+    )
+
+    /// What the control plane needs besides the state store, which is all that workers need.
+    private var controlPlaneStatements: [JSONValue] {
+        let own: JSONValue = ["aws:ResourceTag/\(AWSNames.clusterTag)": .string(cluster.name)]
+        let secret = "arn:aws:secretsmanager:\(region):*:secret:\(names.keys)-??????"
+        let profiles = cluster.groups.filter { $0.spec.role.role == .node }.compactMap(\.spec.instanceProfile)
+        let keys = spec.etcdClusters.flatMap(\.etcdMembers).compactMap { EBSSettings($0.cloudSettings, .etcd).key }
+        let drains = spec.terminationHandler != nil
+        let queues = drains ? ["arn:aws:sqs:\(region):*:\(names.terminationQueue)"] : []
+        let statements = [
+            Self.allowing(["ec2:DescribeInstances", "ec2:DescribeVolumes"], on: ["*"]),
+            Self.allowing(["ec2:AttachVolume"], on: ["*"], where: own),
+            Self.allowing(["secretsmanager:GetSecretValue"], on: [secret]),
+            Self.allowing(["sqs:DeleteMessage", "sqs:GetQueueUrl", "sqs:ReceiveMessage"], on: queues),
+            Self.allowing(["autoscaling:CompleteLifecycleAction"], on: drains ? ["*"] : [], where: own),
+            // To learn which role a worker must have to be admitted.
+            Self.allowing(["iam:GetInstanceProfile"], on: profiles),
+            // EC2 uses a volume's key in the name of whoever attaches it.
+            Self.allowing(
+                ["kms:CreateGrant", "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKeyWithoutPlaintext"],
+                on: keys,
+                where: ["kms:ViaService": "ec2.\(region).amazonaws.com"]
+            ),
+        ]
+        return statements.filter { $0["Resource"] != .array([]) }
+    }
+
+    private static func allowing(
+        _ actions: JSONValue,
+        on resources: [String],
+        where equal: JSONValue? = nil
+    ) -> JSONValue {
+        var statement: JSONValue = [
+            "Effect": "Allow", "Action": actions, "Resource": .array(Set(resources).sorted().map(JSONValue.string)),
+        ]
+        statement["Condition"] = equal.map { ["StringEquals": $0] }
+        return statement
+    }
+
+    private func storeStatements(of role: InstanceRole) -> [JSONValue] {
+        let policy = store.flatMap(BucketLocation.init)?.policy(for: declaration.storeAccess(of: role, at: store ?? ""))
+        let statements = policy?["Statement"]?.array ?? []
+        guard role == .controlPlane else { return statements }
+        // S3 admits that an object is missing only to those who may list, and a read has no prefix to check.
+        return statements.map { statement -> JSONValue in
+            guard let prefixes = statement["Condition"]?["StringLike"], prefixes["s3:prefix"] != nil else {
+                return statement
+            }
+            var statement = statement
+            statement["Condition"] = ["StringLikeIfExists": prefixes]
+            return statement
+        }
+    }
+}

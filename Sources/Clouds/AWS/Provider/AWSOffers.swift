@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import ClusterAPI
+import Core
+
+/// The images and instance types of a cluster's groups, looked up once, so that a plan is applied as it was shown.
+actor AWSOffers {
+    struct Image: Sendable {
+        let id: String
+        let rootDevice: String
+    }
+
+    private var images: [String: Image] = [:]
+    private var hasCheckedTypes = false
+
+    /// The image of each group, by its name in the spec.
+    ///
+    /// - Throws: `Failure` `aws-not-offered` if AWS lacks an image.
+    func images(of cluster: ResolvedCluster, _ client: AWSClient) async throws -> [String: Image] {
+        for group in cluster.groups + cluster.bastions {
+            guard let name = group.spec.image, images[name] == nil else { continue }
+            let parts = name.split(separator: "/", maxSplits: 1).map(String.init)
+            var query = JSONValue.ec2Filters([
+                parts.count == 2 ? "name" : "image-id": parts.suffix(1), "architecture": ["x86_64"],
+            ])
+            // A deprecated image can still be launched, but is only listed on request.
+            query["IncludeDeprecated"] = true
+            if parts.count == 2 { query["Owner"] = [.string(parts[0])] }
+            let found = try await client.list("imagesSet", .ec2, "DescribeImages", query)
+            guard let newest = found.max(by: { $0["creationDate"] < $1["creationDate"] }) else {
+                throw Self.refusal(group, "image", "\(client.region) has no image \(name) for x86_64")
+            }
+            images[name] = Image(id: newest["imageId"], rootDevice: newest["rootDeviceName"])
+        }
+        return images
+    }
+
+    /// Throws `Failure` `aws-not-offered` unless each group's instance types are usable in its zones.
+    func checkTypes(of cluster: ResolvedCluster, _ client: AWSClient) async throws {
+        guard !hasCheckedTypes else { return }
+        let (groups, spec) = (cluster.groups + cluster.bastions, cluster.cluster.spec)
+        let names = Set(groups.flatMap(Self.types).map(\.name)).sorted()
+        let zones = Set(groups.flatMap { spec.zones(of: $0) }).sorted()
+        var inZone = JSONValue.ec2Filters(["location": zones, "instance-type": names])
+        inZone["LocationType"] = "availability-zone"
+        let offered = try await client.list("instanceTypeOfferingSet", .ec2, "DescribeInstanceTypeOfferings", inZone)
+        let types = try await client.list(
+            "instanceTypeSet",
+            .ec2,
+            "DescribeInstanceTypes",
+            JSONValue.ec2Filters(["instance-type": names])
+        )
+        for group in groups {
+            for (field, name) in Self.types(of: group) {
+                let found = Set(offered.filter { $0["instanceType"] == name }.map { $0["location"] })
+                let lacking = spec.zones(of: group).first { !found.contains($0) }
+                guard lacking == nil, let type = types.first(where: { $0["instanceType"] == name }) else {
+                    let place = lacking.map { "zone \($0)" } ?? client.region
+                    let hint = "check the names of the type and the zone, or choose another type"
+                    throw group.refusal("aws-not-offered", field, "\(place) has no instance type \(name)", hint: hint)
+                }
+                try Self.check(type, in: field, of: group)
+            }
+        }
+        hasCheckedTypes = true
+    }
+
+    private static func types(of group: InstanceGroup) -> [(field: String, name: String)] {
+        [("machineType", group.spec.machineType ?? "")]
+            + group.spec.mixedInstanceTypes.enumerated().map { ("mixedInstancesPolicy.instances[\($0)]", $1) }
+    }
+
+    private static func check(_ type: AWSAnswer, in field: String, of group: InstanceGroup) throws {
+        let (name, settings) = (type["instanceType"], group.spec.cloudSettings)
+        guard type.list("processorInfo", "supportedArchitectures").contains(where: { $0.text == "x86_64" }) else {
+            throw refusal(group, field, "\(name) is not for x86_64")
+        }
+        if group.spec.role.role == .controlPlane, type["ebsInfo", "nvmeSupport"] == "unsupported" {
+            throw refusal(group, field, "\(name) lacks NVMe, by which etcd's volumes are found")
+        }
+        if settings.flag("rootVolumeOptimization") == true, type["ebsInfo", "ebsOptimizedSupport"] == "unsupported" {
+            throw refusal(group, "rootVolumeOptimization", "\(name) cannot be optimized for EBS")
+        }
+        if field == "machineType", settings.text("cpuCredits") != nil, type["burstablePerformanceSupported"] == "false"
+        {
+            throw refusal(group, "cpuCredits", "\(name) has no CPU credits")
+        }
+    }
+
+    private static func refusal(_ group: InstanceGroup, _ field: String, _ reason: String) -> Failure {
+        group.refusal("aws-not-offered", field, reason, hint: "choose another one, or remove the field for the default")
+    }
+}

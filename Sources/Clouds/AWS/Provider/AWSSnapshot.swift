@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import FoundationEssentials
+
+/// A cluster's resources on AWS as they were found, with one call for each kind.
+struct AWSSnapshot: CloudSnapshot {
+    typealias Target = DirectTarget<AWSAccount, AWSAccount>
+
+    let cloud: AWSCloud
+    let account: AWSAccount
+    let objects: [Target.Object]
+    /// Everything of EC2 with the cluster's tags, whoever has created it.
+    let tagged: [TaggedResource]
+    /// The IDs of the VPCs in which the cluster has something; one, unless something is amiss.
+    let networkIDs: Set<String>
+    let inventory: CloudInventory
+
+    init(of account: AWSAccount, in cloud: AWSCloud) async throws {
+        async let instances = account.client.instances(of: account.names.cluster)
+        async let roles = IAMRole.all(in: account)
+        async let profiles = InstanceProfile.all(in: account)
+        async let keyPairs = KeyPair.all(in: account)
+        async let secrets = KeySecret.all(in: account)
+        async let volumes = EBSVolume.all(in: account)
+        async let dhcp = DHCPOptions.all(in: account)
+        // Each step needs the names of what the one before has found.
+        async let addresses = ElasticIP.all(in: account)
+
+        let networks = try await VPC.all(in: account)
+        let blocks = await CIDRBlock.all(of: networks, in: account)
+        async let subnets = Subnet.all(in: account)
+        async let gateways = InternetGateway.all(in: account)
+        async let firewalls = SecurityGroup.all(in: account)
+        let groups = try await firewalls
+        let places = Set(networks.map(\.id) + groups.compactMap(\.vpc.sharedID))
+        try await account.listBalancingAhead(in: account.isForDeletion ? places : [])
+        async let targets = TargetGroup.all(in: account)
+        async let queueing = QueueSurvey.objects(markedOn: groups, in: account)
+        var objects: [Target.Object] = networks
+        objects += blocks as [Target.Object]
+        objects += groups as [Target.Object]
+        objects += try await subnets as [Target.Object]
+        objects += try await gateways as [Target.Object]
+        objects += try await addresses as [Target.Object]
+        objects += try await targets as [Target.Object]
+        async let templates = LaunchTemplate.all(in: account)
+        async let scaling = AutoscalingGroup.all(in: account)
+        async let balancing = Self.balancing(in: account)
+        objects += try await NATGateway.all(in: account) as [Target.Object]
+        async let tables = RouteTable.all(in: account)
+        objects += try await scaling as [Target.Object]
+        objects += try await balancing
+        objects += try await queueing
+        objects += await Ingress.all(of: groups, in: account) as [Target.Object]
+        objects += try await SharedIngress.all(markedOn: groups, in: account) as [Target.Object]
+        let routing = try await tables
+        objects += routing as [Target.Object]
+        objects += AdditionalRoute.all(of: routing) as [Target.Object]
+        objects += try await Self.ipv6(of: networks, with: routing, in: account)
+        objects += try await dhcp as [Target.Object]
+        objects += await DHCPAssociation.all(of: networks, in: account) as [Target.Object]
+        objects += try await templates as [Target.Object]
+        objects += try await roles as [Target.Object]
+        objects += try await profiles as [Target.Object]
+        objects += try await keyPairs as [Target.Object]
+        objects += try await secrets as [Target.Object]
+        objects += try await Self.issuers(of: secrets, in: account)
+        objects += try await volumes as [Target.Object]
+        objects += DetachedInstance.among(try await instances, account.names) as [Target.Object]
+        let pools = try await scaling.filter(\.mayHaveWarmed).map(\.name)
+        let warmed = try await account.client.warmedInstances(of: pools)
+        (self.cloud, self.account, self.objects) = (cloud, account, objects)
+        (tagged, networkIDs) = (await account.taggedResources, places)
+        var inventory = CloudInventory(
+            machines: try await instances.filter { !warmed.contains($0.id) }.map { CloudInventory.Machine($0) },
+            volumes: try await volumes.map(\.name),
+            networks: networks.map(\.id)
+        )
+        // A template is deleted after its autoscaling group.
+        inventory.groups = try await templates.compactMap { $0.tags.values[AWSNames.groupTag] }
+        self.inventory = inventory
+    }
+
+    private static func balancing(in account: AWSAccount) async throws -> [Target.Object] {
+        let balancers = try await LoadBalancer.all(in: account)
+        async let records = DNSRecord.all(of: balancers, in: account)
+        var objects: [Target.Object] = balancers
+        objects += try await Listener.all(of: balancers.map(\.name), in: account) as [Target.Object]
+        objects += try await BalancerSettings.all(of: balancers, in: account) as [Target.Object]
+        objects += try await records as [Target.Object]
+        return objects
+    }
+
+    /// Costs no call unless the cluster's own VPC has IPv6.
+    private static func ipv6(
+        of networks: [VPC],
+        with tables: [RouteTable],
+        in account: AWSAccount
+    ) async throws -> [Target.Object] {
+        var objects: [Target.Object] = await IPv6Block.all(of: networks, in: account) as [Target.Object]
+        guard !objects.isEmpty else { return [] }
+        objects += try await EgressOnlyGateway.all(in: account) as [Target.Object]
+        objects += await IPv6Route.all(of: tables, in: account) as [Target.Object]
+        return objects
+    }
+
+    var ownership: Ownership {
+        Ownership(of: account.names.cluster, among: objects, firewall: account.names.role(.controlPlane))
+    }
+
+    /// A plan can do without the account, so a call that fails only leaves it open.
+    func location() async -> CloudLocation? {
+        CloudLocation(account: try? await account.number(), region: account.client.region)
+    }
+
+    func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
+        let (target, files, _) = try await work(for: desired)
+        let networks = objects.compactMap { $0 as? VPC }
+        let changes = target.changes.map { DHCPAssociation.explained($0, among: networks) }
+        if files == nil, cloud.checksAccount {
+            return try await AccountCheck(account, isPreview: cloud.isPreview).run(on: changes)
+        }
+        return try (changes + (files?.changes() ?? [])).sorted()
+    }
+
+    /// What is done by calls, what is written as a template, and the groups that the calls are to bring about.
+    func work(
+        for desired: DesiredCloud
+    ) async throws -> (target: Target, files: TemplateFiles?, groups: [AutoscalingGroup]) {
+        guard var declaration = desired.launch else {
+            throw Failure(.permanent, code: "cloud-mismatch", "\(desired.clusterName) is not declared for AWS")
+        }
+        try ownership.check(store: cloud.store, target: cloud.target)
+        try await refuseDuplicates()
+        declaration.cluster = try keepingSubnets(of: declaration.cluster)
+        try refuseAdditionalNetworks(of: declaration.cluster)
+        let images = try await cloud.offers.images(of: declaration.cluster, account.client)
+        let model = AWSModel(
+            declaration: declaration,
+            images: images,
+            region: account.client.region,
+            target: cloud.target,
+            store: cloud.store,
+            sharedResources: try await SharedResources(of: declaration.cluster, account.client),
+            overrides: try await FirewallOverrides(of: declaration.cluster, in: self),
+            queueSurvey: try await QueueSurvey(for: declaration.cluster.cluster.spec, after: self),
+            formerIssuers: FormerIssuers(of: declaration.cluster, in: self),
+            pinned: await PinnedDefaults(of: declaration.cluster, in: self)
+        )
+        let resources = try model.resources()
+        try await refuseOwnIDs(in: resources)
+        try refuseOthersRoutes(in: resources)
+        try model.overrides?.refuseNeighborsRules(in: resources)
+        var declared: [Target.Object] = []
+        for resource in resources { declared.append(await keepingControllersRules(in: resource.erased)) }
+        declared += model.untemplated
+        try refuseDoubling(of: declared, namedIDs: declaration.cluster.cluster.document.texts)
+        try await refuseForeignIssuer(in: model)
+        try await refuseTakenNames(of: declared)
+        var found = try managed(besides: declared) + model.queueSurvey.overlooked
+        if model.needsHostNames, let place = found.firstIndex(where: { $0 is VPC }), let vpc = found[place] as? VPC {
+            found[place] = try await vpc.readingHostNames(in: account).erased
+        }
+        // Also for a template, since this refuses what must not be changed.
+        let direct = try target(declared: declared, found: found, retaining: desired.retained)
+        if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }
+        guard let files = try cloud.target.files(for: resources, of: model, in: account) else {
+            return (direct, nil, resources.compactMap { $0 as? AutoscalingGroup })
+        }
+        let untemplated = objects.filter { $0 is KeySecret || $0 is DiscoveryStore }
+        return (try Target(declared: model.untemplated, found: untemplated), files, [])
+    }
+}
+
+extension CloudInventory.Machine {
+    init(_ instance: EC2Instance) {
+        self.init(
+            name: instance.id,
+            instanceGroup: instance.group,
+            role: instance.role,
+            zone: instance.zone,
+            address: instance.address,
+            state: instance.isRunning ? "running" : "stopped",
+            launched: instance.isRunning ? try? Date(instance.launched.prefix(19) + "Z", strategy: .iso8601) : nil
+        )
+        publicAddress = instance.publicAddress
+        template = TemplateTag.template(in: instance.tags)
+        isDetached = instance.tags[DetachedInstance.tag] != nil && instance.tags[DetachedInstance.memberTag] == nil
+    }
+}

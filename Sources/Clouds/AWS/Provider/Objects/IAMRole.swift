@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import CloudObjects
+import ClusterAPI
+import Core
+
+/// What a role's machines may do: an IAM role with one inline policy of the same name.
+struct IAMRole: AWSObject {
+    static let kind = "iam-role"
+    static let trustsCreation = true
+    static let ec2Trust: JSONValue = [
+        "Version": "2012-10-17",
+        "Statement": [["Effect": "Allow", "Principal": ["Service": "ec2.amazonaws.com"], "Action": "sts:AssumeRole"]],
+    ]
+
+    let name: String
+    var trust = Self.ec2Trust
+    /// `nil` until it has been added.
+    let policy: JSONValue?
+    /// The ARNs of the managed policies that it also has.
+    let attached: Set<String>
+    /// The ARN of the policy that limits all others.
+    let boundary: String?
+    let tags: Tags
+
+    var attributes: [String: AttributeValue] {
+        var attributes: [String: AttributeValue] = [
+            "trust": .text(trust.line), "tags": tags.attribute,
+            "managed-policies": .stated(["attached": .set(attached), "boundary": boundary.map(AttributeValue.text)]),
+        ]
+        attributes["policy"] = policy.map { .text($0.line) }
+        return attributes
+    }
+
+    /// IAM cannot filter by tag, but the names are known.
+    static func all(in account: AWSAccount) async throws -> [Self] {
+        async let controlPlane = named(account.names.iamRole(.controlPlane), in: account)
+        async let node = named(account.names.iamRole(.node), in: account)
+        return try await [controlPlane, node].compactMap(\.self)
+    }
+
+    func current(in account: AWSAccount) async throws -> Self? { try await Self.named(name, in: account) }
+
+    private static func named(_ name: String, in account: AWSAccount) async throws -> Self? {
+        let role = try await account.client.unlessAbsent {
+            try await $0.call(.iam, "GetRole", ["RoleName": .string(name)]).part("Role")
+        }
+        guard let role else { return nil }
+        guard account.owns(global: role.tags) else {
+            await account.note(taken: reference(name))
+            return nil
+        }
+        var policy: AWSAnswer?
+        var attached: Set<String> = []
+        if !account.isForDeletion {
+            async let managed = Self.attachedPolicies(of: name, in: account)
+            policy = try await account.client.unlessAbsent {
+                try await $0.call(.iam, "GetRolePolicy", ["RoleName": .string(name), "PolicyName": .string(name)])
+            }
+            attached = try await managed
+        }
+        let boundary = role["PermissionsBoundary", "PermissionsBoundaryArn"]
+        return Self(
+            name: name,
+            trust: document(role.part("AssumeRolePolicyDocument")),
+            policy: policy.map { document($0.part("PolicyDocument")) },
+            attached: attached,
+            boundary: boundary.isEmpty ? nil : boundary,
+            tags: Tags(role.tags)
+        )
+    }
+
+    private static func attachedPolicies(of name: String, in account: AWSAccount) async throws -> Set<String> {
+        let attached = try await account.client.unlessAbsent {
+            try await $0.list("AttachedPolicies", .iam, "ListAttachedRolePolicies", ["RoleName": .string(name)])
+        }
+        return Set((attached ?? []).map { $0["PolicyArn"] })
+    }
+
+    private static func document(_ found: AWSAnswer) -> JSONValue {
+        (try? JSONValue(parsing: Array(found.document.utf8))) ?? .string(found.text)
+    }
+
+    func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
+        if let found {
+            try await account.retag("Role", name, from: found.tags, to: tags)
+            if changed.contains("trust") {
+                try await call("UpdateAssumeRolePolicy", ["PolicyDocument": .string(trust.line)], account)
+            }
+            if boundary != found.boundary {
+                try await call("\(boundary == nil ? "Delete" : "Put")RolePermissionsBoundary", bounded([:]), account)
+            }
+        } else {
+            let role: JSONValue = ["AssumeRolePolicyDocument": .string(trust.line), "Tags": tags.list()]
+            try await call("CreateRole", bounded(role), account)
+        }
+        try await detach(found?.attached.subtracting(attached) ?? [], account)
+        for arn in attached.subtracting(found?.attached ?? []).sorted() {
+            try await call("AttachRolePolicy", ["PolicyArn": .string(arn)], account)
+        }
+        guard changed.contains("policy"), let policy else { return }
+        try await call("PutRolePolicy", ["PolicyName": .string(name), "PolicyDocument": .string(policy.line)], account)
+    }
+
+    func remove(in account: AWSAccount) async throws {
+        try await account.client.unlessAbsent { _ in
+            try await call("DeleteRolePolicy", ["PolicyName": .string(name)], account)
+        }
+        try await detach(attached, account)
+        do {
+            try await call("DeleteRole", [:], account)
+        } catch let failure as Failure where failure.code == "aws-in-use" {
+            // Few roles have anything else, so that is only looked for now.
+            try await requireNothingOfOthers(account)
+            let policies = try await Self.attachedPolicies(of: name, in: account)
+            if !account.isForDeletion, !policies.isEmpty {
+                let message = "the policies \(policies.sorted().joined(separator: ", ")) are still attached"
+                throw Failure(.waiting, code: "aws-in-use", message, hint: "detach them from the role, and try again")
+            }
+            try await detach(policies, account)
+            try await call("DeleteRole", [:], account)
+        }
+    }
+
+    /// An inline policy would be lost with the role, so its author has to delete it.
+    private func requireNothingOfOthers(_ account: AWSAccount) async throws {
+        let role: JSONValue = ["RoleName": .string(name)]
+        let policies = try await account.client.list("PolicyNames", .iam, "ListRolePolicies", role).map(\.text)
+        let profiles = try await account.client.list("InstanceProfiles", .iam, "ListInstanceProfilesForRole", role)
+        let others =
+            policies.filter { $0 != name }.map { "the inline policy \($0)" }
+            + profiles.map { $0["InstanceProfileName"] }.filter { $0 != name }.map { "the instance profile \($0)" }
+        guard !others.isEmpty else { return }
+        let message = "somebody else has added \(others.joined(separator: " and "))"
+        throw Failure(.permanent, code: "aws-in-use", message, hint: "remove that from the role, and try again")
+    }
+
+    /// Adds the boundary to the parameters of a call, or to the properties in CloudFormation.
+    func bounded(_ parameters: JSONValue) -> JSONValue {
+        var parameters = parameters
+        parameters["PermissionsBoundary"] = boundary.map(JSONValue.string)
+        return parameters
+    }
+
+    private func detach(_ policies: Set<String>, _ account: AWSAccount) async throws {
+        for arn in policies.sorted() {
+            try await account.client.unlessAbsent { _ in
+                try await call("DetachRolePolicy", ["PolicyArn": .string(arn)], account)
+            }
+        }
+    }
+
+    private func call(_ action: String, _ parameters: JSONValue, _ account: AWSAccount) async throws {
+        var parameters = parameters
+        parameters["RoleName"] = .string(name)
+        try await account.client.call(.iam, action, parameters)
+    }
+}
+
+extension AWSAccount {
+    /// The tag that tells the IAM resources of clusters with one name apart.
+    static let regionTag = "kopslite.io/region"
+
+    nonisolated func owns(global tags: [String: String]) -> Bool {
+        tags[AWSNames.clusterTag] == names.cluster && tags[Self.regionTag] == client.region
+    }
+
+    /// Changes the tags of a resource of IAM.
+    nonisolated func retag(_ type: String, _ name: String, from old: Tags, to new: Tags) async throws {
+        if !new.isPart(of: old) {
+            try await client.call(.iam, "Tag\(type)", ["\(type)Name": .string(name), "Tags": new.list()])
+        }
+        let surplus = old.keys(besides: new)
+        guard !surplus.isEmpty else { return }
+        try await client.call(.iam, "Untag\(type)", ["\(type)Name": .string(name), "TagKeys": .array(surplus)])
+    }
+}
+
+extension JSONValue {
+    /// The document in one line, with sorted keys.
+    var line: String { String(decoding: (try? encoded(pretty: false)) ?? [], as: UTF8.self) }
+}

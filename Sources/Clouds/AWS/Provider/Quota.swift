@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import CloudObjects
+import ClusterAPI
+import Core
+
+/// A limit on the resources of a kind in one region of an account.
+struct Quota: Sendable {
+    static let all = [
+        Self(kind: VPC.kind, title: "VPCs", service: "vpc", code: "L-F678F1CE"),
+        Self(kind: ElasticIP.kind, title: "Elastic IPs", service: "ec2", code: "L-0263D0A3"),
+    ]
+    /// What AWS gives every account, so that the quota is not worth a call below it.
+    private static let initial = 5
+
+    let kind: String
+    let title: String
+    /// As Service Quotas knows it.
+    let service: String
+    let code: String
+
+    /// Why some changes do not fit; `nil` if they do.
+    func excess(of changes: [PlanEntry], in account: String, _ client: AWSClient) async throws -> String? {
+        let actions = changes.filter { $0.kind == kind }.map(\.action)
+        let added = actions.filter { $0 == .create }.count - actions.filter { $0 == .delete }.count
+        guard added > 0 else { return nil }
+        let used = try await usage(by: account, client)
+        guard used + added > Self.initial else { return nil }
+        let query: JSONValue = ["ServiceCode": .string(service), "QuotaCode": .string(code)]
+        let answer = try await client.json(.quotas, "GetServiceQuota", query)
+        guard let text = answer["Quota"]?["Value"]?.scalarText, let value = Double(text),
+            let limit = Int(exactly: value), used + added > limit
+        else { return nil }
+        return "\(client.region) has \(used) of the \(limit) \(title) that its quota allows, and the plan adds \(added)"
+    }
+
+    /// Leaves out what may not count: VPCs that others share, and addresses of own pools, of services and of Local Zones.
+    private func usage(by account: String, _ client: AWSClient) async throws -> Int {
+        if kind == VPC.kind {
+            let networks = try await client.list("vpcSet", .ec2, "DescribeVpcs", [:])
+            return networks.filter { $0["ownerId"] == account }.count
+        }
+        let addresses = try await client.list("addressesSet", .ec2, "DescribeAddresses", [:])
+        let counted = addresses.filter { address in
+            let (pool, place) = (address["publicIpv4Pool"], address["networkBorderGroup"])
+            let isOrdinary = (pool.isEmpty || pool == "amazon") && (place.isEmpty || place == client.region)
+            return isOrdinary && address["serviceManaged"].isEmpty
+        }
+        return counted.count
+    }
+}

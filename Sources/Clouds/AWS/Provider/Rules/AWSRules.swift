@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import CloudObjects
+package import ClusterAPI
+import Core
+import FoundationEssentials
+import ObjectStores
+
+extension AWSProvider {
+    package var name: String { "aws" }
+    package var title: String { "AWS" }
+
+    /// The metadata service's limit of one hop keeps pods away.
+    package var facts: CloudFacts {
+        CloudFacts(
+            launch: .byGroup,
+            apiAddress: .perMachine,
+            podRouting: .tunnel,
+            keys: .admission,
+            metadataAnswersPods: false
+        )
+    }
+
+    package var defaults: CloudDefaults {
+        CloudDefaults(
+            zones: ["us-east-1a"],
+            suggestedZone: "us-east-1c",
+            networkCIDR: IPv4CIDR("172.20.0.0/16"),
+            etcdVolumeSize: 20,
+            // Another value would replace the machines of every group that names no image.
+            image: "136693071363/debian-12-amd64-*",
+            imageOfNewGroups: "136693071363/debian-13-amd64-*"
+        )
+    }
+
+    package var support: FieldSupport { Self.support }
+
+    private static let support = FieldSupport(
+        features: [
+            .machineTypes, .firewall, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone, .existingNetwork,
+            .routes, .ipv6, .bastion, .terraform, .cloudFormation,
+        ],
+        cluster: SettingRule.cluster,
+        etcdMember: SettingRule.etcdMember,
+        group: SettingRule.group,
+        remedy: "remove it, it has no effect on AWS yet"
+    )
+
+    package func hasZone(_ zone: String) -> Bool { region(ofZone: zone) != nil }
+    package func region(ofZone zone: String) -> String? { AWSNames.region(ofZone: zone) }
+
+    /// As in kops, a cluster with private subnets has a public load balancer unless it says otherwise.
+    package func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec) {
+        spec.assignSubnetCIDRs()
+        if declared.api == nil, spec.hasPrivateSubnets { spec.api = APIAccess(loadBalancer: LoadBalancerSpec()) }
+    }
+
+    package func complete(_ spec: inout InstanceGroupSpec) {
+        let role = spec.role
+        spec.image = spec.image ?? defaults.image
+        spec.machineType = spec.machineType ?? (role.isBastion ? "t3.micro" : "t3.medium")
+        spec.rootVolumeSize = spec.rootVolumeSize ?? (role.isBastion ? 32 : role.role == .controlPlane ? 64 : 128)
+    }
+
+    package func problems(in check: ClusterCheck) -> [SpecProblem] {
+        check.awsProblems() + check.awsSettingProblems() + check.discoveryProblems()
+    }
+
+    package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] {
+        let settings = member.cloudSettings
+        return settings.values.isEmpty
+            ? [] : EBSSettings.problems(of: settings, .etcd, size: member.volumeSize ?? 0, at: path)
+    }
+
+    package func problems(in check: GroupCheck) -> [SpecProblem] {
+        check.awsProblems() + check.awsSettingProblems() + check.topologyProblems()
+    }
+
+    package func problem(ofStore url: String) -> SpecProblem? {
+        guard BucketLocation(url: url)?.scheme == "s3" else {
+            let remedy = "create the cluster in a bucket of S3, with --state s3://BUCKET"
+            return SpecProblem(SpecPath(), "machines on AWS cannot read the state store \(url)", remedy: remedy)
+        }
+        let options = Set(URLComponents(string: url)?.queryItems?.map(\.name) ?? [])
+        return options.intersection(["kms-key", "acl", "requester"]).min().map {
+            let message = "the option \($0) of the state store is not supported on AWS yet"
+            return SpecProblem(SpecPath(), message, remedy: "use a bucket that does not need it")
+        }
+    }
+
+    package func issuer(of cluster: Cluster) -> String? {
+        cluster.discoveryLocation?.issuer(in: cluster.awsRegion ?? "")
+    }
+
+    package func noticeQueue(of cluster: Cluster) -> String? {
+        cluster.spec.terminationHandler.map { _ in AWSNames(cluster.metadata.name).terminationQueue }
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+
+extension InstanceGroupSpec {
+    /// The ARN of the operator's own instance profile, which the machines have instead of their role's.
+    var instanceProfile: String? { cloudSettings.part("iam")?.text("profile") }
+
+    /// The ID of the operator's own security group, which the machines have instead of their role's.
+    var securityGroupOverride: String? { cloudSettings.text("securityGroupOverride") }
+
+    /// The instance types that the group may launch, in the order of preference; empty for just its `machineType`.
+    var mixedInstanceTypes: [String] { cloudSettings.part("mixedInstancesPolicy")?.texts("instances") ?? [] }
+}
+
+extension InstanceRole {
+    /// The role's key in `additionalPolicies` and `externalPolicies`.
+    var policyKey: String { self == .controlPlane ? "master" : "node" }
+
+    /// Whether the cluster needs an IAM role for it, because not all of its groups bring their own profile.
+    func needsIAMRole(among groups: [InstanceGroup]) -> Bool {
+        let own = groups.filter { $0.spec.role.role == self && !$0.spec.role.isBastion }
+        return own.isEmpty || own.contains { $0.spec.instanceProfile == nil }
+    }
+}
+
+extension ClusterSpec {
+    /// The fields of `nodeTerminationHandler`; `nil` unless it is enabled.
+    var terminationHandler: CloudSettings? {
+        cloudSettings.part("nodeTerminationHandler").flatMap { $0.flag("enabled") == true ? $0 : nil }
+    }
+}

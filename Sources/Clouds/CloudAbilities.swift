@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+
+/// A cloud in which operators reach API servers at other addresses than machines do.
+package protocol APIAddressing: Cloud {
+    /// The DNS name or address of the API servers' load balancer; `nil` before it exists.
+    func apiBalancer(of clusterName: String) async throws -> String?
+    /// The machines with their public addresses, at less cost than a snapshot.
+    func machines(of clusterName: String) async throws -> [CloudInventory.Machine]
+}
+
+/// A cloud that shows the consoles of machines, although it cannot enter them.
+package protocol MachineConsole: Cloud {
+    func console(of machine: String, of clusterName: String) async throws -> [UInt8]
+}
+
+/// A cloud that publishes the keys of service accounts, so that others can verify their tokens.
+package protocol TokenKeyPublishing: Cloud {
+    /// Where they are, and the IDs that anybody finds there; `nil` if the cluster publishes none.
+    func publishedKeys(of cluster: Cluster) async throws -> (place: String, ids: Set<String>)?
+}

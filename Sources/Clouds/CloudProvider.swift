@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+package import Core
+package import ObjectStores
+package import StateStore
+package import SystemPackage
+
+/// All that the CLI knows of one cloud: its rules, and how to open it.
+package protocol CloudProvider: CloudRules {
+    /// The cloud, without a request yet.
+    func cloud(in context: CloudContext) -> any Cloud
+
+    /// A Python program with which user-data reads nodeup from the state store; `nil` if the cloud delivers it.
+    ///
+    /// Its arguments are the store's URL, nodeup's folder, its size, and then these.
+    func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])?
+}
+
+extension CloudProvider {
+    package func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])? { nil }
+}
+
+/// A cloud on this host, which needs no state store and no network.
+package protocol EmbeddedProvider: CloudProvider {
+    /// The cloud, with a directory for downloads.
+    func cloud(caching cache: FilePath) -> any Cloud
+}
+
+extension EmbeddedProvider {
+    package func cloud(in context: CloudContext) -> any Cloud { cloud(caching: context.cache) }
+}
+
+/// Where in a cloud a cluster is to be looked for.
+package struct CloudPlace: Sendable {
+    package let region: String
+    /// Those of the cluster's spec, such as its `project`.
+    package let settings: CloudSettings
+
+    package init(region: String, settings: CloudSettings) { (self.region, self.settings) = (region, settings) }
+
+    /// Returns `nil` if the spec names no region.
+    package init?(of spec: ClusterSpec, by rules: any CloudRules) {
+        guard let region = rules.region(of: spec) else { return nil }
+        self.init(region: region, settings: spec.cloudSettings)
+    }
+}
+
+/// What a cloud is opened with.
+package struct CloudContext: Sendable {
+    /// The network, the environment and the clock.
+    package let requests: StoreContext
+    /// The state store whose clusters these are.
+    package let store: any StateStore
+    package let shell: any RemoteShell
+    /// The directory for downloads.
+    package let cache: FilePath
+    /// A cluster's spec, given its name.
+    package let spec: @Sendable (String) async throws -> ClusterSpec
+    /// Those of a cluster's declared documents that can be read, given its name.
+    package let declared: @Sendable (String) async throws -> [JSONValue]
+    /// `nil` to go by each cluster's spec.
+    package var place: CloudPlace?
+    /// Who creates the resources.
+    package var target = CloudTarget.direct
+    /// Whether a plan of the direct target is checked against the caller's permissions and the account's quotas.
+    package var checksAccount = false
+    /// Whether plans are only shown, so that this check notes what it would refuse.
+    package var isPreview = false
+
+    package init(
+        requests: StoreContext,
+        store: any StateStore,
+        shell: any RemoteShell,
+        cache: FilePath,
+        spec: @escaping @Sendable (String) async throws -> ClusterSpec,
+        declared: @escaping @Sendable (String) async throws -> [JSONValue]
+    ) {
+        (self.requests, self.store, self.shell, self.cache) = (requests, store, shell, cache)
+        (self.spec, self.declared) = (spec, declared)
+    }
+
+    /// Where a cluster is.
+    package func place(of cluster: String, by rules: any CloudRules) async throws -> CloudPlace {
+        if let place { return place }
+        guard let place = CloudPlace(of: try await spec(cluster), by: rules) else {
+            throw Failure(
+                .permanent,
+                code: "cloud-mismatch",
+                "spec.subnets of \(cluster) names no zone of \(rules.title)",
+                hint: "correct the spec"
+            )
+        }
+        return place
+    }
+}

@@ -1,0 +1,1 @@
+../../../../packaging/assets/runc-wrapper

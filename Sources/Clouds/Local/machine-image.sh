@@ -1,1 +1,0 @@
-../../../packaging/machine-image

@@ -1,1 +1,0 @@
-../../../packaging/assets/runc-wrapper

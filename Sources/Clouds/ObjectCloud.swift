@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import CloudObjects
+import Convergence
+import Core
+import ObjectStores
+import StateStore
+
+/// A cloud whose resources are all of ``CloudKind``s, and which gets its snapshot, plans, targets and deletion from them.
+package protocol ObjectCloud: SharedAccount {
+    associatedtype Account: CloudAccount
+
+    var context: CloudContext { get }
+    var kinds: [AnyKind<Account>] { get }
+
+    /// A cluster's part of the cloud.
+    func connect(to clusterName: String) async throws -> Account
+    func location(of account: Account) -> CloudLocation
+    /// The machines, volumes and networks among the found objects.
+    func inventory(of found: Snapshot<Account>) -> CloudInventory
+    func ownership(of found: Snapshot<Account>) -> Ownership
+    /// The objects that a cluster needs, and those of the found ones that it does not but that must stay.
+    func objects(
+        for desired: DesiredCloud,
+        beside found: Snapshot<Account>
+    ) async throws -> (declared: [Resource], spared: [Resource])
+    /// Throws if some changes would fail, and returns them with any notes.
+    func checking(
+        _ changes: [PlanEntry],
+        to declared: [Resource],
+        of desired: DesiredCloud,
+        beside found: Snapshot<Account>
+    ) async throws -> [PlanEntry]
+    /// Throws if others depend on the found objects.
+    func checkDeletion(of found: Snapshot<Account>) async throws
+    /// A module without resources.
+    func terraformModule(for desired: DesiredCloud, in account: Account) -> TerraformModule
+}
+
+extension ObjectCloud {
+    package func snapshot(of clusterName: String) async throws -> any CloudSnapshot { try await look(at: clusterName) }
+
+    package func apply(
+        _ desired: DesiredCloud,
+        approved: [PlanEntry],
+        progress: @Sendable (PlanEntry) -> Void
+    ) async throws {
+        let snapshot = try await look(at: desired.clusterName)
+        let (work, account) = (try await snapshot.work(for: desired), snapshot.found.account)
+        try await work.target.apply(
+            on: account,
+            reader: account,
+            approved: approved,
+            options: options,
+            progress: progress
+        )
+        try work.files?.write(progress)
+    }
+
+    package func account(for clusterName: String) async throws -> String {
+        location(of: try await connect(to: clusterName)).account ?? ""
+    }
+
+    package func inventory(toDelete clusterName: String) async throws -> CloudInventory {
+        let snapshot = try await look(at: clusterName)
+        try await checkDeletion(of: snapshot.found)
+        var inventory = CloudInventory(machines: snapshot.inventory.machines)
+        let machines = Set(inventory.machines.map(\.name))
+        inventory.others = snapshot.found.own.filter { !machines.contains($0.name) }.map { [$0.kind, $0.name, $0.id] }
+        inventory.location = location(of: snapshot.found.account)
+        return inventory
+    }
+
+    package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
+        let found = try await look(at: clusterName).found
+        try await checkDeletion(of: found)
+        for stage in try found.deletion() {
+            try await stage.apply(
+                on: found.account,
+                reader: found.account,
+                approved: stage.changes,
+                options: options,
+                reportsWhenDone: true,
+                progress: progress
+            )
+        }
+    }
+
+    package func deleteOwn(of clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws -> [String] {
+        try await delete(clusterName, progress: progress)
+        return []
+    }
+
+    private var options: ConvergeOptions { ConvergeOptions(width: 8, clock: context.requests.clock) }
+
+    private func look(at clusterName: String) async throws -> ObjectSnapshot<Self> {
+        let found = try await Snapshot(of: kinds, in: connect(to: clusterName))
+        let snapshot = ObjectSnapshot(cloud: self, found: found, inventory: inventory(of: found))
+        try snapshot.checkOwnership(target: nil)
+        return snapshot
+    }
+}
+
+private struct ObjectSnapshot<Cloud: ObjectCloud>: CloudSnapshot {
+    let cloud: Cloud
+    let found: Snapshot<Cloud.Account>
+    let inventory: CloudInventory
+
+    func location() -> CloudLocation? { cloud.location(of: found.account) }
+
+    func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
+        let (target, files, declared) = try await work(for: desired)
+        let changes = try (target.changes + (files?.changes() ?? [])).sorted()
+        return changes.isEmpty ? [] : try await cloud.checking(changes, to: declared, of: desired, beside: found)
+    }
+
+    /// What is done by calls, and what is written as a template.
+    func work(
+        for desired: DesiredCloud
+    ) async throws -> (target: Snapshot<Cloud.Account>.Target, files: TemplateFiles?, declared: [Resource]) {
+        try checkOwnership(target: cloud.context.target)
+        let (declared, spared) = try await cloud.objects(for: desired, beside: found)
+        // Also for a template, since this refuses what must not be changed.
+        let direct = try found.target(for: declared, sparing: spared)
+        guard case .terraform(let directory) = cloud.context.target else { return (direct, nil, declared) }
+        var module = cloud.terraformModule(for: desired, in: found.account)
+        module.resources = found.terraform(of: declared)
+        let files = try module.files(in: directory, mark: TemplateFiles.mark(of: desired.clusterName))
+        return (try found.target(forUntemplated: declared), files, declared)
+    }
+
+    func checkOwnership(target: CloudTarget?) throws {
+        guard
+            let conflict = try cloud.ownership(of: found).conflict(store: cloud.context.store.url, target: target?.name)
+        else { return }
+        throw Failure(.permanent, code: "cloud-other-owner", conflict.message, hint: conflict.hint)
+    }
+}

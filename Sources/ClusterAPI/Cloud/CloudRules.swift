@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+
+/// What a cloud makes of specs, as far as that takes no request.
+package protocol CloudRules: Sendable {
+    /// The name in specs.
+    var name: String { get }
+    /// The name in sentences.
+    var title: String { get }
+    var facts: CloudFacts { get }
+    var defaults: CloudDefaults { get }
+    var support: FieldSupport { get }
+
+    /// Whether the cloud may have a zone.
+    func hasZone(_ zone: String) -> Bool
+    /// The region of a zone; `nil` if the cloud has no regions, or no such zone.
+    func region(ofZone zone: String) -> String?
+
+    /// Adds the cloud's own defaults to a spec that has the common ones.
+    func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec)
+    /// Adds the cloud's own defaults to a group that has the common ones.
+    func complete(_ spec: inout InstanceGroupSpec)
+
+    /// What the cloud does not allow in a cluster.
+    func problems(in check: ClusterCheck) -> [SpecProblem]
+    /// What the cloud does not allow in one of etcd's members.
+    func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem]
+    /// What the cloud does not allow in a group.
+    func problems(in check: GroupCheck) -> [SpecProblem]
+    /// The fields that are accepted, although they deserve a word.
+    func warnings(in check: ClusterCheck) -> [SpecProblem]
+    /// Why the cloud's machines cannot use a state store; `nil` if they can.
+    func problem(ofStore url: String) -> SpecProblem?
+
+    /// The public issuer of service account tokens; `nil` if there is none.
+    func issuer(of cluster: Cluster) -> String?
+    /// The queue in which the cloud announces that it takes machines away; `nil` if there is none.
+    func noticeQueue(of cluster: Cluster) -> String?
+}
+
+extension CloudRules {
+    package func region(ofZone zone: String) -> String? { nil }
+    package func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec) {}
+    package func complete(_ spec: inout InstanceGroupSpec) {}
+    package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] { [] }
+    package func warnings(in check: ClusterCheck) -> [SpecProblem] { [] }
+    package func problem(ofStore url: String) -> SpecProblem? { nil }
+    package func issuer(of cluster: Cluster) -> String? { nil }
+    package func noticeQueue(of cluster: Cluster) -> String? { nil }
+
+    package func has(_ feature: FieldSupport.Feature) -> Bool { support.features.contains(feature) }
+
+    /// Whether zones belong to regions, so that the default zones are only examples.
+    package var hasRegions: Bool { defaults.zones.contains { region(ofZone: $0) != nil } }
+
+    /// The regions of some zones, sorted.
+    package func regions(of zones: [String]) -> [String] { Set(zones.compactMap(region(ofZone:))).sorted() }
+
+    /// The region of a cluster; `nil` if the cloud has none, or the spec names none.
+    package func region(of spec: ClusterSpec) -> String? {
+        spec.subnets.first.flatMap { $0.region ?? region(ofZone: $0.zone) }
+    }
+
+    /// The problem of a zone that the cloud does not have.
+    package func unknownZone(_ zone: String, at path: SpecPath) -> SpecProblem {
+        let near = Spelling.nearest(to: zone, in: defaults.zones).map { "did you mean \($0)? " } ?? ""
+        return SpecProblem(
+            path,
+            "cloud \(name) has no zone \"\(zone)\"",
+            remedy: near + "\(hasRegions ? "use one such as" : "zones:") \(defaults.zones.joined(separator: ", "))"
+        )
+    }
+}
+
+/// What a cloud's specs may leave open.
+package struct CloudDefaults: Sendable {
+    /// The zones of a new cluster, or examples of zones in a cloud with regions.
+    package let zones: [String]
+    /// The zone that is suggested to an operator who has named none.
+    package let suggestedZone: String
+    /// The machines' network; `nil` if the operator has to name it.
+    package let networkCIDR: IPv4CIDR?
+    /// The size of etcd's volumes in GiB.
+    package let etcdVolumeSize: Int
+    /// The image of groups that name none; `nil` if machines are not launched.
+    package let image: String?
+    /// The image that is written into the specs of new groups; `nil` if they name none.
+    package let imageOfNewGroups: String?
+
+    package init(
+        zones: [String],
+        suggestedZone: String? = nil,
+        networkCIDR: IPv4CIDR?,
+        etcdVolumeSize: Int,
+        image: String?,
+        imageOfNewGroups: String?
+    ) {
+        self.zones = zones
+        self.suggestedZone = suggestedZone ?? zones.first ?? ""
+        self.networkCIDR = networkCIDR
+        self.etcdVolumeSize = etcdVolumeSize
+        self.image = image
+        self.imageOfNewGroups = imageOfNewGroups
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+extension Cluster {
+    fileprivate var additionalIssuers: [String] {
+        guard case .list(let issuers)? = spec.kubeAPIServer["additionalServiceAccountIssuers"] else { return [] }
+        return issuers
+    }
+}
+
+extension ResolvedCluster {
+    /// The issuers whose tokens API servers accept, starting with the one that they put into new tokens.
+    ///
+    /// The cluster's internal one is always among them, so that pods keep their access when discovery is turned on.
+    package var tokenIssuers: [String] {
+        let all = [publicIssuer, "https://kubernetes.default.svc.\(network.dnsDomain)"].compactMap(\.self)
+        return (all + cluster.additionalIssuers).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    }
+
+    /// The API server's flags for these; `nil` for a flag that keeps its default.
+    var issuerFlags: [String: String?] {
+        let issuers = tokenIssuers
+        return [
+            "service-account-issuer": issuers.count > 1 ? issuers.joined(separator: "\n") : nil,
+            "service-account-jwks-uri": publicIssuer.map { "\($0)/openid/v1/jwks" },
+        ]
+    }
+
+    /// The issuer that others can look up; `nil` if there is none.
+    package var publicIssuer: String? { rules.issuer(of: cluster) }
+}
+
+extension ClusterCheck {
+    /// The first minor release whose API server takes several issuers.
+    private static let firstMinorWithIssuers = 22
+
+    func issuerProblems() -> [SpecProblem] {
+        let path = SpecPath("spec", "kubeAPIServer", "additionalServiceAccountIssuers")
+        return cluster.additionalIssuers.isEmpty ? [] : secondIssuerProblems(at: path)
+    }
+
+    /// What keeps API servers from accepting the issuer in a field besides their own.
+    package func secondIssuerProblems(at path: SpecPath) -> [SpecProblem] {
+        if cluster.spec.bootstrapper == .kubeadm {
+            return [SpecProblem(path, "is not supported with bootstrapper kubeadm", remedy: "use bootstrapper nodeup")]
+        }
+        guard full.kubernetesVersion.minor < Self.firstMinorWithIssuers else { return [] }
+        let message = "is not supported with Kubernetes \(full.kubernetesVersion), which accepts only one issuer"
+        return [SpecProblem(path, message, remedy: "upgrade to 1.\(Self.firstMinorWithIssuers) first")]
+    }
+}

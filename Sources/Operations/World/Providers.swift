@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSProvider
+package import Clouds
+import LocalProvider
+import MetalProvider
+
+/// The clouds that the CLI supports.
+package enum Providers {
+    /// The cloud of a cluster for which no other is chosen; a ``World`` opens it itself.
+    package static let embedded: any EmbeddedProvider = LocalProvider()
+    package static let others: [any CloudProvider] = [MetalProvider(), AWSProvider()]
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Clouds
+import ClusterAPI
+import Core
+import ObjectStores
+import StateStore
+
+extension World {
+    /// The cloud with the given name, for the clusters of a repository.
+    public func cloud(named name: String, for repository: ClusterRepository) throws -> any Cloud {
+        try cloud(named: name, in: context(for: repository))
+    }
+
+    /// The same cloud; throws if it cannot delete single machines.
+    package func cloud(named name: String, deletingFor repository: ClusterRepository) throws -> any MachineDeleting {
+        guard let cloud = try cloud(named: name, for: repository) as? any MachineDeleting else {
+            throw CommandFailure("the cloud \(name) cannot control single machines")
+        }
+        return cloud
+    }
+
+    /// A cloud in which clusters are looked for in one place, whatever the store says; `nil` goes by the store.
+    package func cloud(named name: String, at place: CloudPlace?, for repository: ClusterRepository) throws -> any Cloud
+    {
+        var context = context(for: repository)
+        context.place = place
+        return try cloud(named: name, in: context)
+    }
+
+    /// The cloud for an update.
+    func cloud(for request: UpdateRequest) throws -> any Cloud {
+        let cluster = request.cluster
+        var context = context(for: request.repository)
+        context.target = request.cloudTarget ?? .direct
+        if let feature = context.target.feature, !cluster.rules.has(feature) {
+            throw CommandFailure(
+                "--target \(context.target.name) is only for \(KnownClouds.supported.titles(with: feature))",
+                remedy: "remove it"
+            )
+        }
+        context.place = CloudPlace(of: cluster.cluster.spec, by: cluster.rules)
+        // A plan that is only for others to read takes no permission to write.
+        (context.checksAccount, context.isPreview) = (!request.withholdsFreeText, request.isPreview)
+        return try cloud(named: cluster.rules.name, in: context)
+    }
+
+    private func cloud(named name: String, in context: CloudContext) throws -> any Cloud {
+        try Providers.others.first { $0.name == name }?.cloud(in: context) ?? cloud(named: name)
+    }
+
+    private func context(for repository: ClusterRepository) -> CloudContext {
+        var requests = StoreContext(http: http, environment: environment, now: { self.now }, clock: clock)
+        requests.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
+        return CloudContext(
+            requests: requests,
+            store: repository.store,
+            shell: shell,
+            cache: cacheDirectory,
+            spec: { try await repository.existing($0).spec },
+            // A cluster whose specs are lost or damaged can be deleted too.
+            declared: { try await repository.declared($0).values.compactMap { try? JSONValue(parsing: $0.bytes) } }
+        )
+    }
+}

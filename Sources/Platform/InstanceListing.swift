@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+package import FoundationEssentials
+package import StateStore
+
+/// A cloud that tells a control plane which machines its cluster has.
+package protocol InstanceListing: Sendable {
+    /// The cluster's machines, sorted by name, except those that are being deleted.
+    func instances() async throws -> [CloudInstance]
+    /// Whether a node is one of the cloud's machines, so that it is gone if it is not listed.
+    func hasLaunched(node name: String, providerID: String?) -> Bool
+}
+
+/// A cloud that vouches for its machines, and keeps the keys of the control plane.
+package protocol Attestation: Sendable {
+    /// A proof that this machine vouches for a text; it holds no secret, and is valid for more than ten minutes.
+    func proof(of subject: String) async throws -> [String: String]
+    /// Whether a proof for a text is from a worker.
+    func verify(_ proof: [String: String], of subject: String, by instance: CloudInstance) async throws -> Bool
+    /// The reader keys of the cluster, which only its control plane may read.
+    func roleKeys() async throws -> RoleKeys
+}
+
+/// A machine as its cloud lists it.
+package struct CloudInstance: Sendable {
+    package let name: String
+    package let group: String
+    package let role: InstanceRole
+    package let address: String
+    package let isRunning: Bool
+    /// When it was created, in a cloud that gives a new machine the name of an old one.
+    package var created: Date?
+    /// What else the cloud needs to verify its proofs.
+    package var details: [String: String] = [:]
+
+    package init(name: String, group: String, role: InstanceRole, address: String, isRunning: Bool) {
+        (self.name, self.group, self.role) = (name, group, role)
+        (self.address, self.isRunning) = (address, isRunning)
+    }
+}

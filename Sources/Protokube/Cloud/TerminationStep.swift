@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import FoundationEssentials
+import Logging
+import Platform
+import Platforms
+
+/// Keeps the ``TerminationHandler`` listening in the background, and reports its failures.
+///
+/// It comes after the API server's steps, so a control plane that cannot drain leaves the messages to the others.
+struct TerminationStep: Step {
+    let handler: TerminationHandler
+    let job: BackgroundJob<Void>
+
+    let name = "termination"
+    let activity = "draining the machines that the cloud takes away"
+    let patience: Duration = .seconds(300)
+    let cadence: Duration = .seconds(2)
+    let isEssential = false
+
+    func converge(_ observer: any StepObserver) async throws {
+        defer { job.begin { [handler] in try await handler.run() } }
+        _ = try job.last
+    }
+}
+
+extension Run {
+    /// The step for a queue, if the cluster has one; it polls apart from other jobs, so that no backup holds it up.
+    func terminationSteps(_ queue: String?, on polls: BackgroundQueue) -> [any Step] {
+        guard let queue, let source = boot.services.notices?(queue) else { return [] }
+        let api = LocalAPIServer(nodeState: NodeState(node: node), http: http)
+        let handler = TerminationHandler(
+            source: source,
+            cordon: { _ = try await api.client().cordon($0, for: $1) },
+            drain: { try await api.client().drain($0, for: $1) },
+            uncordon: { try await api.client().uncordon($0, after: $1) },
+            now: { Date() },
+            log: { [log] in log.notice("\($0)") }
+        )
+        return [TerminationStep(handler: handler, job: BackgroundJob(on: polls))]
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Foundation
+import HTTP
+import StateStore
+import Synchronization
+import Testing
+
+@testable import CommandTesting
+@testable import KopsLite
+@testable import Operations
+
+/// The way to a cloud's server on this host, on which calls are counted and can be made to fail.
+final class CloudWire: HTTPClient {
+    private struct State {
+        var fault: CallFault?
+        var struck: Set<String> = []
+        var calls: [String] = []
+        var writes = 0
+    }
+
+    private let state = Mutex(State())
+    private let curl = CurlClient()
+    private let identify: @Sendable (HTTPRequest) -> (call: String, isWrite: Bool)
+
+    /// `identify` tells the calls apart that each fail once.
+    init(identify: @escaping @Sendable (HTTPRequest) -> (call: String, isWrite: Bool)) { self.identify = identify }
+
+    /// Those of the last command.
+    var calls: [String] { state.withLock { $0.calls } }
+    var writes: Int { state.withLock { $0.writes } }
+
+    func begin(with fault: CallFault?) { state.withLock { $0 = State(fault: fault) } }
+
+    func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+        guard request.url.hasPrefix("http://127.0.0.1") else {
+            return try RepositoryHTTP(lacking: ["/kopslite/"]).send(request)
+        }
+        let (call, isWrite) = identify(request)
+        let (fault, isFirst, earlier) = state.withLock { state in
+            defer { state.writes += isWrite ? 1 : 0 }
+            state.calls.append(call)
+            return (state.fault, state.struck.insert(call).inserted, state.writes)
+        }
+        switch fault {
+        case .killed(let limit) where earlier >= limit: throw CancellationError()
+        case .failingOnce where isFirst: return HTTPResponse(status: 503)
+        case .lostOnce where isFirst:
+            _ = try await curl.send(request)
+            throw FetchError(.transient, code: "timeout", "\(call) timed out")
+        default: return try await curl.send(request)
+        }
+    }
+}
+
+/// A world with a cloud's server, and a bucket in memory.
+struct CloudWorld: World {
+    /// A command that has failed.
+    struct Refusal: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    static let cluster = "demo.example.com"
+
+    let wire: CloudWire
+    var store: MemoryStore
+    /// What leads to the server, and signs in there.
+    var variables: [String: String]
+    var kube = TestKube()
+    let clock: any Clock<Duration> = TestClock()
+    let shell: any RemoteShell = TestShell()
+    let author = "test@host"
+    let keyringDirectory: String? = nil
+
+    var now: Date { Date() }
+    var http: any HTTPClient { wire }
+    var environment: [String: String] {
+        [
+            "KOPS_STATE_STORE": store.url, "KOPS_CLUSTER_NAME": Self.cluster, "KOPSLITE_RELEASES": RepositoryHTTP.url,
+            "KOPSLITE_TRUSTED_REPOSITORIES": RepositoryHTTP.url,
+        ].merging(variables) { $1 }
+    }
+
+    func store(at url: String, credentialsFile: String?) -> any StateStore { store }
+    func agent(named name: String) -> [UInt8]? { Array(name.utf8) }
+    func cloud(named name: String) -> any Cloud { TestCloud() }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { kube }
+
+    /// Runs a command, and returns its output; throws with all that it has printed if it fails.
+    @discardableResult
+    func run(_ line: String, input: String = "", with fault: CallFault? = nil) async throws -> String {
+        wire.begin(with: fault)
+        let transcript = Transcript()
+        let context = CommandContext(world: self, console: transcript.console()) { _ in Array(input.utf8) }
+        let code = await Runner(context: context, parse: ParsedCommands.parse).run(
+            line.split(separator: " ").map(String.init)
+        )
+        guard code == 0 else { throw Refusal(description: "\(line): \(transcript.notes)") }
+        return transcript.output
+    }
+
+    /// What a command that has to fail says.
+    func refusal(of line: String, input: String = "") async -> String {
+        do { return "\(line) has succeeded: \(try await run(line, input: input))" } catch { return "\(error)" }
+    }
+}
+
+/// A judge of a cloud that is used through commands.
+protocol CommandJudge: CloudJudge {
+    var world: CloudWorld { get }
+    /// The options of `create cluster`.
+    var options: String { get }
+}
+
+extension CommandJudge {
+    var writes: Int { world.wire.writes }
+
+    func declare() async throws { try await world.run("create cluster \(options)") }
+    func update(with fault: CallFault?) async throws { try await world.run("update cluster --yes", with: fault) }
+    func delete(with fault: CallFault?) async throws { try await world.run("delete cluster --yes", with: fault) }
+
+    func plan() async throws -> [String] {
+        let output = try await world.run("update cluster")
+        return output == "No changes need to be applied\n" ? [] : output.split(separator: "\n").map(String.init)
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Core
+import Foundation
+
+@testable import AWSMachine
+@testable import AWSProvider
+@testable import Clouds
+@testable import ClusterAPI
+@testable import CommandTesting
+@testable import Operations
+
+/// Everything that machines and the cloud get from a cluster's specs, found without any server.
+struct ClusterOutput {
+    private let resolved: ResolvedCluster
+
+    init(_ cluster: JSONValue, _ groups: [JSONValue]) throws {
+        resolved = try ResolvedCluster(
+            Cluster(document: cluster),
+            groups: groups.map { try InstanceGroup(document: $0) },
+            store: "file:///store"
+        )
+    }
+
+    func lines() throws -> [String] {
+        let objects = try GenerationRenderer(
+            cluster: resolved,
+            declared: [:],
+            keys: PublishedKeys(),
+            lock: AssetLock(assets: [])
+        ).objects()
+        var lines = objects.map { "\($0.key) \(String(decoding: $0.value, as: UTF8.self))" }.sorted()
+        if resolved.rules.name == "aws" { return try lines + awsResources() + [terraformPreamble()] }
+        if let resources = CloudSurface.of(resolved.rules).resources {
+            return try lines
+                + resources(resolved, resolved.groups.reduce(into: [:]) { $0[$1.metadata.name] = userData(of: $1) })
+        }
+        lines.append("\(resolved.networkCIDR)")
+        return lines + (resolved.facts.launch == .enrolled ? resolved.incompleteGroups : localObjects())
+    }
+
+    /// Terraform's file without any resource.
+    func terraformPreamble() throws -> String {
+        try TerraformModule(awsIn: "us-east-1", for: resolved.cluster.spec).text(mark: "")
+    }
+
+    private func localObjects() -> [String] {
+        var lines = resolved.groups.map { userData(of: $0) }
+        for machine in resolved.machines {
+            lines.append("\(machine) \(resolved.cloudLabels(of: machine.group).sorted(by: <))")
+        }
+        for volume in DesiredVolumes(cluster: resolved).all { lines.append("\(volume.name) \(volume.size)") }
+        return lines
+    }
+
+    /// The attributes that a plan compares.
+    private func awsResources() throws -> [String] {
+        var scripts: [String: String] = [:]
+        var images: [String: AWSOffers.Image] = [:]
+        for group in resolved.groups {
+            let image = group.spec.image ?? ""
+            scripts[group.metadata.name] = userData(of: group)
+            images[image] = AWSOffers.Image(id: image, rootDevice: "/dev/xvda")
+        }
+        let model = AWSModel(
+            declaration: ClusterLaunch(cluster: resolved, userData: scripts, keys: nil),
+            images: images,
+            region: "us-east-1",
+            target: .direct,
+            store: nil,
+            sharedResources: SharedResources()
+        )
+        return try model.resources().map { "\($0.name) \(AttributeValue.map($0.attributes))" }
+    }
+
+    private func userData(of group: InstanceGroup) -> String {
+        UserData.combining("", with: group.spec.additionalUserData, compressing: group.spec.compressUserData)
+    }
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Operations
+import Testing
+
+@testable import ClusterAPI
+@testable import CommandTesting
+
+/// Writes `docs/reference/fields.md` by setting every field of the schema in each cloud.
+struct FieldReferenceTests {
+    private static let components: [String: Component] = [
+        "kubelet": .kubelet, "masterKubelet": .kubelet, "kubeProxy": .proxy, "kubeAPIServer": .apiServer,
+        "kubeControllerManager": .controllerManager, "kubeScheduler": .scheduler,
+    ]
+    /// Fields whose refusal only shows with a value that some cloud takes.
+    private static let values: [String: JSONValue] = [
+        "subnets[].type": "Private", "topology.dns.type": "Private", "topology.masters": "private",
+        "topology.nodes": "private", "subnets[].ipv6CIDR": "/64#1",
+    ]
+    private static let kinds: [Schema.Kind: String] = [
+        .int: "number", .textOrInt: "number or percentage", .texts: "list of texts", .lists: "map of lists",
+        .any: "object", .anys: "list of objects", .list: "list of objects",
+    ]
+
+    @Test func page() throws {
+        let introduction = """
+            # Spec fields
+
+            <!-- Written by FieldReferenceTests; UPDATE_GOLDEN=1 make unit rewrites it. -->
+
+            The fields of `spec` in `kops.k8s.io/v1alpha2`; they mean what they mean in kops. A field either takes effect (✓), or is
+            refused by its name (–) unless it only states what is so anyway. None is ignored. `[]` stands for each element of a list.
+
+            """
+        let parts = [
+            introduction, try section("Cluster", type: "cluster"), try section("InstanceGroup", type: "instanceGroup"),
+            "## Kubernetes' components\n",
+            "In every cloud, each of these fields sets a flag or shapes a pod, and all others are refused. A group has `kubelet` too.\n",
+        ]
+        let text = (parts + Component.allCases.map(flags)).joined(separator: "\n")
+        try expectGolden(text, "../../../docs/reference/fields.md")
+    }
+
+    private func section(_ title: String, type: String) throws -> String {
+        let columns = ["Field", "Type"] + KnownClouds.supported.all.map(\.name) + ["Must be"]
+        var rows = [
+            "## \(title)\n", "| \(columns.joined(separator: " | ")) |",
+            "|" + String(repeating: "---|", count: columns.count),
+        ]
+        var refused: [SpecProblem] = []
+        var fields = SurfaceTests.fields(of: type, below: ["spec"])
+        // It takes effect by being there, although none of its own fields does.
+        if let place = fields.firstIndex(where: { $0.path.starts(with: ["spec", "networking", "cni"]) }) {
+            fields.insert(SurfaceTests.Field(path: ["spec", "networking", "cni"], values: [[:]]), at: place)
+        }
+        for field in fields where Self.components[field.path[1]] == nil {
+            guard !refused.contains(where: { $0.covers(field.path) }) else { continue }
+            let name = field.path.dropFirst().joined(separator: ".").replacing(".[]", with: "[]")
+            let found = try KnownClouds.supported.all.map { cloud in
+                try (Self.values[name].map { [$0] } ?? field.values).flatMap {
+                    try problems(of: field.path, $0, ofGroup: type != "cluster", in: cloud)
+                }
+            }
+            let refusals = found.map { $0.first(where: \.isRefusal) }
+            if !refusals.contains(nil), let last = refusals.last ?? nil {
+                refused.append(last)
+                continue
+            }
+            let rule = found.joined().first { $0.message.hasPrefix("must be") }?.message.split(separator: ", found")[0]
+            let cells =
+                ["`\(name)`", kind(of: field.path, in: type)] + refusals.map { $0 == nil ? "✓" : "–" }
+                + [String(rule?.dropFirst("must be ".count) ?? "")]
+            rows.append("| \(cells.joined(separator: " | ")) |")
+        }
+        let reasons = Dictionary(grouping: refused) { $0.remedy?.hasPrefix("remove it") == false ? $0.remedy : nil }
+        let lines = reasons.map { remedy, problems in
+            "- " + problems.map { "`\($0.field)`" }.joined(separator: ", ") + (remedy.map { ": \($0)" } ?? "")
+        }
+        return (rows + ["", "Refused in every cloud, with all that is below them:", ""] + lines.sorted() + [""])
+            .joined(separator: "\n")
+    }
+
+    /// The problems of a field, and of the objects around it.
+    private func problems(
+        of path: [String],
+        _ value: JSONValue,
+        ofGroup: Bool,
+        in cloud: any CloudRules
+    ) throws -> [SpecProblem] {
+        let base = CloudSurface.cluster(in: cloud)
+        let changed = SampleSpecs.setting(path, to: value, in: ofGroup ? CloudSurface.groups(in: cloud)[1] : base)
+        let cluster = try Cluster(document: ofGroup ? base : changed)
+        let found =
+            ofGroup
+            ? GroupCheck(
+                group: try InstanceGroup(document: changed),
+                cluster: cluster,
+                rules: cloud,
+                clouds: .supported
+            ).problems()
+            : ClusterCheck(cluster: cluster, groups: [], store: nil).separate().flatMap(\.problems)
+        return found.filter { $0.covers(path) }
+    }
+
+    private func kind(of path: [String], in type: String) -> String {
+        var field = Schema.Field(kind: .object, type: type)
+        for name in path.dropFirst() { field = Schema.kops.types[field.type]?[name] ?? field }
+        return Self.kinds[field.kind] ?? field.kind.rawValue
+    }
+
+    private func flags(of component: Component) -> String {
+        let table = FlagTable.of(component)
+        let names = Self.components.filter { $0.value == component }.keys.sorted().joined(separator: ", ")
+        let rows = table.entries.sorted { $0.key < $1.key }.map { name, entry in
+            let kind = entry.kind == .int ? "number" : entry.kind == .flags ? "list" : "\(entry.kind)"
+            return "| `\(name)` | \(kind) | `--\(entry.flag)` |"
+        }
+        let ofPod = table.podFields.keys.sorted().map { "`\($0)`" }.joined(separator: ", ")
+        let subject = component == .kubelet ? "[the pod network](../bare-metal.md)" : "[its pod](../components.md)"
+        let pod: [String] = ofPod.isEmpty ? [] : ["", "For \(subject): \(ofPod)."]
+        let refused = Dictionary(grouping: table.decided.sorted(by: <), by: \.value).map { remedy, fields in
+            "- \(fields.map { "`\($0.key)`" }.joined(separator: ", ")): \(remedy)"
+        }
+        let head = ["### \(names)\n", "| Field | Type | Flag of \(component.rawValue) |", "|---|---|---|"]
+        let tail = refused.isEmpty ? [] : ["", "Refused for a reason:", ""] + refused.sorted()
+        let parts: [[String]] = [head, rows, pod, tail, [""]]
+        return parts.joined().joined(separator: "\n")
+    }
+}
+
+extension SpecProblem {
+    private var steps: [String] { path.parts.map { if case .key(let name) = $0 { name } else { "[]" } } }
+
+    fileprivate var field: String { steps.dropFirst().joined(separator: ".").replacing(".[]", with: "[]") }
+
+    /// Whether it is the field that is refused, and not just this value.
+    fileprivate var isRefusal: Bool {
+        ["is not supported", "has no effect on", "bare metal has"].contains(where: message.hasPrefix)
+            || remedy == "remove it" || remedy?.hasPrefix("remove it, and") == true
+    }
+
+    /// Whether it is about a field, its elements, or an object around it.
+    func covers(_ field: [String]) -> Bool { steps.count > 1 && (field + ["[]"]).starts(with: steps) }
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Operations
+
+@testable import CommandTesting
+
+/// Well-formed values for ``SurfaceTests``, what they need beside them, and the fields that it cannot prove.
+struct SurfaceExamples {
+    let cloud: any CloudRules
+
+    /// Fields that can only state what is so anyway, or what the rest of the cluster decides; other values are refused.
+    var fixed: Set<String> {
+        let all: Set<String> = [
+            "api.loadBalancer.class", "api.loadBalancer.useForInternalApi",
+            "etcdClusters.[].enableEtcdTLS",
+            "etcdClusters.[].enableTLSAuth", "etcdClusters.[].etcdMembers.[].instanceGroup", "etcdClusters.[].name",
+            "etcdClusters.[].provider", "iam.legacy", "kubeDNS.provider", "manager", "role",
+            "rollingUpdate.drainAndTerminate", "topology.masters", "topology.nodes",
+            "nodeTerminationHandler.enableSQSTerminationDraining",
+        ]
+        return cloud.name == "aws" ? all : all.union(["subnets.[].cidr"]).union(CloudSurface.of(cloud).fixed)
+    }
+
+    /// Fields that are accepted although ``ClusterOutput`` shows no change.
+    var invisible: Set<String> {
+        // These have no value but `{}`, which chooses the default.
+        var names: Set<String> = ["api.dns", "authorization.rbac", "networking.kubenet"]
+        // Another place only gets a warning.
+        names.formUnion(["configBase", "keyStore", "secretStore", "etcdClusters.[].backups.backupStore"])
+        if cloud.name != "aws" { names.insert("iam.allowContainerRegistry") }
+        // These steer commands that need servers, so the tests of those commands have to show their effect.
+        names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
+        names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])
+        if let own = CloudSurface.all[cloud.name] { return names.union(own.invisible) }
+        // A hosted zone is looked up in the account.
+        if cloud.name == "aws" { return names.union(["dnsZone", "topology.bastion.bastionPublicName"]) }
+        // Groups refer to a subnet by its name. Without autoscaling, `maxSize` only limits `minSize` and enrollment.
+        names.formUnion(["subnets.[].name", "maxSize"])
+        // Enrolled machines are where they are, and a local image is looked up on the host.
+        return names.union(cloud.name == "metal" ? ["subnets.[].zone", "subnets", "zones"] : ["image"])
+    }
+
+    var otherZone: JSONValue {
+        .string(cloud.name == "aws" ? "us-east-1b" : cloud.defaults.zones.dropFirst().first ?? "")
+    }
+
+    func values(of field: SurfaceTests.Field) -> [JSONValue] {
+        if let value = CloudSurface.of(cloud).values[field.name] { return [value] }
+        switch field.name {
+        case "cloudProvider": return [.string(cloud.name == "metal" ? "local" : "metal")]
+        case "image": return [.string(cloud.name == "aws" ? "ami-0123456789abcdef0" : "bookworm")]
+        case "subnets.[].zone": return [otherZone]
+        case "zones": return [.array([otherZone])]
+        default: break
+        }
+        if let value = Self.byName[field.name] { return [value] }
+        if field.path.count == 3, field.path[1].lowercased().contains("kube"), let value = Self.flags[field.path[2]] {
+            return [value]
+        }
+        return field.values
+    }
+
+    /// The document with what a field needs beside it, so that only the field itself makes the difference.
+    func preparing(_ document: JSONValue, for field: SurfaceTests.Field) -> JSONValue {
+        var needs = Self.needs.merging(CloudSurface.of(cloud).needs) { $1 }
+        if cloud.name == "aws" { needs.merge(Self.needsOnAWS) { first, _ in first } }
+        if cloud.name == "metal" { needs["cloudProvider"] = ["subnets.[].zone": "local-a"] }
+        var result = document
+        for (prefix, settings) in needs where field.name.hasPrefix(prefix) {
+            for (name, value) in settings {
+                let path: [String] = ["spec"] + name.split(separator: ".").map { String($0) }
+                result = SampleSpecs.setting(path, to: value, in: result)
+            }
+        }
+        return result
+    }
+
+    private static let flags: [String: JSONValue] = [
+        "allowedUnsafeSysctls": ["net.core.somaxconn"], "auditLogFormat": "json", "auditLogPath": "/var/log/a",
+        "auditPolicyFile": "/srv/a.yaml", "authorizationMode": "Webhook", "cpuManagerPolicy": "none",
+        "additionalServiceAccountIssuers": ["https://a.example.com"],
+        "auditWebhookBatchThrottleQps": "2.5", "auditWebhookConfigFile": "/srv/a.yaml", "auditWebhookMode": "blocking",
+        "disableAdmissionPlugins": ["AlwaysPullImages"], "enableAdmissionPlugins": ["PodNodeSelector"],
+        "enforceNodeAllocatable": "pods", "evictionSoft": "pid.available<1", "imageGCHighThresholdPercent": 90,
+        "ipvsExcludeCidrs": ["10.0.0.0/8"], "ipvsScheduler": "lc", "kubeReservedCgroup": "/a", "nodeCIDRMaskSize": 25,
+        "oidcIssuerURL": "https://b.example.com", "oidcRequiredClaim": ["a=b"], "proxyMode": "ipvs", "resolvConf": "/a",
+        "systemReservedCgroup": "/a", "tlsCipherSuites": ["TLS_AES_128_GCM_SHA256"], "tlsMinVersion": "VersionTLS13",
+        "topologyManagerPolicy": "none", "cpuLimit": "2", "cpuRequest": "300m", "networkPluginMTU": 1400,
+    ]
+
+    private static let byName: [String: JSONValue] = [
+        "additionalNetworkCIDRs": ["10.65.0.0/16"], "addons.[].manifest": "https://example.com/addon.yaml",
+        "additionalPolicies": ["node": #"[{"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}]"#],
+        "additionalSecurityGroups": ["sg-0123456789abcdef0"], "api.loadBalancer.type": "Internal",
+        "api.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"], "cpuCredits": "unlimited",
+        "egressProxy.excludes": "example.org", "egressProxy.httpProxy.host": "proxy.example.org",
+        "containerd.logLevel": "warn", "containerd.registryMirrors": ["docker.io": ["https://mirror.example.com"]],
+        "etcdClusters.[].etcdMembers.[].kmsKeyId": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "etcdClusters.[].etcdMembers.[].volumeIops": 4000, "etcdClusters.[].etcdMembers.[].volumeThroughput": 200,
+        "etcdClusters.[].etcdMembers.[].volumeType": "gp2",
+        "externalLoadBalancers.[].targetGroupArn": "arn:aws:elasticloadbalancing:us-east-1:123456789012:targetgroup/a",
+        "externalPolicies": ["node": ["arn:aws:iam::123456789012:policy/a"]],
+        "iam.permissionsBoundary": "arn:aws:iam::123456789012:policy/a",
+        "iam.profile": "arn:aws:iam::123456789012:instance-profile/a",
+        "instanceMetadata.httpTokens": "optional", "karpenter.featureGates": "A=true",
+        "kubernetesApiAccess": ["192.0.2.0/24"],
+        "maxInstanceLifetime": "48h", "maxPrice": "0.1", "minSize": 0, "networkID": "vpc-0123456789abcdef0",
+        "networking.cilium.containerRuntime": ["containerd"],
+        "nodePortAccess": ["192.0.2.0/24"], "rootVolumeEncryptionKey": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "rootVolumeIops": 4000, "rootVolumeSize": 50, "rootVolumeThroughput": 200, "rootVolumeType": "gp2",
+        "api.loadBalancer.securityGroupOverride": "sg-0123456789abcdef0",
+        "api.loadBalancer.accessLog.bucket": "logs", "api.loadBalancer.subnets.[].name": "a",
+        "api.loadBalancer.sslCertificate": "arn:aws:acm:us-east-1:123456789012:certificate/a",
+        "api.loadBalancer.subnets.[].allocationId": "eipalloc-0123456789abcdef0",
+        "api.loadBalancer.subnets.[].privateIPv4Address": "10.64.0.40",
+        "securityGroupOverride": "sg-0123456789abcdef0",
+        "serviceAccountIssuerDiscovery.discoveryStore": "s3://keys/b",
+        "sshAccess": ["192.0.2.0/24"], "subnets.[].cidr": "10.64.0.128/26",
+        "subnets.[].additionalRoutes.[].cidr": "198.51.100.0/24", "subnets.[].additionalRoutes.[].target": "pcx-1",
+        "subnets.[].ipv6CIDR": "/64#1", "suspendProcesses": ["AZRebalance"], "tenancy": "dedicated",
+        "dnsZone": "example.com", "etcdClusters.[].cpuRequest": "300m", "instanceInterruptionBehavior": "terminate",
+        "mixedInstancesPolicy.onDemandAllocationStrategy": "lowest-price",
+        "mixedInstancesPolicy.spotAllocationStrategy": "capacity-optimized", "subnets": ["b"],
+        "subnets.[].egress": "External", "subnets.[].id": "subnet-0123456789abcdef0", "subnets.[].type": "Private",
+        "topology.bastion.bastionPublicName": "bastion.example.com",
+        "topology.bastion.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"],
+        "topology.bastion.loadBalancer.type": "Internal", "topology.dns.type": "Private",
+        "topology.masters": "private", "topology.nodes": "private", "volumes.[].device": "/dev/xvde",
+        "volumes.[].iops": 4000, "volumes.[].key": "arn:aws:kms:us-east-1:123456789012:key/a",
+        "target.terraform.providerExtraConfig": ["max_retries": "10"],
+        "volumes.[].throughput": 200, "volumes.[].type": "gp2",
+    ]
+
+    /// By the start of a field's name.
+    private static let needs: [String: [String: JSONValue]] = [
+        "egressProxy.": ["egressProxy.httpProxy.host": "10.0.0.3"],
+        "kubeAPIServer.additionalServiceAccountIssuers": ["kubernetesVersion": "1.22.17"],
+        "kubeAPIServer.auditPolicyFile": ["fileAssets": [["name": "a", "path": "/srv/a.yaml", "content": "x"]]],
+        "kubeAPIServer.auditWebhookConfigFile": ["fileAssets": [["name": "a", "path": "/srv/a.yaml", "content": "x"]]],
+        "kubeAPIServer.oidc": [
+            "kubeAPIServer.oidcIssuerURL": "https://a.example.com", "kubeAPIServer.oidcClientID": "a",
+        ],
+        "kubeControllerManager.concurrentHorizontal": ["kubernetesVersion": "1.26.15"],
+        "kubeControllerManager.concurrentJobSyncs": ["kubernetesVersion": "1.28.15"],
+        "kubeProxy.enabled": ["networking.cni": [:]],
+        "kubelet.evictionSoft": ["kubelet.evictionSoftGracePeriod": "pid.available=2s"],
+        "masterKubelet.evictionSoft": ["masterKubelet.evictionSoftGracePeriod": "pid.available=2s"],
+    ]
+
+    private static let needsOnAWS: [String: [String: JSONValue]] = [
+        "api.loadBalancer.accessLog.bucketPrefix": ["api.loadBalancer.accessLog.bucket": "logs"],
+        "api.loadBalancer.sslPolicy": ["api.loadBalancer.sslCertificate": "arn:aws:acm:us-east-1:1:certificate/a"],
+        "api.loadBalancer.subnets.[].allocationId": ["api.loadBalancer.subnets.[].name": "a"],
+        "api.loadBalancer.subnets.[].name": ["subnets": subnets(first: "Public")],
+        "api.loadBalancer.subnets.[].privateIPv4Address": [
+            "api.loadBalancer.subnets.[].name": "a", "api.loadBalancer.type": "Internal",
+        ],
+        "api.loadBalancer.": ["api.loadBalancer.class": "Network"], "dnsZone": ["api.loadBalancer.type": "Public"],
+        "instanceInterruptionBehavior": ["maxPrice": "0.1"], "mixedInstancesPolicy.": ["mixedInstancesPolicy": [:]],
+        "nodeTerminationHandler.": ["nodeTerminationHandler.enabled": true],
+        "serviceAccountIssuerDiscovery.": [
+            "kubernetesVersion": "1.22.17", "serviceAccountIssuerDiscovery.discoveryStore": "s3://keys/a",
+        ],
+        "serviceAccountIssuerDiscovery.additionalAudiences": [
+            "serviceAccountIssuerDiscovery.enableAWSOIDCProvider": true
+        ],
+        "subnets.[].additionalRoutes": [
+            "subnets": subnets(first: "Private", routes: [["cidr": "192.0.2.0/24", "target": "tgw-1"]])
+        ],
+        "subnets.[].egress": ["subnets": subnets(first: "Private")],
+        "subnets.[].id": ["networkID": "vpc-0123456789abcdef0"],
+        "subnets.[].type": ["subnets": subnets(first: "Public")],
+        "topology.bastion.": ["topology.bastion.loadBalancer.type": "Public"],
+        "topology.bastion.bastionPublicName": ["api.loadBalancer.type": "Public", "dnsZone": "example.com"],
+        "topology.dns.type": ["api.loadBalancer.type": "Public", "dnsZone": "example.com"],
+        "volumes.": ["volumes": [["device": "/dev/xvdd", "size": 20]]],
+    ]
+
+    private static func subnets(first type: JSONValue, routes: JSONValue = []) -> JSONValue {
+        [
+            ["name": "a", "zone": "us-east-1a", "type": type, "additionalRoutes": routes],
+            ["name": "u", "zone": "us-east-1a", "type": "Utility", "cidr": "10.64.0.0/27"],
+        ]
+    }
+}

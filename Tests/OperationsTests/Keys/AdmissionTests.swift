@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Foundation
+import NodeTesting
+import PKI
+import StateStore
+import Testing
+
+@testable import CommandTesting
+@testable import Nodeup
+@testable import Operations
+
+/// A new worker takes its keys from the control plane, and from nobody else who writes to the store.
+@Suite("admissions") struct AdmissionTests {
+    static let worker = "i-0123456789abcdef0"
+
+    enum Forgery: CaseIterable {
+        case noCertificate
+        case anotherAuthority
+        /// What a worker has.
+        case anotherNode
+        case anotherPrivateKey
+        case garbage
+        case removal
+
+        var isAnswer: Bool { self != .garbage && self != .removal }
+
+        func commit(in bench: Bench) async throws {
+            let admission = try bench.admission()
+            let place = try ClusterLayout(clusterName: "demo.example.com").admission(of: worker)
+            var keys = try await bench.keys(ofInstance: worker)
+            let other = try await bench.keys(ofInstance: "i-00000000000000000").machine.joinCertificate
+            switch self {
+            case .noCertificate: keys.machine.joinCertificate = nil
+            case .anotherAuthority:
+                let name = KeysetName.kubernetes
+                let own = try KeysetGenerator.certificateAuthority(
+                    name: name,
+                    commonName: name,
+                    now: bench.now,
+                    years: 1
+                )
+                keys.machine.joinCertificate = try CertificateIssuer(keyset: own).joinCertificate(
+                    of: worker,
+                    now: bench.now
+                )
+            case .anotherNode: keys.machine.joinCertificate = other
+            case .anotherPrivateKey:
+                let end = "-----END CERTIFICATE-----"
+                let parts = [keys.machine.joinCertificate, other].map { ($0 ?? "").components(separatedBy: end) }
+                keys.machine.joinCertificate = parts[0][0] + end + parts[1][1]
+            case .garbage:
+                try await bench.store.write([1], to: place, when: .always)
+                return
+            case .removal: return await bench.store.remove(place, when: .always)
+            }
+            try await admission.grant(keys, to: #require(await admission.request()))
+        }
+    }
+
+    /// Lets the worker ask, while others act in each of its pauses.
+    private func ask(
+        in bench: Bench,
+        _ others: @escaping @Sendable (Int) async throws -> Void
+    ) async throws
+        -> IssuedKeys
+    {
+        let boot = BootConfig(
+            store: bench.store.url,
+            clusterName: "demo.example.com",
+            instanceGroup: "nodes",
+            instance: Self.worker,
+            address: "10.64.0.3",
+            trust: try await bench.repository.currentKeyring(of: "demo.example.com").trust
+        )
+        let clock = TestClock { pause in
+            do { try await others(pause) } catch { Issue.record(error) }
+        }
+        let config = try await boot.configuration(in: bench.store, after: nil, now: bench.now).config
+        return try await InstanceKeys(boot: boot, store: bench.store, node: FakeNode(), clock: clock)
+            .admission(under: config) { ["subject": $0] }
+    }
+
+    @Test(arguments: Forgery.allCases) func aWorkerAsksAgainAfter(_ forgery: Forgery) async throws {
+        let bench = try await Bench.withAdmission()
+        let (admission, genuine) = (try bench.admission(), try await bench.keys(ofInstance: Self.worker))
+        let keys = try await ask(in: bench) { pause in
+            if pause == 1 { return try await forgery.commit(in: bench) }
+            try await admission.grant(genuine, to: #require(await admission.request()))
+        }
+        #expect(keys == genuine)
+        let text = await bench.run("validate cluster demo.example.com").text
+        #expect(text.contains("admission/\(Self.worker).json had a forged answer") == forgery.isAnswer, "\(text)")
+    }
+
+    @Test func aWorkerThatGetsOnlyAForgeryNamesIt() async throws {
+        let bench = try await Bench.withAdmission()
+        let code = await refusalCode {
+            _ = try await ask(in: bench) { if $0 == 1 { try await Forgery.anotherNode.commit(in: bench) } }
+        }
+        #expect(code == "admission-forged")
+        #expect(await refusalCode { _ = try await ask(in: bench) { _ in } } == "not-admitted")
+        #expect(await !bench.run("validate cluster demo.example.com").text.contains("admission/"))
+    }
+}
+
+extension Bench {
+    func admission() throws -> Admission {
+        try Admission(of: AdmissionTests.worker, in: store, layout: ClusterLayout(clusterName: "demo.example.com"))
+    }
+
+    /// What the control plane gives a worker that it admits.
+    func keys(ofInstance name: String) async throws -> IssuedKeys {
+        let secrets = try await repository.secrets(of: "demo.example.com")
+        var keys = try RoleKeys(secrets.keyring).keys(ofInstance: name, as: .node)
+        let issuer = try await CertificateIssuer(keyset: secrets.keyset(KeysetName.kubernetes).keyset)
+        keys.machine.joinCertificate = try issuer.joinCertificate(of: name, now: now)
+        return keys
+    }
+}
+
+extension Bench {
+    /// Publishes the first generation of demo.example.com in a cloud that admits its workers, and creates nothing there.
+    static func withAdmission() async throws -> Bench {
+        var bench = Bench(store: TestStore(url: "s3://state"))
+        bench.environment["KOPS_STATE_STORE"] = "s3://state"
+        try await bench.succeed(
+            "create cluster demo.example.com --zones us-east-1a --target store --yes --file-repository \(RepositoryHTTP.url)"
+        )
+        return bench
+    }
+}
