@@ -41,7 +41,7 @@ public struct GCSStore: StateStore {
                     return .done(
                         StoredObject(bytes: response.body, version: try await version(of: key, response))
                     )
-                case 404: return try await isBucketThere() ? .done(nil) : nil
+                case 404: return try await isBucketThere(after: response) ? .done(nil) : nil
                 default: return nil
                 }
             }
@@ -123,7 +123,7 @@ public struct GCSStore: StateStore {
             try await outcome("DELETE", address, permission: "storage.objects.delete on \(key)") { response in
                 switch response.status {
                 case 200..<300: return .done(())
-                case 404: return try await isBucketThere() ? .done(()) : nil
+                case 404: return try await isBucketThere(after: response) ? .done(()) : nil
                 case 412: throw Self.conflict(key, condition, found: try await read(key)?.version)
                 default: return nil
                 }
@@ -146,7 +146,9 @@ public struct GCSStore: StateStore {
     private struct Written: Decodable { let generation: String }
 
     /// Whether the bucket exists, since a 404 can refer to the object or to the bucket.
-    private func isBucketThere() async throws -> Bool {
+    private func isBucketThere(after answer: HTTPResponse) async throws -> Bool {
+        // Machines may not ask for the bucket, and each denial is an entry in the audit log.
+        if String(decoding: answer.body, as: UTF8.self).contains("No such object") { return true }
         let response = try await send("GET", location.bucketURL + "?fields=name", [])
         // Reading objects does not require access to the bucket itself.
         return response.status != 404

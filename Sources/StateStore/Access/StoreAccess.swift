@@ -20,7 +20,7 @@ public struct StoreAccess: Sendable, Equatable {
 
     /// Allows operations on some objects.
     public struct Rule: Sendable, Equatable {
-        /// The parts of the objects' keys: literal text, `*` for any one part, or a final `**` for one or more parts.
+        /// The parts of the objects' keys: literal text, `*` for any one part or its start, or a final `**` for one or more parts.
         public let pattern: [String]
         /// The allowed operations.
         public let verbs: [Verb]
@@ -44,7 +44,7 @@ public struct StoreAccess: Sendable, Equatable {
         }
 
         private static func matches(_ pattern: ArraySlice<String>, _ parts: ArraySlice<String>) -> Bool {
-            zip(pattern, parts).allSatisfy { $0 == "*" || $0 == $1 }
+            zip(pattern, parts).allSatisfy { $0.hasPrefix("*") ? $1.hasSuffix($0.dropFirst()) : $0 == $1 }
         }
     }
 
