@@ -107,8 +107,10 @@ struct CreateClusterCommand: ContextCommand {
     }
 
     private func template(name: String, mirror: String?) throws -> ClusterTemplate {
-        let (clouds, firstZone) = (KnownClouds.supported, zones.items.first ?? "")
-        let cloud = cloud ?? (clouds.all.first { $0.region(ofZone: firstZone) != nil } ?? clouds.standard).name
+        let (clouds, firstZone) = (KnownClouds.supported, zones.items.first?.lowercased() ?? "")
+        // A zone that is nearly right gets the advice of its own cloud.
+        let near = clouds.withRegion(firstZone) ?? clouds.withRegion(String(firstZone.dropLast()))
+        let cloud = cloud ?? (clouds.all.first { $0.region(ofZone: firstZone) != nil } ?? near ?? clouds.standard).name
         guard let catalog = clouds.named(cloud) else {
             let refusal = clouds.refusal(of: cloud)
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
@@ -135,7 +137,7 @@ struct CreateClusterCommand: ContextCommand {
             )
         }
         guard let zones = zones.commaSeparated else { return catalog.defaults.zones }
-        let names = zones.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+        let names = zones.split(separator: ",", omittingEmptySubsequences: false).map { String($0.drop { $0 == " " }) }
         for (number, zone) in names.enumerated() {
             guard catalog.hasZone(zone) else {
                 throw CommandFailure(

@@ -73,9 +73,10 @@ struct RollingUpdateClusterCommand: ContextCommand {
             )
         }
         let plan = try await update.plan()
+        let short = plan.groups.filter { $0.machines.count < $0.spec.spec.minSize ?? 0 }
+        if !short.isEmpty { try await update.refuseOtherAccount() }
         console.output(plan.table)
         console.line()
-        let short = plan.groups.filter { $0.machines.count < $0.spec.spec.minSize ?? 0 }
         let failures = short.isEmpty ? [:] : await update.launchFailures()
         for group in short {
             console.note(

@@ -16,7 +16,7 @@ extension ClusterRepository {
         throw CommandFailure(
             "\(name) was built in the account \(built), but these credentials are for \(current)",
             remedy:
-                "use credentials for \(built); only if the cluster is really gone from there, delete \(store.url)/\(key)"
+                "use credentials for \(built), and name that account if the spec names one; only if the cluster is really gone from there, delete \(store.url)/\(key)"
         )
     }
 

@@ -39,4 +39,10 @@ extension RollingUpdate {
     package func launchFailures() async -> [String: String] {
         (try? await launcher.autoscaling?.groups(of: cluster.name).launchFailures) ?? [:]
     }
+
+    /// Throws if machines are missing because they are looked for in another account.
+    package func refuseOtherAccount() async throws {
+        guard let cloud = launcher.cloud as? any SharedAccount else { return }
+        try await repository.refuseOtherAccount(of: cluster.name) { try? await cloud.account(for: cluster.name) }
+    }
 }
