@@ -62,8 +62,13 @@ struct FieldReferenceTests {
                 }
             }
             let refusals = found.map { $0.first(where: \.isRefusal) }
-            if !refusals.contains(nil), let last = refusals.last ?? nil {
-                refused.append(last)
+            // One cloud may refuse a whole object of which another takes a part.
+            if !refusals.contains(nil),
+                let narrowest = refusals.compactMap(\.self).reversed().max(by: {
+                    $0.path.parts.count < $1.path.parts.count
+                })
+            {
+                refused.append(narrowest)
                 continue
             }
             let rule = found.joined().first { $0.message.hasPrefix("must be") }?.message.split(separator: ", found")[0]
