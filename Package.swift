@@ -30,6 +30,7 @@ let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 /// Each has a folder in `Sources/Clouds`, with the files that its provider embeds.
 let clouds: KeyValuePairs<String, [String]> = [
     "AWS": ["fetch-nodeup.py"],
+    "GCE": ["fetch-nodeup.py"],
     "Local": ["machine-image.sh", "package-lists.txt", "runc-wrapper.sh"],
     "Metal": [],
 ]
@@ -256,7 +257,7 @@ let package = Package(
         ),
         tests("CloudObjects", ["Convergence", "Core"]),
         tests("Platforms", ["ClusterAPI", "Core", "Platform", system] + machines),
-        tests("Clouds", commands + ["CommandTesting"]),
+        tests("Clouds", commands + ["CommandTesting"], exclude: ["GCE/server", "GCE/other-clients"]),
         tests("Operations", commands + ["CommandTesting"]),
         tests(
             "Protokube",

@@ -135,7 +135,8 @@ struct ResolvedClusterTests {
         Case(
             path: ["spec", "cloudProvider"],
             value: "azure",
-            line: "spec.cloudProvider: the cloud azure is not supported by this version; supported: local, metal, aws"
+            line:
+                "spec.cloudProvider: the cloud azure is not supported by this version; supported: local, metal, aws, gce"
         ),
         Case(
             path: ["spec", "cloudProvider"],

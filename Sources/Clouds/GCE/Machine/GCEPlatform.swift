@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+import Core
+import HTTP
+package import NodeOS
+import ObjectStores
+package import Platform
+
+/// Google Compute Engine, where a machine is named after its instance.
+package struct GCEPlatform: MachinePlatform {
+    package let name = "gce"
+
+    package init() {}
+
+    package func identity(of boot: BootFile, on node: any NodeReader) async throws -> MachineIdentity {
+        let server = MetadataServer(context: .live)
+        let (name, project) = try await (server.ask("instance/name"), server.ask("project/project-id"))
+        let zone = try await server.ask("instance/zone").resourceName
+        let placement = MachinePlacement(
+            providerID: "gce://\(project)/\(zone)/\(name)",
+            project: project,
+            region: GCENames.region(ofZone: zone),
+            zone: zone,
+            instanceType: try await server.ask("instance/machine-type").resourceName
+        )
+        return MachineIdentity(
+            name: name,
+            address: try await server.ask("instance/network-interfaces/0/ip"),
+            placement: placement
+        )
+    }
+
+    package func services(for boot: BootConfig) -> CloudServices {
+        let machine = GCEMachine(boot: boot, context: .live)
+        var services = CloudServices()
+        (services.volumes, services.admission) = (machine, machine)
+        return services
+    }
+}
+
+/// What a machine knows about itself.
+struct MetadataServer {
+    let context: StoreContext
+
+    /// Reads an entry, or writes one.
+    @discardableResult
+    func ask(_ path: String, putting value: String? = nil) async throws -> String {
+        var request = GoogleTokens.metadataRequest(path, in: context)
+        if let value { (request.method, request.body) = ("PUT", Array(value.utf8)) }
+        var reason: String
+        do {
+            let response = try await context.http.send(request)
+            if response.status == 200 { return String(decoding: response.body, as: UTF8.self) }
+            reason = "status \(response.status)"
+        } catch let error as FetchError {
+            reason = error.message
+        }
+        throw Failure(
+            .transient,
+            code: "no-instance-metadata",
+            "the metadata server fails for \(path): \(reason)",
+            hint: "check that no firewall blocks it"
+        )
+    }
+}

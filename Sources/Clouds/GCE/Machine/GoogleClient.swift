@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+package import Core
+import FoundationEssentials
+import HTTP
+package import ObjectStores
+
+/// Calls Google's APIs for one project.
+///
+/// Every call is repeated if its outcome is unknown: Compute Engine knows a repetition by its `requestId`, and the others refuse a
+/// second object of a name, or an outdated `etag`.
+package struct GoogleClient: Sendable {
+    package enum Service: String, Sendable {
+        case compute, iam, storage
+        case resourceManager = "cloudresourcemanager"
+        case secrets = "secretmanager"
+    }
+
+    package let project: String
+    private let context: StoreContext
+    private let tokens: GoogleTokens
+    private let calls: CloudClient
+
+    package init(project: String, context: StoreContext, tokens: GoogleTokens, attempts: Int = 8) {
+        (self.project, self.context, self.tokens) = (project, context, tokens)
+        calls = CloudClient(http: context.http, clock: context.clock, attempts: attempts)
+    }
+
+    /// Makes a call; the path comes after the API's version.
+    @discardableResult
+    package func call(
+        _ service: Service,
+        _ method: String,
+        _ path: String,
+        query: [String: String] = [:],
+        body: JSONValue? = nil
+    ) async throws -> JSONValue {
+        let parameters = query.sorted { $0.key < $1.key }.map { "\($0.key)=\(PercentEncoding.encode($0.value))" }
+        let url = endpoint(of: service) + path + (query.isEmpty ? "" : "?" + parameters.joined(separator: "&"))
+        let bytes = try body?.encoded(pretty: false) ?? []
+        let response = try await calls.send {
+            let headers =
+                try await tokens.headers(for: endpoint(of: service), withQuotaProject: true) + [
+                    ("Content-Type", "application/json")
+                ]
+            return HTTPRequest(method: method, url: url, headers: headers, body: bytes, followsRedirects: false)
+        } judging: { outcome in
+            if case .success(let response) = outcome, response.status / 100 == 2 { return .accept(response) }
+            let failure = GoogleError(outcome, of: "\(method) \(path)", service, project: project).failure
+            return failure.code == "cloud-unavailable" ? .retry(failure) : .fail(failure)
+        }
+        guard let answer = response.body.isEmpty ? [:] : try? JSONValue(parsing: response.body) else {
+            throw Failure.cloudUnavailable("\(method) \(path) failed: the response is not JSON")
+        }
+        return answer
+    }
+
+    /// The members of a list, from all pages.
+    package func list(
+        _ member: String,
+        _ service: Service,
+        _ path: String,
+        method: String = "GET",
+        query: [String: String] = [:]
+    ) async throws -> [JSONValue] {
+        try await calls.list { token in
+            let page = try await call(
+                service,
+                method,
+                path,
+                query: query.merging(token.map { ["pageToken": $0] } ?? [:]) { $1 }
+            )
+            return (page[member].map { $0.array ?? [$0] } ?? [], page.text("nextPageToken"))
+        }
+    }
+
+    /// The project's resources of one type in all zones.
+    package func listInAllZones(
+        _ collection: String,
+        filter: String? = nil,
+        fields: String? = nil
+    ) async throws -> [JSONValue] {
+        let query = ["filter": filter, "fields": fields.map { "nextPageToken,items/*/\(collection)(\($0))" }]
+            .compactMapValues(\.self)
+        let pages = try await list("items", .compute, "projects/\(project)/aggregated/\(collection)", query: query)
+        return pages.flatMap { $0.object ?? [:] }.filter { $0.key.hasPrefix("zones/") }.flatMap {
+            $0.value[collection]?.array ?? []
+        }
+    }
+
+    /// Changes something in Compute Engine, and waits until that is done.
+    package func change(
+        _ method: String,
+        _ path: String,
+        query: [String: String] = [:],
+        body: JSONValue? = nil
+    ) async throws {
+        let query = query.merging(["requestId": UUID().uuidString.lowercased()]) { $1 }
+        let started = try await call(.compute, method, path, query: query, body: body)
+        let finished = try await wait {
+            let operation =
+                started["status"] == "DONE"
+                ? started : try await call(.compute, "GET", started.text("selfLink").resourcePath)
+            return operation["status"] == "DONE" ? operation : nil
+        }
+        guard let finished else { throw Failure.cloudUnavailable("\(method) \(path) has not finished in ten minutes") }
+        guard finished["error"] != nil else { return }
+        throw GoogleError(operation: finished, of: "\(method) \(path)", project: project).failure
+    }
+
+    /// Asks until there is a value; `nil` after ten minutes.
+    package func wait<Value>(
+        upTo limit: Duration = .seconds(600),
+        for outcome: () async throws -> Value?
+    ) async throws -> Value? {
+        try await calls.wait(upTo: limit, for: outcome)
+    }
+
+    /// The variables are those of gcloud.
+    private func endpoint(of service: Service) -> String {
+        let isVersioned = service == .compute || service == .storage
+        let standard = "https://\(service.rawValue).googleapis.com/" + (isVersioned ? "\(service.rawValue)/v1/" : "")
+        let base = context.variable("CLOUDSDK_API_ENDPOINT_OVERRIDES_\(service.rawValue.uppercased())") ?? standard
+        return (base.hasSuffix("/") ? base : base + "/") + (isVersioned ? "" : "v1/")
+    }
+}
+
+extension JSONValue {
+    /// The text of a member; empty if there is none.
+    package func text(_ name: String) -> String { self[name]?.string ?? "" }
+
+    /// The elements of a member; none if there is no such list.
+    package func list(_ name: String) -> [JSONValue] { self[name]?.array ?? [] }
+}
+
+extension String {
+    /// Of a resource's URL, the part from `projects/` on.
+    package var resourcePath: String { firstRange(of: "projects/").map { String(self[$0.lowerBound...]) } ?? self }
+
+    /// Of a resource's URL, the name.
+    package var resourceName: String { String(split(separator: "/").last ?? "") }
+}

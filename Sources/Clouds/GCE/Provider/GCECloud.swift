@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import GCEMachine
+import ObjectStores
+import StateStore
+
+/// The resources of clusters in Google Compute Engine.
+struct GCECloud: ObjectCloud {
+    let name = GCEProvider().name
+    let context: CloudContext
+    private let tokens: GoogleTokens
+
+    let kinds: [AnyKind<GCEProject>] = [
+        AnyKind(Network.self), AnyKind(Subnetwork.self), AnyKind(Firewall.self), AnyKind(Router.self),
+        AnyKind(RouterNAT.self), AnyKind(Disk.self),
+        AnyKind(InstanceTemplate.self), AnyKind(InstanceGroupManager.self), AnyKind(Instance.self),
+        AnyKind(Address.self), AnyKind(HealthCheck.self),
+        AnyKind(BackendService.self), AnyKind(ForwardingRule.self), AnyKind(ServiceAccount.self),
+        AnyKind(CustomRole.self), AnyKind(KeySecret.self),
+        AnyKind(ProjectBinding.self), AnyKind(BucketBinding.self), AnyKind(SecretBinding.self),
+        AnyKind(AccountBinding.self),
+    ]
+
+    init(context: CloudContext) { (self.context, tokens) = (context, GoogleTokens(context.requests)) }
+
+    func client(for clusterName: String) async throws -> GoogleClient {
+        guard let project = try await context.place(of: clusterName, by: GCEProvider()).settings.text("project") else {
+            throw Failure.cloudRefused("the project of \(clusterName) is not known", hint: "name it with --project")
+        }
+        return GoogleClient(project: project, context: context.requests, tokens: tokens)
+    }
+
+    func connect(to clusterName: String) async throws -> GCEProject {
+        let place = try await context.place(of: clusterName, by: GCEProvider())
+        return try await GCEProject(
+            client: client(for: clusterName),
+            cluster: clusterName,
+            place: place,
+            store: context.store.url
+        )
+    }
+
+    func account(for clusterName: String) async throws -> String { try await client(for: clusterName).project }
+
+    func location(of project: GCEProject) -> CloudLocation {
+        CloudLocation(account: project.client.project, region: project.region, noun: "Project")
+    }
+
+    func inventory(of found: Snapshot<GCEProject>) -> CloudInventory {
+        var inventory = CloudInventory(
+            machines: found.all(Instance.self).map { CloudInventory.Machine(GCEInstance($0.document)) },
+            volumes: found.all(Disk.self).map(\.name),
+            networks: found.all(Network.self).map(\.name)
+        )
+        // A template is deleted after its groups.
+        inventory.groups = Set(found.all(InstanceTemplate.self).map(InstanceTemplate.group)).sorted()
+        return inventory
+    }
+
+    func ownership(of found: Snapshot<GCEProject>) -> Ownership {
+        let secret = found.all(KeySecret.self).first
+        let tags = secret?.document["annotations"]?.object?.compactMapValues(\.string) ?? [:]
+        return Ownership(
+            of: found.account.names.cluster,
+            resource: secret.map { "the secret \($0.name)" },
+            tags: tags,
+            spelling: KeySecret.annotation
+        )
+    }
+
+    func objects(
+        for desired: DesiredCloud,
+        beside found: Snapshot<GCEProject>
+    ) async throws -> (declared: [Resource], spared: [Resource]) {
+        guard let launch = desired.launch else {
+            throw Failure.cloudRefused("\(desired.clusterName) is not declared for GCE")
+        }
+        let (project, machines, managers) = (
+            found.account, inventory(of: found).machines, found.all(InstanceGroupManager.self)
+        )
+        var sizes = GroupSizes(
+            names: project.names,
+            machines: machines,
+            retired: launch.retired,
+            retained: desired.retained
+        )
+        for manager in managers { sizes.existing[manager.name] = Int(manager["target_size"]) }
+        let model = GCEModel(
+            launch: launch,
+            project: project,
+            context: context,
+            images: try await Image.all(of: launch.cluster, project.client),
+            sizes: sizes
+        )
+        try refuseMoves(by: model, beside: found)
+
+        let held = desired.groups.union(machines.filter { desired.retained.contains($0.name) }.map(\.instanceGroup))
+        // Disks hold data, members go with their groups, and older versions of templates when their groups get another one.
+        var spared =
+            found.all(Disk.self)
+            + found.all(InstanceTemplate.self).filter { held.contains(InstanceTemplate.group(of: $0)) }
+        spared += managers.filter { held.subtracting(desired.groups).contains($0["base_instance_name"]) }
+        spared += zip(found.all(Instance.self), machines).filter { !$1.isDetached || held.contains($1.instanceGroup) }
+            .map(\.0)
+        return (try model.objects(), spared)
+    }
+
+    /// Throws if running machines would lose their zone, their subnet or their service account.
+    private func refuseMoves(by model: GCEModel, beside found: Snapshot<GCEProject>) throws {
+        for manager in found.all(InstanceGroupManager.self) where manager["target_size"] != "0" {
+            guard
+                let group = model.cluster.groups.first(where: {
+                    model.names.manager(of: $0.metadata.name, in: manager["zone"]) == manager.name
+                }),
+                !group.spec.zones.contains(manager["zone"])
+            else { continue }
+            throw group.refusal(
+                of: "zones",
+                "\(manager["zone"]) still has machines",
+                hint: "put it back, and move to a new group instead"
+            )
+        }
+        if let subnet = found.all(Subnetwork.self).first, subnet.name != model.subnetName {
+            throw subnet.refusal(of: "spec.subnets[0].name", from: subnet.name, to: model.subnetName)
+        }
+        for machine in found.all(Instance.self) {
+            let (old, new) = (
+                machine.document["serviceAccounts"]?[0]?.text("email") ?? "",
+                model.project.email(of: GCEInstance(machine.document).role)
+            )
+            if old != new { throw machine.refusal(of: "spec.cloudConfig.gceServiceAccount", from: old, to: new) }
+        }
+    }
+
+    func checking(
+        _ changes: [PlanEntry],
+        to declared: [Resource],
+        of desired: DesiredCloud,
+        beside found: Snapshot<GCEProject>
+    ) async throws -> [PlanEntry] {
+        try await PlanCheck(
+            found: found,
+            context: context,
+            groups: desired.launch?.cluster.groups ?? [],
+            declared: declared
+        ).run(on: changes)
+    }
+
+    func checkDeletion(of found: Snapshot<GCEProject>) async throws {
+        guard let network = found.all(Network.self).first else { return }
+        let project = found.account
+        let machines = try await project.client.listInAllZones(
+            "instances",
+            fields: "selfLink,description,networkInterfaces/network"
+        )
+        let guests = machines.filter {
+            !project.names.owns($0)
+                && $0.list("networkInterfaces").contains { $0.text("network").resourcePath == network.id }
+        }
+        let users =
+            guests.map { $0.text("selfLink").resourcePath }
+            + found.others.filter { $0.document.text("network").resourcePath == network.id }.map(\.id)
+        guard !users.isEmpty else { return }
+        throw Failure.cloudRefused(
+            "the network \(network.name) is also used by \(users.sorted().joined(separator: ", "))",
+            hint: "delete or move these first; nothing has been deleted"
+        )
+    }
+
+    func terraformModule(for desired: DesiredCloud, in project: GCEProject) -> TerraformModule {
+        let place = ["project": project.client.project, "region": project.region]
+        var module = TerraformModule(
+            provider: "google",
+            source: "hashicorp/google",
+            version: ">= 5.11.0",
+            arguments: place
+        )
+        module.outputs = place.merging(["cluster_name": desired.clusterName]) { $1 }.mapValues(HCL.text)
+        return module
+    }
+}
+
+extension CloudInventory.Machine {
+    init(_ instance: GCEInstance) {
+        let document = instance.document
+        self.init(
+            name: instance.name,
+            instanceGroup: instance.group,
+            role: instance.role,
+            zone: instance.zone,
+            address: instance.address,
+            state: instance.isRunning ? "running" : "stopped",
+            launched: instance.isRunning
+                ? document.time("lastStartTimestamp") ?? document.time("creationTimestamp") : nil
+        )
+        publicAddress = document["networkInterfaces"]?[0]?["accessConfigs"]?[0]?["natIP"]?.string
+        template = InstanceTemplate.launch(in: document)
+        isDetached = document["labels"]?[Instance.detachedLabel] != nil
+    }
+}

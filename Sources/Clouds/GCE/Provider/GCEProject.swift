@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+package import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import GCEMachine
+import ObjectStores
+
+/// One cluster's part of a project.
+package struct GCEProject: CloudAccount {
+    package let ids = IDTable()
+    let client: GoogleClient
+    let names: GCENames
+    let region: String
+    /// The state store's bucket; `nil` if it is not in Cloud Storage.
+    let bucket: String?
+    /// The address of the existing service account that all machines share; `nil` if each role has its own.
+    let sharedAccount: String?
+    /// The quotas of the project and of the region.
+    let quotas: [JSONValue]
+    let zones: [String]
+
+    var path: String { "projects/\(client.project)" }
+
+    /// The ID of a role's own service account.
+    func accountID(of role: InstanceRole) -> String { names.suffixed(role.rawValue, limit: 30) }
+
+    /// The address of a role's service account.
+    func email(of role: InstanceRole) -> String {
+        // A project of a domain is called DOMAIN:NAME.
+        let domain = client.project.split(separator: ":").reversed().joined(separator: ".")
+        return sharedAccount ?? "\(accountID(of: role))@\(domain).iam.gserviceaccount.com"
+    }
+}
+
+extension GCEProject {
+    /// Throws if the project or the region does not exist.
+    init(client: GoogleClient, cluster: String, place: CloudPlace, store: String) async throws {
+        (self.client, names, region) = (client, GCENames(cluster), place.region)
+        bucket = BucketLocation(url: store).flatMap { $0.scheme == "gs" ? $0.bucket : nil }
+        guard
+            let project = try await unlessAbsent({
+                try await client.call(.compute, "GET", "projects/\(client.project)")
+            })
+        else {
+            throw Failure.cloudNotFound(
+                "spec.project: there is no project \(client.project)",
+                hint: "see yours with gcloud projects list"
+            )
+        }
+        guard
+            let found = try await unlessAbsent({
+                try await client.call(.compute, "GET", "projects/\(client.project)/regions/\(place.region)")
+            })
+        else {
+            throw Failure.cloudNotFound(
+                "spec.subnets[0].region: there is no region \(place.region)",
+                hint: "see them with gcloud compute regions list"
+            )
+        }
+        sharedAccount = place.settings.sharedAccount.map {
+            $0 == "default" ? project.text("defaultServiceAccount") : $0
+        }
+        zones = found.list("zones").compactMap(\.string).map(\.resourceName)
+        // Where both have a metric, the project's is about global resources, of which a cluster has none.
+        let regional = found.list("quotas")
+        quotas =
+            project.list("quotas").filter { quota in !regional.contains { $0["metric"] == quota["metric"] } } + regional
+    }
+}

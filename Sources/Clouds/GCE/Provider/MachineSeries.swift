@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+
+/// Which disks the machines of a type can have.
+///
+/// - Source: "Machine series support" for Persistent Disk and for Hyperdisk, by Google Cloud.
+struct MachineSeries {
+    /// The types of disk, of which the first is the default of root disks.
+    let diskTypes: [String]
+
+    init(of machineType: String?) {
+        let series = (machineType ?? "").prefix { $0 != "-" }
+        let generation = Int(series.drop(while: \.isLetter).prefix(while: \.isNumber)) ?? 1
+        let hyperdisk = ["hyperdisk-balanced"]
+        diskTypes =
+            switch generation {
+            case 4...: hyperdisk
+            case 3: ["pd-balanced", "pd-ssd"] + hyperdisk
+            default:
+                (series == "g2" ? [] : ["pd-standard"]) + ["pd-balanced", "pd-ssd"]
+                    + (series.hasPrefix("m") ? hyperdisk : [])
+            }
+    }
+}
+
+extension EtcdMemberSpec {
+    var diskType: String { cloudSettings.text("volumeType") ?? "pd-ssd" }
+}
+
+extension InstanceGroupSpec {
+    var rootDiskType: String { cloudSettings.text("rootVolumeType") ?? MachineSeries(of: machineType).diskTypes[0] }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import GCEMachine
+import ObjectStores
+import StateStore
+
+/// Who the machines are, and the least that they need.
+extension GCEModel {
+    func access() throws -> [Resource] {
+        let accounts =
+            project.sharedAccount != nil
+            ? []
+            : InstanceRole.allCases.map { ServiceAccount.declared($0.rawValue, ["display_name": .text($0.rawValue)]) }
+        return try accounts + InstanceRole.allCases.flatMap(storeBindings) + controlPlaneBindings + [secret()]
+    }
+
+    func account(of role: InstanceRole) -> AttributeValue {
+        project.sharedAccount.map(AttributeValue.text) ?? ServiceAccount.reference(role.rawValue)
+    }
+
+    private func storeBindings(of role: InstanceRole) -> [Resource] {
+        guard let location = BucketLocation(url: context.store.url) else { return [] }
+        return GCSPolicy(access: launch.storeAccess(of: role, at: context.store.url), location: location).bindings.map {
+            binding(
+                BucketBinding.self,
+                "\(role.rawValue)-\($0.verb.rawValue)",
+                .text($0.role),
+                for: role,
+                if: $0.expression
+            )
+        }
+    }
+
+    /// It lists and admits machines, attaches etcd's disks and no others, and reads the keys.
+    private var controlPlaneBindings: [Resource] {
+        let permissions = [
+            "disks.list", "disks.use", "instances.attachDisk", "instances.getGuestAttributes", "instances.list",
+            "zoneOperations.get",
+        ]
+        let role = CustomRole.declared(
+            CustomRole.name,
+            [
+                "title": .text("Control plane of \(cluster.name)"), "stage": .text("GA"),
+                "permissions": .texts(permissions.map { "compute.\($0)" }),
+            ]
+        )
+        let ownDisks =
+            ["resource.type != 'compute.googleapis.com/Disk'"]
+            + disks.map { "resource.name.endsWith('/disks/\($0.name)')" }
+        var keys = binding(SecretBinding.self, role.name, .text("roles/secretmanager.secretAccessor"))
+        keys.attributes["secret_id"] = KeySecret.reference(names.keys)
+        return [
+            role, keys, binding(AccountBinding.self, role.name, .text("roles/iam.serviceAccountUser")),
+            binding(ProjectBinding.self, role.name, .reference(role.reference), if: ownDisks.joined(separator: " || ")),
+        ]
+    }
+
+    private func binding<Kind: Binding>(
+        _ kind: Kind.Type,
+        _ name: String,
+        _ granted: AttributeValue,
+        for role: InstanceRole = .controlPlane,
+        if expression: String = Kind.always
+    ) -> Resource {
+        Kind.declared(
+            name,
+            [
+                "role": granted,
+                "member": project.sharedAccount.map { .text("serviceAccount:\($0)") } ?? account(of: role),
+                "condition.title": .text(Kind.title(of: name, in: project)), "condition.expression": .text(expression),
+            ]
+        )
+    }
+
+    private func secret() throws -> Resource {
+        var annotations = [KeySecret.clusterAnnotation: cluster.name]
+        for (tag, value) in Ownership.tags(target: context.target.name, store: context.store.url) {
+            annotations[KeySecret.annotation(tag)] = value
+        }
+        let keys = launch.unknown.contains(.keys) ? nil : launch.keys
+        var secret = KeySecret.declared(
+            names.keys,
+            [
+                "annotations": .texts(byKey: annotations),
+                "keys": keys.map { .text("\($0.controlPlane), \($0.node)") } ?? .pending,
+            ]
+        )
+        secret.secret = try keys?.encoded()
+        return secret
+    }
+}

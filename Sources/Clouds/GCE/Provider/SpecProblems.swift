@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+import Core
+import GCEMachine
+
+/// What GCE does not allow a cluster, and what is not built for it.
+extension GCEProvider {
+    static let spec = SpecPath("spec")
+
+    package func problems(in check: ClusterCheck) -> [SpecProblem] {
+        let (full, names) = (check.full, GCENames(check.cluster.metadata.name))
+        var problems = labelProblems(full.cloudLabels) + subnetProblems(of: full) + balancerProblems(of: full)
+        if full.cloudSettings.text("project") == nil {
+            problems.append(
+                SpecProblem(
+                    Self.spec.key("project"),
+                    "is missing",
+                    remedy: "name the project of the cluster (--project)"
+                )
+            )
+        }
+        if names.plain.count > GCENames.limit || names.plain.first?.isLetter != true {
+            let remedy = "use up to \(GCENames.limit) characters, starting with a letter"
+            problems.append(
+                SpecProblem(SpecPath("metadata", "name"), "cannot be the name of a network on GCE", remedy: remedy)
+            )
+        }
+        for (source, path) in check.accessSources where IPv4CIDR(source) == nil && !IPv6Network.isCanonical(source) {
+            let remedy = "use one such as 192.0.2.0/24, or 2001:db8::/32 in its shortest form"
+            problems.append(SpecProblem(path, "\"\(source)\" is not a network", remedy: remedy))
+        }
+        if full.topology?.dns?.type == .private {
+            problems.append(
+                SpecProblem(
+                    Self.spec.key("topology").key("dns").key("type"),
+                    "is not supported",
+                    remedy: support.remedy
+                )
+            )
+        }
+        return problems + etcdProblems(of: full)
+    }
+
+    package func warnings(in check: ClusterCheck) -> [SpecProblem] {
+        let (full, path) = (check.full, Self.spec.key("api").key("loadBalancer"))
+        var warnings: [SpecProblem] = []
+        if full.cloudSettings.sharedAccount != nil {
+            let message = "gives workers the control plane's access to the state store, including etcd's backups"
+            warnings.append(
+                SpecProblem(
+                    Self.spec.key("cloudConfig").key("gceServiceAccount"),
+                    message,
+                    remedy: "remove it from new clusters"
+                )
+            )
+        }
+        if full.api?.loadBalancer?.useForInternalAPI == true {
+            warnings.append(
+                SpecProblem(
+                    path.key("useForInternalApi"),
+                    "machines reach the API servers directly instead",
+                    remedy: "remove it"
+                )
+            )
+        }
+        if full.api?.loadBalancer?.subnets.contains(where: { $0.name != full.subnets.first?.name }) == true {
+            warnings.append(
+                SpecProblem(path.key("subnets"), "the cluster's only subnet is used instead", remedy: "remove it")
+            )
+        }
+        return warnings
+    }
+
+    private func subnetProblems(of spec: ClusterSpec) -> [SpecProblem] {
+        guard let subnet = spec.subnets.first else { return [] }
+        let path = Self.spec.key("subnets").index(0)
+        let rules: [(path: SpecPath, isBroken: Bool, message: String, remedy: String)] = [
+            (
+                Self.spec.key("subnets").index(1), spec.subnets.count > 1,
+                "a cluster on GCE has one subnet, in one region", "list the zones in the groups"
+            ),
+            (
+                path.key("region"), !hasZone("\(subnet.region ?? "")-a"), "\"\(subnet.region ?? "")\" is not a region",
+                "use one such as us-central1"
+            ),
+            (
+                path.key("name"), !Self.isName(subnet.name, upTo: 52), "cannot be the name of a subnet on GCE",
+                "use up to 52 small letters, digits and dashes"
+            ),
+            (
+                path.key("type"), subnet.type == .utility, "must be Public or Private, found Utility",
+                "NAT needs no subnet of its own"
+            ),
+            (
+                path.key("cidr"), !(8...29).contains(subnet.cidr?.prefix ?? 20), "cannot be a subnet",
+                "use a prefix length from 8 to 29"
+            ),
+        ]
+        return rules.filter(\.isBroken).map { SpecProblem($0.path, $0.message, remedy: $0.remedy) }
+    }
+
+    private func balancerProblems(of spec: ClusterSpec) -> [SpecProblem] {
+        guard let balancer = spec.api?.loadBalancer else { return [] }
+        let path = Self.spec.key("api").key("loadBalancer")
+        var stated = [
+            (path.key("accessLog"), balancer.accessLog != nil),
+            (path.key("additionalSecurityGroups"), !balancer.additionalSecurityGroups.isEmpty),
+            (path.key("crossZoneLoadBalancing"), balancer.crossZoneLoadBalancing == false),
+            (path.key("securityGroupOverride"), balancer.securityGroupOverride != nil),
+            (path.key("sslCertificate"), balancer.sslCertificate != nil),
+            (path.key("sslPolicy"), balancer.sslPolicy != nil),
+        ]
+        for (number, subnet) in balancer.subnets.enumerated() {
+            let place = path.key("subnets").index(number)
+            stated += [
+                (place.key("allocationId"), subnet.allocationID != nil),
+                (place.key("privateIPv4Address"), subnet.privateIPv4Address != nil),
+            ]
+        }
+        let both = SpecProblem(Self.spec.key("api"), "has both dns and loadBalancer", remedy: "remove one of them")
+        return stated.filter(\.1).map { SpecProblem($0.0, "is not supported", remedy: support.remedy) }
+            + (spec.api?.dns == nil ? [] : [both])
+    }
+
+    private func etcdProblems(of spec: ClusterSpec) -> [SpecProblem] {
+        let longest =
+            spec.etcdClusters.map { GCENames.escaped($0.etcdMembers.map(\.name).joined(separator: ",")).count }.max()
+            ?? 0
+        return spec.membersWithPaths.compactMap { member, path in
+            guard Self.isName("d\(member.name)", upTo: 41),
+                GCENames.escaped("\(member.name)/").count + longest <= GCENames.limit
+            else {
+                let remedy = "give all members short names, such as a, b and c"
+                return SpecProblem(
+                    path.key("name"),
+                    "does not fit into the name and the label of a disk",
+                    remedy: remedy
+                )
+            }
+            guard let size = member.volumeSize, size < 10 else { return nil }
+            return SpecProblem(path.key("volumeSize"), "must be at least 10 GiB, found \(size)")
+        }
+    }
+
+    /// Labels are written in lower case.
+    func labelProblems(_ labels: [String: String]) -> [SpecProblem] {
+        let keys = labels.keys.sorted()
+        return keys.enumerated().compactMap { number, key in
+            let (path, value) = (Self.spec.key("cloudLabels").key(key), labels[key, default: ""])
+            if ["k8s-io-", "kopslite-", "goog-"].contains(where: key.lowercased().hasPrefix) {
+                return SpecProblem(path, "is a reserved label", remedy: "use another key")
+            }
+            if let twin = keys[..<number].first(where: { $0.lowercased() == key.lowercased() }) {
+                return SpecProblem(path, "is the same as \(twin) on GCE")
+            }
+            if number >= 28 {
+                return SpecProblem(path, "is too many for the 64 labels of a resource", remedy: "use up to 28")
+            }
+            let isLabel =
+                key.first?.isLetter == true
+                && [key, value].allSatisfy {
+                    $0.isEmpty || $0.count <= GCENames.limit && FlagRule.consists($0, of: "-_")
+                }
+            return isLabel
+                ? nil
+                : SpecProblem(
+                    path,
+                    "is not a label of GCE",
+                    remedy:
+                        "use up to 63 letters, digits, - and _ in the key and in the value, and start the key with a letter"
+                )
+        }
+    }
+
+    static func isName(_ text: String, upTo limit: Int) -> Bool {
+        DNSName.isLabel(text) && text.count <= limit && text.first?.isLetter == true
+    }
+}

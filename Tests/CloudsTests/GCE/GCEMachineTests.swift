@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import Clouds
+import ClusterAPI
+import Core
+import Foundation
+import HTTP
+import ObjectStores
+import Platform
+import StateStore
+import Testing
+
+@testable import CloudObjects
+@testable import CommandTesting
+@testable import GCEMachine
+@testable import GCEProvider
+@testable import Operations
+
+/// Single machines: what a rolling update does with them, and what they may do themselves.
+struct GCEMachineTests {
+    private let cluster = CloudWorld.cluster
+
+    @Test("a machine gets exactly one successor, wherever the process ends", arguments: [false, true])
+    func succession(surging: Bool) async throws {
+        try await GCEBench.run { bench in
+            try await bench.create()
+            try await bench.fake("save", [:])
+            let (cloud, old) = (
+                try bench.cloud(),
+                try #require(await bench.all("instances").keys.filter { $0.hasPrefix("nodes") }.min())
+            )
+            func leave() async throws {
+                if surging {
+                    try await cloud.detach(machine: old, of: cluster)
+                } else {
+                    try await cloud.deleteMachine(old, of: cluster)
+                }
+            }
+            for writes in 1...4 {
+                try await bench.fake("restore", [:])
+                bench.world.wire.begin(with: .killed(after: writes))
+                try? await leave()
+                bench.world.wire.begin(with: nil)
+                try await bench.fake("settle", [:])
+                try await leave()
+                try await bench.fake("settle", [:])
+                let groups = try await cloud.groups(of: cluster)
+                #expect(
+                    groups.capacities["nodes"] == 2 && groups.members(of: "nodes").count == 2,
+                    "after \(writes) writes"
+                )
+                #expect(groups.machines.filter { $0.name == old }.map(\.isDetached) == (surging ? [true] : []))
+                #expect(
+                    groups.members(of: "nodes").allSatisfy {
+                        $0.template == groups.templates["nodes"] && $0.template["image"] != nil
+                    }
+                )
+            }
+            #expect(try await bench.world.run("update cluster") == GCEBench.unchanged)
+            try await bench.world.run("delete cluster --yes")
+            #expect(try await bench.objects().keys.sorted() == [])
+        }
+    }
+
+    @Test("a group that cannot launch says why") func launchFailure() async throws {
+        try await GCEBench.run { bench in
+            try await bench.fake("settings", ["stockout": true])
+            try await bench.create()
+            #expect(try await bench.cloud().groups(of: cluster).launchFailures["nodes"]?.contains("resources") == true)
+        }
+    }
+
+    /// A machine of a group, with nothing but its metadata server to sign in.
+    private func machine(
+        of group: String,
+        in bench: GCEBench,
+        number: Int = 0
+    ) async throws -> (services: GCEMachine, name: String, context: StoreContext) {
+        let found = GCEInstance(
+            try await bench.all("instances").sorted { $0.key < $1.key }.filter { $0.key.hasPrefix(group) }[number].value
+        )
+        var context = bench.context
+        context.environment["CLOUDSDK_AUTH_ACCESS_TOKEN"] = nil
+        context.environment["CLOUDSDK_CONFIG"] = "/nonexistent"
+        context.environment["GCE_METADATA_HOST"] =
+            "\(bench.endpoint.dropFirst("http://".count))/metadata/\(found.address)"
+        var boot = BootConfig(
+            store: "",
+            clusterName: cluster,
+            instanceGroup: found.group,
+            instance: found.name,
+            address: found.address
+        )
+        boot.placement = MachinePlacement(project: "demo-project", zone: found.zone)
+        return (GCEMachine(boot: boot, context: context), found.name, context)
+    }
+
+    @Test(
+        "a control plane attaches its disks, reads the keys and knows who asks; a worker can do none of it",
+        arguments: ["", "--set spec.cloudConfig.gceServiceAccount=default"]
+    )
+    func rights(options: String) async throws {
+        try await GCEBench.run { bench in
+            try await bench.create(options)
+            let (plane, worker) = (
+                try await machine(of: "control-plane", in: bench), try await machine(of: "nodes", in: bench)
+            )
+            let volumes = try await plane.services.volumes()
+            #expect(
+                volumes.flatMap(\.announced.labels).map { "\($0)=\($1)" }.sorted() == [
+                    "k8s.io/etcd/events=a/a", "k8s.io/etcd/main=a/a",
+                ]
+            )
+            for volume in volumes { try await plane.services.attach(volume) }
+            #expect(try await plane.services.volumes().map(\.holder) == [plane.name, plane.name])
+            _ = try await plane.services.roleKeys()
+
+            let (proof, listed) = (try await worker.services.proof(of: "key"), try await plane.services.instances())
+            for instance in listed where instance.role == .node {
+                #expect(
+                    try await plane.services.verify(proof, of: "key", by: instance) == (instance.name == worker.name)
+                        && instance.created != nil
+                )
+                #expect(try await !plane.services.verify(proof, of: "another", by: instance))
+            }
+            #expect(try await bench.fake("denials") == [])
+
+            try await bench.client.change(
+                "POST",
+                "projects/demo-project/zones/us-central1-a/disks",
+                body: ["name": "theirs", "sizeGb": "10"]
+            )
+            let theirs = CloudVolume(id: "theirs", holder: nil, announced: volumes[0].announced)
+            let refusals = [
+                await #expect(throws: Failure.self) { try await plane.services.attach(theirs) },
+                await #expect(throws: Failure.self) { try await worker.services.roleKeys() },
+                await #expect(throws: Failure.self) { try await worker.services.instances() },
+            ]
+            #expect(refusals.allSatisfy { $0?.code == "cloud-denied" }, "\(refusals)")
+        }
+    }
+
+    @Test("the bucket gives each role what the list of access says, and nothing else", arguments: InstanceRole.allCases)
+    func storeAccess(role: InstanceRole) async throws {
+        try await GCEBench.run { bench in
+            try await bench.create()
+            let url = bench.world.store.url
+            let own = try openStore(url, context: await machine(of: role.rawValue, in: bench).context)
+            let access = BucketLocation.access(ofAutoscaled: role, in: ClusterLayout(clusterName: cluster), at: url)
+            let names = [
+                "status/a/nodeup.json", "status/a/protokube.json", "admission/a.json", "etcd/main/record.json",
+                "etcd/main/backups/a", "discovery/api.json",
+            ]
+            for key in try await bench.world.store.list(StoreKey(cluster))
+                + names.map({ try StoreKey("\(cluster)/\($0)") }) + [StoreKey("other.example.com/head")]
+            {
+                let mayWrite = access.allows(.write, key) || access.allows(.remove, key)
+                // No role of Google's writes without reading.
+                #expect(
+                    ((try? await own.read(key) == nil) != nil) == (access.allows(.read, key) || mayWrite),
+                    "reading \(key)"
+                )
+                #expect(((try? await own.write([1], to: key, when: .always)) != nil) == mayWrite, "writing \(key)")
+            }
+            #expect(((try? await own.list(StoreKey("\(cluster)/status"))) != nil) == (role == .controlPlane))
+        }
+    }
+}

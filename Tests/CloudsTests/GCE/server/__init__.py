@@ -1,0 +1,1 @@
+"""A fake Google Cloud; Tests/servers/gce starts it."""
