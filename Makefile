@@ -145,6 +145,7 @@ bench: release assets
 	@bench/etcd
 	@bench/requests
 	@bench/aws
+	@bench/gce
 	@bench/boot
 	@bench/rolling
 
