@@ -30,6 +30,7 @@ ROLES = {'roles/' + name: permissions.split() for name, permissions in {
     'compute.admin': 'compute.*',
     'compute.viewer': 'compute.*.get* compute.*.list*',
     'compute.storageAdmin': 'compute.disks.* compute.images.* compute.*Operations.get compute.zones.* compute.regions.*',
+    'dns.admin': 'dns.changes.* dns.resourceRecordSets.* dns.managedZones.get* dns.managedZones.list dns.managedZones.create',
     'artifactregistry.reader': '',
     'logging.logWriter': '',
     'monitoring.metricWriter': '',
@@ -37,7 +38,8 @@ ROLES = {'roles/' + name: permissions.split() for name, permissions in {
 # Conditions see the name and type of these resources only.
 TYPES = {'disks': 'compute/Disk', 'instances': 'compute/Instance', 'instanceTemplates': 'compute/InstanceTemplate',
          'firewalls': 'compute/Firewall', 'forwardingRules': 'compute/ForwardingRule', 'backendServices': 'compute/BackendService',
-         'buckets': 'storage/Bucket', 'objects': 'storage/Object', 'secrets': 'secretmanager/Secret', 'versions': 'secretmanager/SecretVersion'}
+         'buckets': 'storage/Bucket', 'objects': 'storage/Object', 'secrets': 'secretmanager/Secret', 'versions': 'secretmanager/SecretVersion',
+         'managedZones': 'dns/ManagedZone', 'rrsets': 'dns/ResourceRecordSet', 'changes': 'dns/Change'}
 
 
 def default_account(project):
@@ -74,6 +76,8 @@ def authenticate(call):
 def attributes(permission, resource):
     parts = resource.split('/')
     kind = TYPES.get('objects' if parts[1] == '_' and len(parts) > 4 else parts[-2], '')
+    if parts[2:3] == ['managedZones']:  # conditions see a zone's ID, not its name
+        kind, parts[3] = TYPES[parts[4 if len(parts) > 4 else 2]], world.objects.get('/'.join(parts[:4]), {}).get('id', parts[3])
     if kind.startswith('secretmanager'):
         parts[1] = PROJECTS[parts[1]]
     return {'resource.name': '/'.join(parts) if kind else None, 'resource.type': kind.replace('/', '.googleapis.com/'),

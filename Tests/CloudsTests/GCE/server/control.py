@@ -11,7 +11,7 @@ GET calls                   the IDs of the methods called since this was last as
 import json
 import pickle
 
-from . import iam, kinds, members, operations, secrets
+from . import dns, iam, kinds, members, operations, secrets
 from .links import collection_of
 from .web import json_answer
 from .world import SETTINGS, Delay, World, calls, complaints, denials, world
@@ -59,6 +59,8 @@ def remove(path):
         iam.remove_account(path)
     elif collection == 'secrets':
         secrets.remove(path)
+    elif collection == 'managedZones':
+        dns.remove(path)
     else:
         del world.objects[path]
 

@@ -24,9 +24,9 @@ from .errors import Failure
 from .web import Answer, json_answer
 from .world import PROJECTS, calls, complaints, project_id, pruned, world
 
-API = re.compile(r'/(?:(compute|storage)/v1|(?:upload|download)/(storage)/v1|(iam|cloudresourcemanager|secretmanager|iamcredentials))/(.*)')
+API = re.compile(r'/(?:(compute|storage)/v1|(?:upload|download)/(storage)/v1|(iam|cloudresourcemanager|secretmanager|iamcredentials)|(dns)(?=/v1/))/(.*)')
 lock = threading.Lock()
-for module in ('networks', 'balancers', 'disks', 'groups', 'iam', 'secrets', 'storage'):  # each registers its kinds and methods
+for module in ('networks', 'balancers', 'disks', 'dns', 'groups', 'iam', 'secrets', 'storage'):  # each registers its kinds and methods
     importlib.import_module('.' + module, __package__)
 compute.register()
 
@@ -44,7 +44,7 @@ def parse_body(request, method):
 
 
 def understand(request, api, rest):
-    method, variables = discovery.route(api, request.verb, rest)
+    method, variables = discovery.route(api, request.verb, 'dns/' + rest if api == 'dns' else rest)
     calls.append(method['id'])
     body = parse_body(request, method)
     named = {name: value for name, value in variables.items() if name in method.get('parameters', {})}
@@ -101,11 +101,11 @@ def route(request):
     members.advance()
     if request.path.startswith('/metadata/'):
         return metadata.respond(request)
-    api = found and (found[1] or found[2] or found[3])
+    api = found and (found[1] or found[2] or found[3] or found[4])
     try:
         if not found:
             raise Failure(404, 'notFound', 'The requested URL was not found on this server.', complaint=True)
-        return perform(understand(request, api, found[4]))
+        return perform(understand(request, api, found[5]))
     except Failure as failure:
         if failure.complaint:
             complaints.append(f'{request.verb} {request.target}: {failure.message}')

@@ -3,7 +3,7 @@
 STATUSES = {400: 'INVALID_ARGUMENT', 401: 'UNAUTHENTICATED', 403: 'PERMISSION_DENIED', 404: 'NOT_FOUND', 409: 'ALREADY_EXISTS',
             429: 'RESOURCE_EXHAUSTED', 500: 'INTERNAL', 501: 'UNIMPLEMENTED', 503: 'UNAVAILABLE'}
 TITLES = {'compute': 'Compute Engine API', 'iam': 'Identity and Access Management (IAM) API',
-          'cloudresourcemanager': 'Cloud Resource Manager API', 'secretmanager': 'Secret Manager API'}
+          'cloudresourcemanager': 'Cloud Resource Manager API', 'secretmanager': 'Secret Manager API', 'dns': 'Cloud DNS API'}
 
 
 class Failure(Exception):
@@ -16,7 +16,7 @@ class Failure(Exception):
 
     def body(self, api):
         error = {'code': self.code, 'message': self.message}
-        older = api in ('compute', 'storage')
+        older = api in ('compute', 'storage', 'dns')
         if older:
             error['errors'] = [{'message': self.message, 'domain': self.domain, 'reason': self.reason}]
         if self.status or not older:
@@ -97,6 +97,8 @@ def denied(api, who, permission, resource):
         return Failure(400, 'serviceAccountAccessDenied', message, late=True)
     if api == 'compute':
         return Failure(403, 'forbidden', f"Required '{permission}' permission for '{resource}'")
+    if api == 'dns':
+        return Failure(403, 'forbidden', 'Forbidden')
     if api == 'cloudresourcemanager':
         return Failure(403, 'forbidden', 'The caller does not have permission')
     message = f"Permission '{permission}' denied on resource (or it may not exist)."

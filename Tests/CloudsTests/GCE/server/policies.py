@@ -1,4 +1,4 @@
-"""IAM policies of projects, service accounts, secrets and buckets."""
+"""IAM policies of projects, service accounts, secrets, buckets and DNS zones."""
 import collections
 import re
 
@@ -42,7 +42,7 @@ def check_role(resource, role):
     if not kept and role not in ROLES and (not custom or custom.get('deleted')):
         message = f"Role ({role}) does not exist in the resource's hierarchy."
         raise Failure(400, 'invalid', message, complaint=not role.startswith('projects/'))
-    service = {'buckets': 'storage', 'secrets': 'secretmanager', 'serviceAccounts': 'iam'}.get(resource.split('/')[-2])
+    service = {'buckets': 'storage', 'secrets': 'secretmanager', 'serviceAccounts': 'iam', 'managedZones': 'dns'}.get(resource.split('/')[-2])
     misplaced = not role.startswith(f'roles/{service}.') if service else '.legacy' in role
     if role in ROLES and role not in BASIC and misplaced:
         raise bad(f'Role {role} is not supported for this resource.')

@@ -29,6 +29,7 @@ class World:
         self.guest_attributes = {}
         self.hidden = {}  # new service accounts
         self.payloads = {}  # of secrets' versions
+        self.changes = {}  # of each DNS zone, by ID
         self.buckets = {'state': {}, 'legacy': {}}
         self.tokens = {}
 
