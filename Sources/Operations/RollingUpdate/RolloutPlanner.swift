@@ -71,8 +71,9 @@ struct RolloutPlanner {
         var group = RolloutPlan.Group(spec: spec)
         group.nodes = nodes.map { nodes in existing.count { nodes[$0.name] != nil } }
         group.outdatedWarmed = outdatedWarmed(of: spec.metadata.name)
+        let positions = Dictionary(grouping: existing.indices) { existing[$0].name }
         for place in places {
-            let twins = existing.filter { place.names.contains($0.name) }
+            let twins = Set(place.names).flatMap { positions[$0] ?? [] }.sorted().map { existing[$0] }
             add(twins.map { plan($0, in: place) }, to: &group)
             if isResizing, twins.isEmpty { group.missing.append(place.name) }
         }

@@ -15,6 +15,7 @@ struct RolloutTarget: Sendable {
     /// What each group launches its machines from; `nil` unless the groups do that by themselves.
     var templates: [String: [String: String]]?
     let machines: [DesiredMachine]
+    private let templatesByMachine: [String: [String: String]]
 
     var isAutoscaled: Bool { templates != nil }
 
@@ -27,6 +28,7 @@ struct RolloutTarget: Sendable {
             }
         }
         self.machines = machines
+        templatesByMachine = Dictionary(machines.map { ($0.name, $0.template) }) { first, _ in first }
     }
 
     /// The places in a group: its machines, with a worker and its twin as one.
@@ -38,7 +40,7 @@ struct RolloutTarget: Sendable {
     /// What a machine should have been launched from; a local one keeps the default image of its day.
     func template(of place: ResolvedMachine, launchedFrom old: [String: String]) -> [String: String] {
         if let template = templates?[place.group] { return template }
-        var template = machines.first { $0.name == place.name }?.template ?? [:]
+        var template = templatesByMachine[place.name] ?? [:]
         if (template[MachineRenderer.chosenImage] ?? old[MachineRenderer.chosenImage]) == nil {
             template["image"] = nil
         }

@@ -11,7 +11,10 @@ struct ClusterObservation: Sendable {
     /// When it was read, for the age of reports.
     let taken: Date
     /// The machines in the cloud.
-    var machines: [CloudInventory.Machine] = []
+    var machines: [CloudInventory.Machine] = [] {
+        didSet { machinesByName = Dictionary(machines.map { ($0.name, $0) }) { first, _ in first } }
+    }
+    private(set) var machinesByName: [String: CloudInventory.Machine] = [:]
     /// The groups that the cloud has yet to fill.
     var shortages: [GroupShortage] = []
     /// Why the cloud could not be asked; `nil` if it could.
@@ -22,7 +25,8 @@ struct ClusterObservation: Sendable {
     /// The workloads of `kube-system`; `nil` if the API server could not be asked.
     var workloads: SystemWorkloads?
     /// When each node last renewed its Lease, by its own clock.
-    var renewals: [String: Date] = [:]
+    var renewals: [String: Date] = [:] { didSet { newestRenewal = renewals.values.max() } }
+    private(set) var newestRenewal: Date?
     /// Why the API server could not be asked.
     var apiFailure: String?
     /// The machines' reports.

@@ -8,10 +8,10 @@ extension ClusterValidation {
     private static let patience: TimeInterval = 180
 
     /// Machines that should have applied the current generation by now, or that need an operator to do so.
-    func generationProblems() -> [ValidationReport.Problem] { laggards.filter(isLate).map(problem) }
+    func generationProblems() -> [ValidationReport.Problem] { problems(of: laggards.filter(isLate)) }
 
     /// Machines that still have time to apply the current generation.
-    func generationWarnings() -> [ValidationReport.Problem] { laggards.filter { !isLate($0) }.map(problem) }
+    func generationWarnings() -> [ValidationReport.Problem] { problems(of: laggards.filter { !isLate($0) }) }
 
     /// Machines that are still applying the current generation, such as those whose API server has yet to restart.
     func unfinishedMachines() -> [ValidationReport.Problem] {
@@ -39,12 +39,15 @@ extension ClusterValidation {
     /// Whoever waits for the cluster also waits for its machines.
     private func isLate(_ row: FollowProgress.Row) -> Bool { row.obstacle != nil || isOverdue || isAwaited }
 
-    private func problem(_ row: FollowProgress.Row) -> ValidationReport.Problem {
-        .init(
-            kind: "Machine",
-            name: row.machine,
-            message: progress?.explanation(of: row, isOverdue: isOverdue) ?? "",
-            needsOperator: row.obstacle != nil
-        )
+    private func problems(of rows: [FollowProgress.Row]) -> [ValidationReport.Problem] {
+        let progress = progress
+        return rows.map { row in
+            .init(
+                kind: "Machine",
+                name: row.machine,
+                message: progress?.explanation(of: row, isOverdue: isOverdue) ?? "",
+                needsOperator: row.obstacle != nil
+            )
+        }
     }
 }

@@ -210,7 +210,7 @@ struct ObservedNode {
     init(_ node: JSONValue, in observation: ClusterObservation) {
         let name = node["metadata"]?["name"]?.string ?? ""
         let labels = node["metadata"]?["labels"] ?? [:]
-        let machine = observation.machines.first { $0.name == name }
+        let machine = observation.machinesByName[name]
         let silence = observation.silence(of: name).flatMap { $0 > Self.patience ? $0 : nil }
         let isStopped = machine.map { $0.state != "running" } ?? false
         let isUnheard = observation.hasStarted(name, since: observation.renewals[name])

@@ -47,7 +47,7 @@ extension ClusterValidation {
     /// Kubernetes cannot revoke a certificate, so a deleted machine that still runs can register again.
     func unenrolledNodes() -> [ValidationReport.Problem] {
         guard cluster.facts.launch == .enrolled, observation.cloudFailure == nil else { return [] }
-        return nodes.map(\.row.name).filter { name in !observation.machines.contains { $0.name == name } }.map { name in
+        return nodes.map(\.row.name).filter { observation.machinesByName[$0] == nil }.map { name in
             .init(
                 kind: "Node",
                 name: name,

@@ -43,13 +43,13 @@ extension ClusterObservation {
     ///
     /// kubelets renew their Leases every ten seconds. Only the nodes' clocks are compared, not this machine's.
     func silence(of node: String) -> TimeInterval? {
-        guard let own = renewals[node], let newest = renewals.values.max() else { return nil }
+        guard let own = renewals[node], let newest = newestRenewal else { return nil }
         return newest.timeIntervalSince(own)
     }
 
     /// Whether a machine was started after the given time; `false` if unknown.
     func hasStarted(_ machine: String, since time: Date?) -> Bool {
-        guard let time, let launched = machines.first(where: { $0.name == machine })?.launched else { return false }
+        guard let time, let launched = machinesByName[machine]?.launched else { return false }
         return time < launched
     }
 

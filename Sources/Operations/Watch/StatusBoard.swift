@@ -6,9 +6,15 @@ package import StateStore
 /// The reports of a cluster's machines.
 package struct StatusBoard: Sendable, Equatable {
     /// All reports, sorted by machine and agent.
-    package var reports: [AgentStatus] = []
+    package var reports: [AgentStatus] { didSet { byMachine = Dictionary(grouping: reports, by: \.instance) } }
     /// The keys of unreadable reports, sorted.
-    var damaged: [String] = []
+    var damaged: [String]
+    private var byMachine: [String: [AgentStatus]]
+
+    init(reports: [AgentStatus] = [], damaged: [String] = []) {
+        (self.reports, self.damaged) = (reports, damaged)
+        byMachine = Dictionary(grouping: reports, by: \.instance)
+    }
 
     /// Reads all reports, or those of one machine, skipping those that are deleted meanwhile.
     package static func read(
@@ -16,7 +22,7 @@ package struct StatusBoard: Sendable, Equatable {
         in store: any StateStore,
         machine: String? = nil
     ) async throws -> StatusBoard {
-        var board = StatusBoard()
+        var (board, reports) = (StatusBoard(), [AgentStatus]())
         var refusal: StoreRefusal?
         let layout = ClusterLayout(clusterName: cluster)
         for key in try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
@@ -33,29 +39,29 @@ package struct StatusBoard: Sendable, Equatable {
             if let report = try? AgentStatus(parsing: object.bytes),
                 key == (try? layout.status(of: report.agent, on: report.instance))
             {
-                board.reports.append(report)
+                reports.append(report)
             } else {
                 board.damaged.append(key.description)
             }
         }
         // If no report can be read, the reader's own access is the likelier cause.
-        if let refusal, board.reports.isEmpty { throw StoreError.refused(refusal) }
-        board.reports.sort { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
+        if let refusal, reports.isEmpty { throw StoreError.refused(refusal) }
+        board.reports = reports.sorted { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
         return board
     }
 
     /// The machine's most important report: a failure, or else the one that is furthest from converged.
     package func decisive(of instance: String) -> AgentStatus? {
-        reports.filter { $0.instance == instance }.min { Self.rank($0.phase) < Self.rank($1.phase) }
+        byMachine[instance]?.min { Self.rank($0.phase) < Self.rank($1.phase) }
     }
 
     package func report(of agent: String, on instance: String) -> AgentStatus? {
-        reports.first { $0.instance == instance && $0.agent == agent }
+        byMachine[instance]?.first { $0.agent == agent }
     }
 
     /// The time since any agent of a machine last reported, in seconds; `nil` if none ever has.
     package func age(of instance: String, at now: Date) -> TimeInterval? {
-        reports.filter { $0.instance == instance }.map { $0.age(at: now) }.min()
+        byMachine[instance]?.map { $0.age(at: now) }.min()
     }
 
     /// A machine's status in one line, such as `nodeup converging, task 12 of 40: package:docker.io`.
