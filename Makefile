@@ -138,7 +138,7 @@ sim: prerequisites
 	.build/release/SimulateEtcd --mutations --schedules 20000
 	.build/release/SimulateEtcd --schedules $(SCHEDULES)
 
-bench: release assets
+bench: release assets test-build
 	@bench/run
 	@bench/state
 	@bench/groups
@@ -146,6 +146,8 @@ bench: release assets
 	@bench/requests
 	@bench/aws
 	@bench/gce
+	@bench/gossip
+	@bench/workers
 	@bench/boot
 	@bench/rolling
 

@@ -92,7 +92,8 @@ func tests(
 /// What tests need to run commands.
 let commands: [Target.Dependency] =
     [
-        "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager", "HTTP",
+        "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "Discovery",
+        "EtcdManager", "HTTP",
         "KopsLite", "KubeAPI", "NodeBuilders", "NodeOS", "Nodeup", "ObjectStores", "Operations", "PKI", "Platform",
         "Protokube",
         "StateStore", argumentParser, subprocess, system,
@@ -110,6 +111,7 @@ let package = Package(
         .library(name: "Convergence", targets: ["Convergence"]),
         .library(name: "NodeTasks", targets: ["NodeTasks"]),
         .library(name: "EtcdManager", targets: ["EtcdManager"]),
+        .library(name: "Discovery", targets: ["Discovery"]),
         .library(name: "Addons", targets: ["Addons"]),
         .library(name: "AddonManager", targets: ["AddonManager"]),
         .library(name: "Operations", targets: ["Operations"]),
@@ -147,9 +149,11 @@ let package = Package(
         library("CloudObjects", ["Convergence", "Core"]),
         library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
         library("Platform", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
+        library("Discovery", ["ClusterAPI", "Core", "HTTP", "NodeOS", "Platform", "StateStore", system]),
         library(
             "Clouds",
             [
+                "Platform",
                 "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "ObjectStores", "StateStore", crypto,
                 subprocess,
                 system,
@@ -160,8 +164,9 @@ let package = Package(
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
         library(
             "NodeBuilders",
-            ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
+            ["ClusterAPI", "Convergence", "Core", "Discovery", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
             resources: [
+                .embedInCode("Builders/nodeup-discovery.service"), .embedInCode("Builders/nodeup-gossip.service"),
                 .embedInCode("Builders/ControlPlane/protokube.service"), .embedInCode("Builders/nodeup.service"),
                 .embedInCode("Builders/nodeup-network.service"),
                 .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
@@ -178,7 +183,8 @@ let package = Package(
         library(
             "Operations",
             [
-                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "EtcdManager",
+                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "Discovery",
+                "EtcdManager",
                 "Eviction", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform",
                 "StateStore", system, yams,
             ] + providers,
@@ -191,14 +197,16 @@ let package = Package(
         program(
             "Nodeup",
             [
-                "Assets", "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "NodeTasks",
+                "Assets", "ClusterAPI", "Convergence", "Core", "Discovery", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
+                "NodeTasks",
                 "ObjectStores", "PKI", "Platform", "Platforms", "StateStore", argumentParser, system,
             ]
         ),
         program(
             "Protokube",
             [
-                "Addons", "CMalloc", "ClusterAPI", "Core", "EtcdManager", "Eviction", "HTTP", "KubeAPI", "NodeBuilders",
+                "Addons", "CMalloc", "ClusterAPI", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP", "KubeAPI",
+                "NodeBuilders",
                 "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "Platforms", "StateStore", argumentParser,
                 log, system,
             ]
@@ -246,6 +254,7 @@ let package = Package(
             ]
         ),
         tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
+        tests("Discovery", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
         tests("Addons", ["Core"]),
         tests(
             "EtcdManager",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterAPI
+package import Platform
 
 /// A cloud in which operators reach API servers at other addresses than machines do.
 package protocol APIAddressing: Cloud {
@@ -19,4 +20,12 @@ package protocol MachineConsole: Cloud {
 package protocol TokenKeyPublishing: Cloud {
     /// Where they are, and the IDs that anybody finds there; `nil` if the cluster publishes none.
     func publishedKeys(of cluster: Cluster) async throws -> (place: String, ids: Set<String>)?
+}
+
+/// A cloud with a DNS service.
+package protocol DNSHosting: Cloud {
+    /// The zone that a cluster's `dnsZone` names; throws if there is none.
+    func dnsZone(of cluster: Cluster) async throws -> any DNSZone
+    /// A zone that has been found before.
+    func dnsZone(id: String, name: String, of clusterName: String) async throws -> any DNSZone
 }

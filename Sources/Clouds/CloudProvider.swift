@@ -36,6 +36,8 @@ package struct CloudPlace: Sendable {
     package let region: String
     /// Those of the cluster's spec, such as its `project`.
     package let settings: CloudSettings
+    /// The zone of its names; `nil` if it has none, or that is not known.
+    package var dnsZone: String?
 
     package init(region: String, settings: CloudSettings) { (self.region, self.settings) = (region, settings) }
 
@@ -43,6 +45,7 @@ package struct CloudPlace: Sendable {
     package init?(of spec: ClusterSpec, by rules: any CloudRules) {
         guard let region = rules.region(of: spec) else { return nil }
         self.init(region: region, settings: spec.cloudSettings)
+        dnsZone = spec.dnsZone
     }
 }
 

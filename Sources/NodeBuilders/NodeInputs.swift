@@ -28,7 +28,7 @@ public struct NodeInputs: Codable, Sendable, Equatable {
     public var laterEncryptionKeys: [String: String]?
     /// The operators' secrets for machines of this role, by name.
     public var secrets: [String: [UInt8]]
-    /// The addresses of the API server for the hosts file, which workers read from the store.
+    /// The addresses of the API servers when the inputs were read, from which the local API address starts.
     public var apiAddresses: [String]
     /// When the newest of those was published; `nil` if they are not from the store.
     public var apiAddressesDate: Date?

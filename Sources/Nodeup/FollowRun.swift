@@ -10,7 +10,7 @@ import SystemPackage
 /// Checks whether this machine has to follow a new generation.
 ///
 /// nodeup.service does the actual work: it reports, and pauses between failed attempts. This check changes nothing on
-/// the machine and costs one request, or two for a worker whose API servers move.
+/// the machine and costs one request.
 struct FollowRun: Sendable {
     /// What a check found in the store, and when it last made the machine follow that.
     struct Attempt: Codable, Equatable {
@@ -78,18 +78,6 @@ struct FollowRun: Sendable {
             }
             let isFollowed = head.generation == inputs.followed.number && head.manifest == inputs.followed.manifest
             if isFollowed, let expiry = inputs.followed.expiry(of: layout.clusterName, at: now()) { throw expiry }
-            // An autoscaling group gives a new control plane a new address.
-            if isFollowed, inputs.config.facts.apiAddress == .perMachine, inputs.config.role == .node {
-                let endpoints = try APIEndpoints(store: store, layout: layout)
-                if let found = try await endpoints.addresses(for: inputs.config, after: inputs, now: now())?.all,
-                    found != inputs.apiAddresses
-                {
-                    return Lookup(
-                        found: "\(found)",
-                        text: "the API server has moved to \(found.joined(separator: ", "))"
-                    )
-                }
-            }
             return Lookup(
                 found: head.manifest,
                 isFollowed: isFollowed,

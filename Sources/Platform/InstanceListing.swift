@@ -29,6 +29,7 @@ package struct CloudInstance: Sendable {
     package let role: InstanceRole
     package let address: String
     package let isRunning: Bool
+    package var publicAddress: String?
     /// When it was created, in a cloud that gives a new machine the name of an old one.
     package var created: Date?
     /// What else the cloud needs to verify its proofs.

@@ -26,6 +26,8 @@ package struct CloudServices: Sendable {
     /// The source of notices in a queue, given its name.
     package var notices: (@Sendable (String) -> any NoticeSource)?
     package var warmPool: (any WarmPoolMember)?
+    /// A zone of the cloud's DNS, given its ID and its name.
+    package var dnsZone: (@Sendable (String, String) -> any DNSZone)?
     /// The store in which the machine's own objects are where the cloud lets it write.
     package var confine: @Sendable (any StateStore) -> any StateStore = { $0 }
 

@@ -68,7 +68,8 @@ struct Run: Sendable {
             let server = apiServerSteps(reporter, places.first, recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
             let cloud = cloudSteps(blueprint.etcdClusters, witness)
-            var steps: [any Step] = [inputs] + address + [discovery, server.idle]
+            var steps: [any Step] = [inputs] + address + [discovery]
+            steps += carrierSteps(blueprint.carriers, clusterState, reporter) + [server.idle]
             steps += cloud.volumes + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
             steps += server.run + cloud.machines + terminationSteps(blueprint.terminationQueue, on: polls)
             return steps + clusterSteps(clusterState, reporter, decides)

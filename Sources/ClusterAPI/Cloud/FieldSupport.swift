@@ -18,8 +18,10 @@ package struct FieldSupport: Sendable {
         case privateTopology
         /// `api.loadBalancer`.
         case loadBalancer
-        /// `dnsZone`.
+        /// `dnsZone` in the cloud's own DNS.
         case dnsZone
+        /// `dnsZone` beside a load balancer.
+        case balancerNames
         /// `networkID`, and the `id` of subnets.
         case existingNetwork
         /// The `egress` and `additionalRoutes` of subnets.

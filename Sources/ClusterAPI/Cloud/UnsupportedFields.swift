@@ -16,6 +16,7 @@ struct UnsupportedFields {
         }
         let settings = ofMembers + refusals(of: spec.cloudSettings, besides: support.cluster, at: SpecPath("spec"))
         return decoding(cluster.written) + placeProblems(of: spec) + settings + featureProblems(of: spec)
+            + zoneProblems(of: cluster)
     }
 
     func all(of group: InstanceGroup) -> [SpecProblem] {
@@ -55,15 +56,27 @@ struct UnsupportedFields {
         }
     }
 
+    private func zoneProblems(of cluster: Cluster) -> [SpecProblem] {
+        guard cluster.spec.dnsZone != nil, cluster.dnsServer == nil, !rules.has(.dnsZone) else { return [] }
+        let remedy = "name the zone's server in the annotation \(Cluster.dnsServerAnnotation) (--dns-server)"
+        return [
+            SpecProblem(
+                SpecPath("spec", "dnsZone"),
+                "needs a name server outside of \(clouds.titles(with: .dnsZone))",
+                remedy: remedy
+            )
+        ]
+    }
+
     private func featureProblems(of spec: ClusterSpec) -> [SpecProblem] {
         let (top, topology) = (SpecPath("spec"), SpecPath("spec", "topology"))
         var stated: [(path: SpecPath, isSet: Bool, needs: FieldSupport.Feature)] = [
             (top.key("api").key("loadBalancer"), spec.api?.loadBalancer != nil, .loadBalancer),
-            (top.key("dnsZone"), spec.dnsZone != nil, .dnsZone),
+
             (top.key("networkID"), spec.networkID != nil, .existingNetwork),
             (top.key("nodePortAccess"), !spec.nodePortAccess.isEmpty, .firewall),
             (topology.key("bastion"), spec.topology?.bastion != nil, .bastion),
-            (topology.key("dns").key("type"), spec.topology?.dns?.type ?? .public != .public, .privateTopology),
+            (topology.key("dns").key("type"), spec.topology?.dns?.type == .private, .privateTopology),
             (topology.key("masters"), spec.topology?.masters == .private, .privateTopology),
             (topology.key("nodes"), spec.topology?.nodes == .private, .privateTopology),
         ]

@@ -13,11 +13,7 @@ extension ClusterCheck {
         let (isDeclared, remedy) = (
             rules.facts.apiAddress == .declared, "name an unused address in the machines' network (--api-address)"
         )
-        guard let text = cluster.metadata.annotations[Cluster.apiAddressAnnotation] else {
-            let isNeeded = isDeclared && full.etcdClusters.contains { $0.etcdMembers.count > 1 }
-            return isNeeded
-                ? [SpecProblem(path, "several control planes need an address to share", remedy: remedy)] : []
-        }
+        guard let text = cluster.metadata.annotations[Cluster.apiAddressAnnotation] else { return [] }
         guard isDeclared else {
             let titles = clouds.all.filter { $0.facts.apiAddress == .declared }.map(\.title)
             return [SpecProblem(path, "is only for \(titles.joined(separator: " and "))", remedy: "remove it")]

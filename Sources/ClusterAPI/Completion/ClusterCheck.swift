@@ -65,7 +65,7 @@ public struct ClusterCheck: Sendable {
     private func clusterProblems() -> [SpecProblem] {
         let all: [[SpecProblem]] = [
             identityProblems(), networkProblems(), subnetProblems(), settingProblems(),
-            accessProblems(), fileProblems(), etcdProblems(), apiAddressProblems(),
+            accessProblems(), fileProblems(), etcdProblems(), apiAddressProblems(), discoveryProblems(),
             emulationProblems(),
             full.rollingUpdate?.problems() ?? [], flagProblems(), cloudSettingProblems(), rules.problems(in: self),
             cluster.bootstrapperProblems,

@@ -21,6 +21,8 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     public var omitsKubeProxy: Bool?
     /// The queue in which the cloud announces that it takes machines away; `nil` if there is none.
     public var terminationQueue: String?
+    /// Where control planes keep the cluster's names; `nil` if they do not.
+    public var names: PublishedNames?
 
     /// Creates a configuration from its parts.
     public init(

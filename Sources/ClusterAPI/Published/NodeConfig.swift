@@ -78,10 +78,15 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var readerKeys: [String]?
     /// The public keys of which one must have signed an API server's address; `nil` on control planes and from older releases.
     public var endpointKeys: [Data]?
+    /// Whether the machines also spread the API servers' addresses by gossip; `nil` means no.
+    public var usesGossip: Bool?
     /// The fingerprints of the keys of which one must have signed a new machine's image; `nil` allows any image.
     public var imageKeys: [String]?
     /// The configuration of the control plane; `nil` on workers.
     public var controlPlane: ControlPlaneConfig?
+
+    /// The secret with the key that encrypts gossip.
+    public static let gossipSecret = "gossip-key"
 
     /// Creates a configuration from its parts.
     public init(

@@ -45,6 +45,8 @@ public struct AgentStatus: Codable, Sendable, Equatable {
 
     /// The newest versions that protokube has seen of the objects it shares, by their paths below the cluster.
     public var stamps: [String: Int]?
+    /// The addresses of API servers that gossip has brought to this control plane, by machine; `nil` without gossip.
+    public var gossiped: [String: String]?
 
     /// The state of an etcd cluster's backups.
     public struct Backups: Codable, Sendable, Equatable {

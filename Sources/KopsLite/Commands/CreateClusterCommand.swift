@@ -38,7 +38,10 @@ struct CreateClusterCommand: ContextCommand {
         help: "The network of the machines; required on bare metal, otherwise the first free one."
     )
     var networkCIDR: String?
-    @Option(help: "On bare metal: an unused address in that network, which several control planes share.")
+    @Option(
+        help:
+            "On bare metal: an unused address in that network, which several control planes share for clients outside."
+    )
     var apiAddress: String?
     @Option(
         help: """

@@ -57,7 +57,8 @@ struct DeleteClusterCommand: ContextCommand {
         for case let cloud as any SharedAccount in clouds {
             try await repository.refuseOtherAccount(of: name) { try await cloud.account(for: name) }
         }
-        guard yes else { return try await preview(name, clouds, objects: keys.count, context) }
+        let zone = await ClusterZone(of: name, in: repository, context.world)
+        guard yes else { return try await preview(name, clouds, zone, objects: keys.count, context) }
         var remains: [String] = []
         let deleted = Atomic(0)
         for cloud in clouds {
@@ -72,6 +73,8 @@ struct DeleteClusterCommand: ContextCommand {
                 try await cloud.delete(name, progress: report)
             }
         }
+        // After the machines, which would write the records again.
+        if let warning = await zone?.clear() { context.console.note(warning) }
         for line in remains { context.console.line("Not deleted: \(line)") }
         if let region, deleted.load(ordering: .relaxed) == 0 {
             context.console.note(
@@ -129,7 +132,13 @@ struct DeleteClusterCommand: ContextCommand {
         return try known.all.filter { !$0.hasRegions }.map { try context.world.cloud(named: $0.name, for: repository) }
     }
 
-    private func preview(_ name: String, _ clouds: [any Cloud], objects: Int, _ context: CommandContext) async throws {
+    private func preview(
+        _ name: String,
+        _ clouds: [any Cloud],
+        _ zone: ClusterZone?,
+        objects: Int,
+        _ context: CommandContext
+    ) async throws {
         var rows: [[String]] = []
         var remains: [String] = []
         for cloud in clouds {
@@ -140,6 +149,9 @@ struct DeleteClusterCommand: ContextCommand {
                 + inventory.others
             remains += inventory.remains
             if let location = inventory.location { context.console.line("\(location)\n") }
+        }
+        rows += ((try? await zone?.addresses()) ?? [:]).sorted { $0.key < $1.key }.map {
+            ["dns-record", $0, $1.joined(separator: ",")]
         }
         if !rows.isEmpty { context.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }
         for line in remains { context.console.line("Will not be deleted: \(line)") }

@@ -17,10 +17,17 @@ struct TopologyOptions: ParsableArguments {
     var balancer: String?
     @Option(name: .customLong("api-loadbalancer-class"), help: "On AWS: network, the only class of load balancer.")
     var balancerClass: String?
-    @Option(help: "On AWS: the kind of --dns-zone: public, private or none.")
+    @Option(help: "The kind of --dns-zone: public, none, or on AWS private.")
     var dns: String?
-    @Option(help: "On AWS: the name or ID of a hosted zone for the names of the load balancers.")
+    @Option(help: "The name or ID of the DNS zone for the cluster's names, in the cloud or on --dns-server.")
     var dnsZone: String?
+    @Option(help: "The name server that takes updates of --dns-zone (RFC 2136), as HOST or HOST:PORT.")
+    var dnsServer: String?
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Spread the API servers' addresses by gossip too; the default for a name that ends in .k8s.local."
+    )
+    var gossip: Bool?
     @Option(
         name: [.customLong("control-plane-zones"), .customLong("master-zones")],
         help: "The zones that get a control-plane machine, comma-separated; defaults to --zones."
@@ -57,8 +64,11 @@ struct TopologyOptions: ParsableArguments {
             for: ["--api-loadbalancer-type": balancer, "--api-loadbalancer-class": balancerClass]
         )
         try template.require(.bastion, for: ["--bastion": bastion ? "" : nil])
-        try template.require(.privateTopology, for: ["--topology": topology, "--dns": dns])
-        try template.require(.dnsZone, for: ["--dns-zone": dnsZone])
+        try template.require(.privateTopology, for: ["--topology": topology])
+        template.topology.dns = try choice("--dns", dns) ?? .public
+        // A zone is often written with its last dot.
+        template.topology.dnsZone = dnsZone.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
+        (template.dnsServer, template.usesGossip) = (dnsServer, gossip)
         try template.require(
             .existingNetwork,
             for: [
@@ -80,12 +90,13 @@ struct TopologyOptions: ParsableArguments {
         if networkID != nil, template.chosenNetwork == nil {
             throw CommandFailure("--network-id requires --network-cidr", remedy: "name the network of that VPC")
         }
-        let needsBalancer = isPrivate || template.controlPlaneCount > 1 || dnsZone != nil || balancerClass != nil
+        // Where a zone cannot name a load balancer, it leads to the control planes themselves.
+        let isNamed = dnsZone != nil && (dnsServer != nil || !template.cloud.has(.balancerNames))
+        let needsBalancer = !isNamed && (isPrivate || template.controlPlaneCount > 1) || balancerClass != nil
         template.topology.isPrivate = isPrivate
         template.topology.hasBastion = bastion
         template.topology.balancer = try choice("--api-loadbalancer-type", balancer) ?? (needsBalancer ? .public : nil)
-        template.topology.dns = try choice("--dns", dns) ?? .public
-        (template.topology.dnsZone, template.topology.networkID) = (dnsZone, networkID)
+        template.topology.networkID = networkID
         template.topology.subnetIDs = [
             isPrivate ? .private : .public: try ids("--subnets", subnets, for: template.zones),
             .utility: try ids("--utility-subnets", utilitySubnets, for: template.zones),

@@ -131,8 +131,8 @@ enum Declare {
     }
 
     /// Host names in `/etc/hosts`, by address.
-    static func hosts(_ entries: [String: [String]]) -> any NodeTask {
-        HostsBlockTask("kopslite", entries: entries, id: .hosts)
+    static func hosts(_ entries: [String: [String]], after: [TaskID]) -> any NodeTask {
+        HostsBlockTask("kopslite", entries: entries, id: .hosts, after: after)
     }
 
     /// A certificate that the machine issues itself with an authority's key.

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Convergence
 import Core
+import Discovery
 import NodeTasks
 
 /// The names that a node must resolve before there is any DNS: the API server's and its own.
 struct HostsBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let host = context.network.apiHost
-        // Without a shared address, a control-plane machine uses its own API server and need not wait for another.
-        let addresses =
-            context.network.apiAddress.map { [$0] }
-            ?? (context.isControlPlane ? [context.boot.address] : context.inputs.apiAddresses)
-        guard !addresses.isEmpty else {
+        guard context.isControlPlane || context.network.apiAddress != nil || !context.inputs.apiAddresses.isEmpty else {
             throw Failure(
                 .waiting,
                 code: "api-address-missing",
@@ -19,8 +17,11 @@ struct HostsBuilder: NodeBuilder {
                 hint: "start a control-plane machine, which publishes its address in the store when it boots"
             )
         }
-        var names = Dictionary(addresses.map { ($0, [host]) }, uniquingKeysWith: { first, _ in first })
+        // A control plane starts etcd before it has a packet filter, which later takes the shared address like the local one.
+        let address =
+            context.isControlPlane ? context.network.apiAddress ?? context.boot.address : FilterRoute.localAddress
+        var names = [address: [host]]
         names[context.boot.address, default: []].append(context.boot.instance)
-        return [Declare.hosts(names)]
+        return [Declare.hosts(names, after: context.isControlPlane ? [] : [.service(DiscoveryBuilder.service)])]
     }
 }

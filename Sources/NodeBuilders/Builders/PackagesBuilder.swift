@@ -7,12 +7,13 @@ import NodeTasks
 /// - Source: kubelet uses conntrack, ethtool, iptables and mount; `kubectl port-forward` needs socat on dockershim;
 ///   protokube formats etcd's volume with e2fsprogs.
 struct PackagesBuilder: NodeBuilder {
-    private static let everywhere = ["conntrack", "ebtables", "ethtool", "iptables", "socat"]
+    private static let everywhere = ["conntrack", "ebtables", "ethtool", "iproute2", "iptables", "socat"]
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let needed =
             Self.everywhere + (context.isControlPlane ? ["e2fsprogs"] : [])
-            + (context.config.hasNetworkService ? ["iproute2"] : [])
+            + (context.inputs.gossipSecret == nil ? [] : ["serf"])
+            + (context.config.controlPlane?.names?.server == nil ? [] : ["bind9-dnsutils"])
         let runtime = RuntimeBuilder.packages(context)
         // A package may be written as `jq=1.6-2.1`.
         let stated = context.config.packages.map { $0.split(separator: "=", maxSplits: 1).map(String.init) }

@@ -21,6 +21,7 @@ struct FileReaders: Sendable, Equatable {
         case apiServer
         case controllerManager
         case scheduler
+        case gossip
         /// Programs that start for each use, such as kubectl, or read the file at each use, such as a resolver.
         case onDemand
     }
@@ -38,6 +39,7 @@ struct FileReaders: Sendable, Equatable {
             RuntimeBuilder.limits(of: "containerd.service"): FileReaders(once: [.runtime]),
             RuntimeBuilder.limits(of: "docker.service"): FileReaders(once: [.runtime]),
             "/etc/hosts": FileReaders(again: [.onDemand]),
+            NodePaths.gossipConfiguration: FileReaders(once: [.gossip]),
             NodePaths.rootLogin: FileReaders(again: [.onDemand]),
             "/root/.kube/config": FileReaders(again: [.onDemand]),
             NodePaths.adminKubeconfig: FileReaders(again: [.onDemand]),

@@ -32,18 +32,30 @@ struct LiveNodeRegistry: NodeRegistry {
 
     private var path: String { "/api/v1/nodes/\(inputs.boot.instance)" }
 
-    /// Reads the certificate each time, since it is renewed.
     private func client() async throws -> KubeClient {
+        let network = inputs.config.network
+        return KubeClient(
+            endpoint: "https://\(network.apiHost):\(network.apiPort)",
+            identity: try await inputs.nodeIdentity(on: node),
+            http: http
+        )
+    }
+}
+
+extension NodeInputs {
+    /// Reads kubelet's certificate, which has to be done each time, since it is renewed.
+    func nodeIdentity(on node: any NodeReader) async throws -> TLSIdentity {
         var pem = ""
-        for path in NodePaths.nodeIdentity(of: inputs.config.role) {
+        for path in NodePaths.nodeIdentity(of: config.role) {
             guard try await node.status(of: path) != nil else {
                 throw Failure(.waiting, code: "kubelet-certificate-awaited", "kubelet has no certificate yet")
             }
             pem += String(decoding: try await node.read(path), as: UTF8.self) + "\n"
         }
-        let network = inputs.config.network
-        let authorities = inputs.config.certificateAuthorities[KeysetName.kubernetes] ?? ""
-        let identity = TLSIdentity(authorities: authorities, certificate: pem, privateKey: pem)
-        return KubeClient(endpoint: "https://\(network.apiHost):\(network.apiPort)", identity: identity, http: http)
+        return TLSIdentity(
+            authorities: config.certificateAuthorities[KeysetName.kubernetes] ?? "",
+            certificate: pem,
+            privateKey: pem
+        )
     }
 }

@@ -97,7 +97,7 @@ struct MachinePreflight {
 
     private func kernelModules() async throws -> Finding? {
         var missing: [String] = []
-        for name in ["br_netfilter", "bridge", "nf_conntrack", "overlay", "veth"]
+        for name in ["br_netfilter", "bridge", "nf_conntrack", "nf_nat", "overlay", "veth"]
         where try await !node.hasKernelModule(name) {
             if await runner.output("modprobe", "--dry-run", name) == nil { missing.append(name) }
         }

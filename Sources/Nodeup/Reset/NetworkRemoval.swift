@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import Discovery
 import NodeBuilders
 import NodeOS
 import SystemPackage
 
-/// Removes the links, routes and firewall rules of kubelet, kube-proxy and the pod network, and no others.
+/// Removes the links, routes and firewall rules of kubelet, kube-proxy, the pod network and the local API address, and no others.
 struct NetworkRemoval {
     let node: any NodeWriter
     let runner: any CommandRunner
@@ -13,6 +14,7 @@ struct NetworkRemoval {
         where try await node.status(of: FilePath("/sys/class/net/\(link)")) != nil {
             try await runner.run(Command("ip", ["link", "delete", link]))
         }
+        _ = await runner.output("ip", "address", "delete", "\(FilterRoute.localAddress)/32", "dev", "lo")
         _ = await runner.output("ip", "route", "flush", "proto", PodNetwork.routeProtocol)
         // Pods bring their own iptables, which may use another back end than the machine's.
         for tool in ["iptables-nft", "iptables-legacy", "ip6tables-nft", "ip6tables-legacy"] {
@@ -47,6 +49,6 @@ struct NetworkRemoval {
     }
 
     private static func isOwn(_ chain: Substring) -> Bool {
-        ["KUBE-", "CNI-HOSTPORT-", "CNI-DN-"].contains(where: chain.hasPrefix)
+        ["KUBE-", "CNI-HOSTPORT-", "CNI-DN-", FilterRoute.chain].contains(where: chain.hasPrefix)
     }
 }

@@ -34,10 +34,14 @@ enum NodeFootprint {
     }
 
     /// The agents' own state; lists of tasks and the local cloud use the same directory.
-    static let state = [
-        "addons", "assets", "converged", "filesystems", "formatting", "holds", "images", "inputs.json", "journal.jsonl",
-        "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json",
-    ].map { FilePath("/var/lib/kopslite").appending($0 as String) }
+    static let state =
+        [
+            "addons", "assets", "converged", "endpoints.json", "filesystems", "formatting", "holds", "images",
+            "inputs.json", "journal.jsonl",
+            "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json",
+        ].map { FilePath("/var/lib/kopslite").appending($0 as String) } + [
+            "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip",
+        ]
 
     static let controlPlaneFiles: [FilePath] =
         ["/var/lib/systemd/timers/stamp-nodeup-renew.timer"]

@@ -25,6 +25,10 @@ package struct ClusterTemplate {
     package var chosenNetwork: IPv4CIDR?
     /// The address that the API servers of a bare-metal cluster share.
     package var apiAddress: String?
+    /// The name server of the DNS zone, if that is not in the cloud.
+    package var dnsServer: String?
+    /// `nil` leaves it to the cluster's name.
+    package var usesGossip: Bool?
     /// The networks of other clusters in the store, which may share the host's bridges.
     package var takenNetworks: [IPv4CIDR] = []
     /// The machine types, by role.
@@ -88,6 +92,8 @@ package struct ClusterTemplate {
         )
         var metadata = ObjectMeta(name: name)
         metadata.annotations[Cluster.apiAddressAnnotation] = apiAddress
+        metadata.annotations[Cluster.dnsServerAnnotation] = dnsServer
+        metadata.annotations[Cluster.gossipAnnotation] = usesGossip.map { "\($0)" }
         if !preloadImages.isEmpty {
             metadata.annotations[AssetInventory.preloadAnnotation] = preloadImages.joined(separator: ",")
         }

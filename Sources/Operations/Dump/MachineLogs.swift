@@ -12,7 +12,10 @@ struct MachineLogs: Sendable {
         ("nodeup-plan.txt", ["nodeup", "plan"]),
         ("units.txt", ["systemctl", "list-units", "--all", "--no-pager"]),
         ("cloud-init.log", ["tail", "-n", "2000", "/var/log/cloud-init-output.log"]),
-        ("nodeup.log", journal("nodeup", "nodeup-follow", "nodeup-network", "nodeup-renew")),
+        (
+            "nodeup.log",
+            journal("nodeup", "nodeup-discovery", "nodeup-follow", "nodeup-gossip", "nodeup-network", "nodeup-renew")
+        ),
         ("protokube.log", journal("protokube", "etcd-main", "etcd-events")),
         ("journal.log", journal()),
         (

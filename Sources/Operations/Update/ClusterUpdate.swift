@@ -80,6 +80,9 @@ public struct ClusterUpdate: Sendable {
         let desired = try await desired(addingAddons(to: declared, over: standing), lock, secrets)
         var changes = missing.map { PlanEntry(.create, $0) } + versions
         if let change = try await generationChange(desired.objects, standing, keyring) { changes.append(change) }
+        if changes.last?.kind == "generation", let zone = await abandonedZone(by: desired.objects) {
+            changes.append(PlanEntry(.delete, "dns-records", zone.names.zone))
+        }
         if let change = try await declarationChange(beside: changes) { changes.append(change) }
         changes += request.past?.losses ?? []
         changes += try await agentChanges(for: lock)
@@ -138,8 +141,11 @@ public struct ClusterUpdate: Sendable {
         let desired = try await checked.completed(plan, keyring)
         try await uploadAgents(of: plan, progress: progress)
         let replaced = try? await plan.view.generations(of: cluster.name).head()?.head.generation
+        let zone =
+            plan.changes.contains { $0.kind == "dns-records" } ? await checked.abandonedZone(by: desired.objects) : nil
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
+        if let zone { progress(await zone.clear() ?? "delete dns-records/\(zone.names.zone)") }
         if request.acceptsRollback {
             let accepted = try await repository.superseded(in: cluster.name).values
             try await repository.remember(of: cluster.name) { $0.superseded.subtract(accepted) }
@@ -170,60 +176,8 @@ public struct ClusterUpdate: Sendable {
     }
     var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
     private var assets: AssetInventory { AssetInventory(cluster: cluster, world: world) }
-    private var provisioner: KeyProvisioner {
+    var provisioner: KeyProvisioner {
         KeyProvisioner(repository: repository, cluster: cluster, now: now)
-    }
-
-    /// The objects for nodes and the resources in the cloud; without a keyring, as far as they do not depend on keys.
-    private func desired(
-        _ declared: [String: [UInt8]],
-        _ lock: AssetLock,
-        _ secrets: ClusterSecrets?
-    ) async throws -> (objects: [String: [UInt8]], cloud: DesiredCloud) {
-        let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
-        let keys = try await publishedKeys(secrets)
-        if secrets != nil {
-            try await DeletedSecret.refuseLoss(of: cluster.name, since: inForce, left: keys.secrets, in: store)
-        }
-        let renderer = GenerationRenderer(
-            cluster: cluster.keeping(apiAddress: inForce?.apiAddress(for: cluster)),
-            declared: declared,
-            keys: keys,
-            lock: lock
-        )
-        let cloud = try DesiredCloud(cluster, machines: machines(lock, secrets?.keyring).all(), in: repository, world)
-        return (try renderer.objects(), cloud)
-    }
-
-    /// What a plan desires, with the keys that have been created since.
-    private func completed(
-        _ plan: UpdatePlan,
-        _ keyring: Keyring
-    ) async throws -> (objects: [String: [UInt8]], cloud: DesiredCloud) {
-        guard !plan.missing.isEmpty else { return plan.desired }
-        // Somebody else may have been faster to fill the place of a missing key.
-        if !request.acceptsRollback, let failure = try await ReplayCheck(commands, in: repository).superseded() {
-            throw failure
-        }
-        let secrets = try await provisioner.secrets(keyring)
-        let declared = plan.desired.objects.filter {
-            $0.key.hasPrefix("spec/") || $0.key.hasPrefix(AddonSpec.objectPrefix)
-        }
-        return try await desired(declared, plan.lock, secrets)
-    }
-
-    private func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {
-        MachineRenderer(cluster, lock, keyring, in: repository, world)
-    }
-
-    /// What the generation publishes about the keys; only the sealed objects until all keysets exist.
-    private func publishedKeys(_ secrets: ClusterSecrets?) async throws -> PublishedKeys {
-        guard let secrets else { return PublishedKeys() }
-        do {
-            return try await secrets.published()
-        } catch let failure as Failure where failure.code == "keyset-missing" {
-            return try await secrets.sealed()
-        }
     }
 
     /// The one copy of the store's specs that is checked and published; `nil` if the request brings its own.

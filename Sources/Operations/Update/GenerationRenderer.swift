@@ -13,6 +13,9 @@ struct GenerationRenderer {
     let keys: PublishedKeys
     /// Every download.
     let lock: AssetLock
+    var usesGossip = false
+    /// Where control planes keep the cluster's names.
+    var names: PublishedNames?
 
     /// The objects by name: `nodes/<instance group>.json`, `addons/<name>.json`, `assets.lock.json` and `spec/…`.
     func objects() throws -> [String: [UInt8]] {
@@ -61,6 +64,7 @@ struct GenerationRenderer {
         config.containerd = cluster.containerd(for: group)
         config.egressProxy = cluster.egressProxy
         config.imageKeys = group.imageKeys
+        if usesGossip { config.usesGossip = true }
         config.podMTU = cluster.podMTU(for: group)
         if cluster.bootstrapper != .nodeup { config.bootstrapper = cluster.bootstrapper }
         config.hasMachineKeys = keys.hasMachineKeys
@@ -96,6 +100,7 @@ struct GenerationRenderer {
         controlPlane.resources = cluster.cluster.spec.podResources
         if cluster.cluster.spec.omitsKubeProxy { controlPlane.omitsKubeProxy = true }
         controlPlane.terminationQueue = cluster.rules.noticeQueue(of: cluster.cluster)
+        controlPlane.names = names
         var complete = config
         complete.controlPlane = controlPlane
         controlPlane.addons = try AddonSet.manifests(for: complete).map(\.name)

@@ -13,6 +13,7 @@ struct KeyProvisioner {
 
     private var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
     private var store: any StateStore { repository.store }
+    private var gossipKey: GossipKey { GossipKey(cluster: cluster, repository: repository) }
     private var place: KeyringLocation { repository.keyringPlace(of: layout.clusterName) }
 
     /// The keyring; `nil` before it is created.
@@ -24,13 +25,14 @@ struct KeyProvisioner {
     /// - Returns: Nothing if the cluster has all its keys.
     /// - Throws: ``Failure`` `keyset-lost` if the store has lost a keyset, or has only an older copy.
     func missing(among mine: ClusterSecrets?) async throws -> [String] {
+        let gossip = try await gossipKey.lacking().isEmpty ? [] : ["secret/\(NodeConfig.gossipSecret)"]
         guard let mine else {
-            return (["keyring"] + KeysetName.controlPlane.map { "keyset/\($0)" })
+            return (["keyring"] + gossip + KeysetName.controlPlane.map { "keyset/\($0)" })
                 .sorted()
         }
         let keyring = mine.keyring
         let keysets = try await mine.keysets()
-        var names = Self.missing(from: keysets).map { "keyset/\($0)" }
+        var names = gossip + Self.missing(from: keysets).map { "keyset/\($0)" }
         names += try await unpublished(keysets).map { "keyset/\($0.name) certificates" }
         if try await trust() != keyring.trust { names.append("keyset/signing certificates") }
         names += try await ReaderKeyList.outdated(in: store, by: keyring).map { "keyset/\($0.reader.keyset) list" }
@@ -59,6 +61,7 @@ struct KeyProvisioner {
             try await mine.write(["token": "unused.0000000000000000"], as: Self.token, for: reader, when: .always)
         }
         try await endpoints().prepare()
+        try await gossipKey.create(with: keyring)
         if try await hasReplacedOlderMachines(keyring) { try await repository.requireMachineKeys(of: cluster.name) }
         return try await place.existing()
     }

@@ -101,6 +101,12 @@ extension ValidationReport {
                     Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
                 }
                 report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
+                report.warnings += await CarrierSurvey.warnings(
+                    of: cluster,
+                    reports: observation.board.reports,
+                    in: repository,
+                    world
+                )
                 return report
             }
             let names = Set(report.problems.map(\.subject)).sorted().joined(separator: ", ")

@@ -102,6 +102,9 @@ actor Reporter: PipelineReport {
         status.backups = backups.isEmpty ? nil : backups.sorted { $0.etcdCluster < $1.etcdCluster }
     }
 
+    /// Notes the addresses that gossip has brought to this machine.
+    func hears(_ addresses: [String: String]) { status.gossiped = addresses }
+
     func begin(_ steps: [any Step]) {
         status.tasksTotal = steps.count
         // Ready as soon as it reports: the status says how far the control plane is, and `systemctl start` should not

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import Discovery
 import FoundationEssentials
 import NodeBuilders
 import Platform
@@ -74,14 +75,22 @@ struct ClusterState: Sendable {
     /// Publishes this machine's API server, unless the store already has its address with that key's signature.
     func write(_ endpoint: EndpointRecord, signedWith key: ReaderKey?) async throws {
         try await reaching { store in
-            let endpoints = try APIEndpoints(store: store, layout: layout)
-            if let found = try await endpoints.records()[boot.instance], found.address == endpoint.address,
-                found.port == endpoint.port,
-                found.isSigned(for: boot.instance, by: try key.map { [try $0.endpointKey] })
-            {
-                return
-            }
-            try await endpoints.publish(key?.signing(endpoint, of: boot.instance) ?? endpoint, of: boot.instance)
+            let carrier = StoreCarrier(
+                try APIEndpoints(store: store, layout: layout),
+                keys: try key.map { [try $0.endpointKey] }
+            )
+            try await carrier.carry(
+                [boot.instance: key?.signing(endpoint, of: boot.instance) ?? endpoint],
+                from: boot.instance
+            )
+        }
+    }
+
+    /// The records that one of some keys has signed.
+    func endpoints(signedWith keys: [ReaderKey]) async throws -> Endpoints {
+        try await reaching {
+            try await StoreCarrier(APIEndpoints(store: $0, layout: layout), keys: keys.map { try $0.endpointKey })
+                .records()
         }
     }
 

@@ -54,19 +54,18 @@ struct NodeState: Sendable {
         return inputs
     }
 
+    /// The keys of control planes' endpoint records, of which the first one signs.
+    func endpointKeys() async throws -> [ReaderKey] {
+        try await readerKey()?.keys(named: inputs().config.readerKeys) ?? []
+    }
+
     /// The key for data that is sealed to the control plane; `nil` on a machine that was not given one.
     ///
     /// - Throws: ``Failure`` `reader-key-damaged` (permanent).
     func readerKey() async throws -> ReaderKey? {
         let path = FilePath(ReaderKey.path)
         guard try await node.status(of: path) != nil else { return nil }
-        do {
-            let bytes = try await node.read(path)
-            try StoredFormat.check(bytes, of: path)
-            return try ReaderKey(decoding: bytes)
-        } catch let error as KeyringError {
-            throw Failure(.permanent, code: "reader-key-damaged", "\(path) cannot be used", cause: error)
-        }
+        return try await ReaderKey(in: path, on: node)
     }
 }
 

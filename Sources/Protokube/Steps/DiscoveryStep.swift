@@ -24,7 +24,7 @@ struct DiscoveryStep: Step {
         let inputs = try await nodeState.inputs()
         try await clusterState.write(
             EndpointRecord(address: inputs.boot.address, port: inputs.config.network.apiPort, updated: now()),
-            signedWith: nodeState.readerKey()?.keys(named: inputs.config.readerKeys).first
+            signedWith: nodeState.endpointKeys().first
         )
     }
 }

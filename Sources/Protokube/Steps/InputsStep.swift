@@ -12,16 +12,19 @@ struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
     var apiAddress: String?
     /// The queue in which AWS announces that it takes machines away.
     var terminationQueue: String?
+    /// What carries the API servers' addresses besides the store.
+    var carriers: [String]
 
     init(_ config: NodeConfig) {
         etcdClusters = config.controlPlane?.etcdClusters.map(\.name) ?? []
         apiAddress = config.network.apiAddress
         terminationQueue = config.controlPlane?.terminationQueue
+        carriers = (config.usesGossip == true ? ["gossip"] : []) + (config.controlPlane?.names == nil ? [] : ["DNS"])
     }
 
     var description: String {
         "etcd \(etcdClusters.joined(separator: " and "))" + (apiAddress.map { ", API servers at \($0)" } ?? "")
-            + queue
+            + queue + carriers.map { ", \($0)" }.joined()
     }
 
     private var queue: String { terminationQueue.map { ", the queue \($0)" } ?? "" }

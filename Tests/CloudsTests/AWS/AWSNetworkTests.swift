@@ -246,7 +246,7 @@ struct AWSNetworkTests {
         #expect(refused.notes.contains("belong to the cluster of that name in s3://state/team"), "\(refused.text)")
         let name = "--name rival.example.com"
         try await other.succeed(
-            "create cluster \(name) --zones us-east-1a --dns-zone \(zone) --set spec.masterPublicName=api.demo.example.com"
+            "create cluster \(name) --zones us-east-1a --dns-zone \(zone) --api-loadbalancer-type public --set spec.masterPublicName=api.demo.example.com"
         )
         #expect(await other.run("update cluster \(name) --yes").notes.contains("already leads to something else"))
     }

@@ -42,7 +42,10 @@ struct AWSShapeTests {
             field: "volumes: [{device: /dev/xvdd, size: 20}, {device: /dev/xvde, size: 125, type: st1}]"
         ),
         Shape(testDescription: "existing IAM", field: #"iam: {profile: "PROFILE"}"#),
-        Shape(testDescription: "public DNS", options: "--zones us-east-1a --dns-zone example.com"),
+        Shape(
+            testDescription: "public DNS",
+            options: "--zones us-east-1a --dns-zone example.com --api-loadbalancer-type public"
+        ),
         Shape(
             testDescription: "private DNS",
             options:

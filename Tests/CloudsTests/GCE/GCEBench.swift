@@ -27,7 +27,7 @@ struct GCEBench: Sendable {
 
     private init(endpoint: String) {
         var variables = ["CLOUDSDK_AUTH_ACCESS_TOKEN": "operator"]
-        for service in ["compute/v1", "storage/v1", "iam", "cloudresourcemanager", "secretmanager"] {
+        for service in ["compute/v1", "storage/v1", "dns/v1", "iam", "cloudresourcemanager", "secretmanager"] {
             variables["CLOUDSDK_API_ENDPOINT_OVERRIDES_\(service.prefix { $0 != "/" }.uppercased())"] =
                 "\(endpoint)/\(service)/"
         }

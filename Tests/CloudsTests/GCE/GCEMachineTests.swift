@@ -140,6 +140,43 @@ struct GCEMachineTests {
         }
     }
 
+    @Test("Cloud DNS keeps the contract of zones, and only a control plane may change the cluster's zone") func zones()
+        async throws
+    {
+        try await GCEBench.run { bench in
+            for name in ["com", "org"] {
+                try await bench.client.call(
+                    .dns,
+                    "POST",
+                    "projects/demo-project/managedZones",
+                    body: ["name": .string(name), "dnsName": "example.\(name).", "description": "a"]
+                )
+            }
+            let before = try await bench.objects().keys.sorted()
+            try await bench.create("--dns-zone example.com")
+            func zone(_ id: String, for group: String) async throws -> CloudDNSZone {
+                CloudDNSZone(
+                    id: id,
+                    name: "example.\(id)",
+                    client: try await machine(of: group, in: bench).services.client
+                )
+            }
+            for zone in [try await zone("org", for: "control-plane"), try await zone("com", for: "nodes")] {
+                await #expect(throws: Failure.self) {
+                    try await zone.replace(
+                        [],
+                        with: [RecordSet(name: "a.\(zone.name)", type: "A", values: ["192.0.2.1"])]
+                    )
+                }
+            }
+            let contract = DNSZoneContract(zone: try await zone("com", for: "control-plane"))
+            try await contract.checkChanges()
+            try await contract.checkOwnership()
+            try await bench.world.run("delete cluster --yes")
+            #expect(try await bench.objects().keys.filter { !$0.contains("law.example.com") }.sorted() == before)
+        }
+    }
+
     @Test("the bucket gives each role what the list of access says, and nothing else", arguments: InstanceRole.allCases)
     func storeAccess(role: InstanceRole) async throws {
         try await GCEBench.run { bench in

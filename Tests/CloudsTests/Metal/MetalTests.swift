@@ -26,7 +26,6 @@ import Testing
         "a spec that cannot work is refused before anything is written",
         arguments: [
             ("create cluster demo.example.com --cloud metal", "spec.networkCIDR: is missing"),
-            (Bench.createMetal + " --control-plane-count 3", "need an address to share"),
             (Bench.createMetal + " --api-address 10.0.0.255", "is not a host address in 10.0.0.0/24"),
             ("create cluster demo.example.com --api-address 10.64.0.9", "is only for bare metal"),
         ]

@@ -78,6 +78,7 @@ extension CloudInstance {
             address: found.address,
             isRunning: found.isRunning
         )
+        publicAddress = found.publicAddress
         (details["account"], details["profile"]) = (found.account, found.profile)
     }
 }

@@ -63,12 +63,17 @@ extension AWSModel {
         let keys = spec.etcdClusters.flatMap(\.etcdMembers).compactMap { EBSSettings($0.cloudSettings, .etcd).key }
         let drains = spec.terminationHandler != nil
         let queues = drains ? ["arn:aws:sqs:\(region):*:\(names.terminationQueue)"] : []
+        let zone = cluster.cluster.maintainedZone == nil ? nil : sharedResources.zone
         let statements = [
             Self.allowing(["ec2:DescribeInstances", "ec2:DescribeVolumes"], on: ["*"]),
             Self.allowing(["ec2:AttachVolume"], on: ["*"], where: own),
             Self.allowing(["secretsmanager:GetSecretValue"], on: [secret]),
             Self.allowing(["sqs:DeleteMessage", "sqs:GetQueueUrl", "sqs:ReceiveMessage"], on: queues),
             Self.allowing(["autoscaling:CompleteLifecycleAction"], on: drains ? ["*"] : [], where: own),
+            Self.allowing(
+                ["route53:ChangeResourceRecordSets", "route53:ListResourceRecordSets"],
+                on: zone.map { ["arn:aws:route53:::hostedzone/\($0.id)"] } ?? []
+            ),
             // To learn which role a worker must have to be admitted.
             Self.allowing(["iam:GetInstanceProfile"], on: profiles),
             // EC2 uses a volume's key in the name of whoever attaches it.

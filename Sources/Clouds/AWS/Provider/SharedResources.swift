@@ -18,7 +18,7 @@ struct SharedResources: Sendable {
     /// - Throws: `Failure` `aws-unfit` with the path of the field.
     init(of cluster: ResolvedCluster, _ client: AWSClient) async throws {
         let spec = cluster.cluster.spec
-        if let name = spec.dnsZone {
+        if let name = spec.dnsZone, cluster.cluster.dnsServer == nil {
             zone = try await Self.zone(name, isPrivate: spec.topology?.dns?.type == .private, client)
         }
         guard let id = spec.networkID else { return }
@@ -107,7 +107,7 @@ struct SharedResources: Sendable {
         }
     }
 
-    private static func zone(_ name: String, isPrivate: Bool, _ client: AWSClient) async throws -> (String, String) {
+    static func zone(_ name: String, isPrivate: Bool, _ client: AWSClient) async throws -> (String, String) {
         var zones: [AWSAnswer]
         if AWSNames.isHostedZoneID(name) {
             let found = try await client.unlessAbsent { try await $0.route53("GetHostedZone", "hostedzone/\(name)") }

@@ -17,6 +17,7 @@ package struct GCEInstance: Sendable {
     package var role: InstanceRole {
         document["labels"]?[GCENames.label(of: InstanceRole.controlPlane.rawValue)] == nil ? .node : .controlPlane
     }
+    package var publicAddress: String? { document["networkInterfaces"]?[0]?["accessConfigs"]?[0]?["natIP"]?.string }
     package var address: String { document["networkInterfaces"]?[0]?.text("networkIP") ?? "" }
     package var isRunning: Bool { ["PROVISIONING", "STAGING", "RUNNING"].contains(document.text("status")) }
 }

@@ -10,7 +10,7 @@ import StateStore
 /// What an instance asks of Google Cloud.
 struct GCEMachine {
     private let boot: BootConfig
-    private let client: GoogleClient
+    let client: GoogleClient
     private let metadata: MetadataServer
     private let names: GCENames
 
@@ -65,7 +65,8 @@ extension GCEMachine: InstanceListing, Attestation {
     private static let attribute = "kopslite/admission"
 
     func instances() async throws -> [CloudInstance] {
-        let fields = "name,selfLink,description,labels,status,creationTimestamp,networkInterfaces/networkIP"
+        let fields =
+            "name,selfLink,description,labels,status,creationTimestamp,networkInterfaces(networkIP,accessConfigs/natIP)"
         return try await client.instances(of: names, fields: fields).map { found in
             var instance = CloudInstance(
                 name: found.name,
@@ -76,6 +77,7 @@ extension GCEMachine: InstanceListing, Attestation {
             )
             // A group repairs a machine by creating a new one with the same name.
             (instance.created, instance.details) = (found.document.time("creationTimestamp"), ["path": found.path])
+            instance.publicAddress = found.publicAddress
             return instance
         }
     }

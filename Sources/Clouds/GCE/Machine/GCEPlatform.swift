@@ -35,6 +35,7 @@ package struct GCEPlatform: MachinePlatform {
         let machine = GCEMachine(boot: boot, context: .live)
         var services = CloudServices()
         (services.volumes, services.admission) = (machine, machine)
+        services.dnsZone = { CloudDNSZone(id: $0, name: $1, client: machine.client) }
         return services
     }
 }

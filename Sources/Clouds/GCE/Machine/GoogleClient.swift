@@ -11,7 +11,7 @@ package import ObjectStores
 /// second object of a name, or an outdated `etag`.
 package struct GoogleClient: Sendable {
     package enum Service: String, Sendable {
-        case compute, iam, storage
+        case compute, dns, iam, storage
         case resourceManager = "cloudresourcemanager"
         case secrets = "secretmanager"
     }
@@ -118,7 +118,7 @@ package struct GoogleClient: Sendable {
 
     /// The variables are those of gcloud.
     private func endpoint(of service: Service) -> String {
-        let isVersioned = service == .compute || service == .storage
+        let isVersioned = [.compute, .dns, .storage].contains(service)
         let standard = "https://\(service.rawValue).googleapis.com/" + (isVersioned ? "\(service.rawValue)/v1/" : "")
         let base = context.variable("CLOUDSDK_API_ENDPOINT_OVERRIDES_\(service.rawValue.uppercased())") ?? standard
         return (base.hasSuffix("/") ? base : base + "/") + (isVersioned ? "" : "v1/")

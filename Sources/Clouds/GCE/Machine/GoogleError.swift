@@ -97,7 +97,8 @@ package enum GoogleRole {
         "iam.serviceAccounts.actAs": "iam.serviceAccountUser",
         "iam.serviceAccounts.": "iam.serviceAccountAdmin", "iam.roles.": "iam.roleAdmin",
         "resourcemanager.": "resourcemanager.projectIamAdmin",
-        "secretmanager.": "secretmanager.admin", "storage.": "storage.admin",
+        "secretmanager.": "secretmanager.admin", "storage.": "storage.admin", "dns.managedZones.setIamPolicy": "owner",
+        "dns.": "dns.admin",
     ]
 
     /// A permission with the role that has it.

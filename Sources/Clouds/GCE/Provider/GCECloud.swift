@@ -6,6 +6,7 @@ import ClusterAPI
 import Core
 import GCEMachine
 import ObjectStores
+import Platform
 import StateStore
 
 /// The resources of clusters in Google Compute Engine.
@@ -22,7 +23,7 @@ struct GCECloud: ObjectCloud {
         AnyKind(BackendService.self), AnyKind(ForwardingRule.self), AnyKind(ServiceAccount.self),
         AnyKind(CustomRole.self), AnyKind(KeySecret.self),
         AnyKind(ProjectBinding.self), AnyKind(BucketBinding.self), AnyKind(SecretBinding.self),
-        AnyKind(AccountBinding.self),
+        AnyKind(AccountBinding.self), AnyKind(ZoneBinding.self),
     ]
 
     init(context: CloudContext) { (self.context, tokens) = (context, GoogleTokens(context.requests)) }
@@ -184,6 +185,16 @@ struct GCECloud: ObjectCloud {
     }
 }
 
+extension GCECloud: DNSHosting {
+    func dnsZone(of cluster: Cluster) async throws -> any DNSZone {
+        try await CloudDNSZone(cluster.spec.dnsZone ?? "", client: client(for: cluster.metadata.name))
+    }
+
+    func dnsZone(id: String, name: String, of clusterName: String) async throws -> any DNSZone {
+        CloudDNSZone(id: id, name: name, client: try await client(for: clusterName))
+    }
+}
+
 extension CloudInventory.Machine {
     init(_ instance: GCEInstance) {
         let document = instance.document
@@ -197,7 +208,7 @@ extension CloudInventory.Machine {
             launched: instance.isRunning
                 ? document.time("lastStartTimestamp") ?? document.time("creationTimestamp") : nil
         )
-        publicAddress = document["networkInterfaces"]?[0]?["accessConfigs"]?[0]?["natIP"]?.string
+        publicAddress = instance.publicAddress
         template = InstanceTemplate.launch(in: document)
         isDetached = document["labels"]?[Instance.detachedLabel] != nil
     }

@@ -20,6 +20,8 @@ package struct GCEProject: CloudAccount {
     /// The quotas of the project and of the region.
     let quotas: [JSONValue]
     let zones: [String]
+    /// The zone in the spec; `nil` if the project does not have it.
+    var dnsZone: CloudDNSZone?
 
     var path: String { "projects/\(client.project)" }
 
@@ -67,5 +69,10 @@ extension GCEProject {
         let regional = found.list("quotas")
         quotas =
             project.list("quotas").filter { quota in !regional.contains { $0["metric"] == quota["metric"] } } + regional
+        do {
+            if let name = place.dnsZone { dnsZone = try await CloudDNSZone(name, client: client) }
+        } catch let failure as Failure where failure.kind == .permanent {
+            // An update says why, and a deletion has to go on without it.
+        }
     }
 }

@@ -39,6 +39,15 @@ extension GCEProvider {
                 )
             )
         }
+        if let zone = full.dnsZone, !DNSName.isSubdomain(zone) {
+            problems.append(
+                SpecProblem(
+                    Self.spec.key("dnsZone"),
+                    "\"\(zone)\" is not a zone",
+                    remedy: "use its DNS name without the last dot, or the name of the managed zone"
+                )
+            )
+        }
         return problems + etcdProblems(of: full)
     }
 

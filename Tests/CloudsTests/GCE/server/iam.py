@@ -2,7 +2,14 @@
 import re
 
 from . import policies
-from .access import account_path, allowed, check_permission_names, default_account, require, visible
+from .access import (
+    account_path,
+    allowed,
+    check_permission_names,
+    default_account,
+    require,
+    visible,
+)
 from .calls import handles
 from .errors import Failure, bad
 from .queries import listing

@@ -37,7 +37,8 @@ extension AWSProvider {
 
     private static let support = FieldSupport(
         features: [
-            .machineTypes, .firewall, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone, .existingNetwork,
+            .machineTypes, .firewall, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone, .balancerNames,
+            .existingNetwork,
             .routes, .ipv6, .bastion, .terraform, .cloudFormation,
         ],
         cluster: SettingRule.cluster,

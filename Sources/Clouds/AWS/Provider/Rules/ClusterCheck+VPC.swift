@@ -83,7 +83,9 @@ extension ClusterCheck {
         }
         if let name = bastion?.bastionPublicName {
             let path = bastionPath.key("bastionPublicName")
-            if full.dnsZone == nil { refuse(path, "needs a hosted zone", "set spec.dnsZone, or remove it") }
+            if full.dnsZone == nil || cluster.dnsServer != nil {
+                refuse(path, "needs a hosted zone", "set spec.dnsZone, or remove it")
+            }
             if !DNSName.isSubdomain(name) || name == full.masterPublicName {
                 refuse(path, "\"\(name)\" cannot be the bastions' name", "use bastion.\(cluster.metadata.name)")
             }
@@ -93,9 +95,9 @@ extension ClusterCheck {
         case (nil, .private) where cluster.metadata.name.hasSuffix(".k8s.local"): break
         case (nil, .private): refuse(zone, "is missing", "name the private hosted zone")
         case (nil, _): break
-        case (_, .unpublished): refuse(zone, "has no effect if topology.dns.type is None", "remove one of them")
+        case (_, .unpublished): break
         case (let name?, _):
-            if full.api?.loadBalancer == nil { refuse(zone, "only names load balancers", "set spec.api.loadBalancer") }
+
             if !AWSNames.isHostedZoneID(name), !DNSName.isSubdomain(name) {
                 refuse(zone, "\"\(name)\" is not a hosted zone", "use its name without the last dot, or its ID")
             }

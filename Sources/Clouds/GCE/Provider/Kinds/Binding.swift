@@ -82,7 +82,7 @@ extension Binding {
         switch service {
         case .storage:
             return try await client.call(service, "GET", "\(path)/iam", query: ["optionsRequestedPolicyVersion": "3"])
-        case .resourceManager:
+        case .resourceManager, .dns:
             return try await client.call(
                 service,
                 "POST",
@@ -150,6 +150,17 @@ enum BucketBinding: Binding {
     }
     static func terraformArguments(of resource: Resource, in project: GCEProject) -> [String: HCL] {
         ["bucket": .text(project.bucket ?? "")]
+    }
+}
+
+enum ZoneBinding: Binding {
+    static let schema: KindSchema = describing("dns-zone-binding", terraform: "google_dns_managed_zone_iam_member")
+
+    static func holder(in project: GCEProject) -> (service: GoogleClient.Service, path: String)? {
+        project.dnsZone.map { (.dns, $0.path) }
+    }
+    static func terraformArguments(of resource: Resource, in project: GCEProject) -> [String: HCL] {
+        ["managed_zone": .text(project.dnsZone?.id ?? "")]
     }
 }
 

@@ -3,7 +3,9 @@ import CloudObjects
 import Core
 import GCEMachine
 
-/// The machines of an instance group in one zone. It never replaces a machine for a new template; a rolling update does.
+/// The machines of an instance group in one zone.
+///
+/// It never replaces a machine for a new template; a rolling update does.
 enum InstanceGroupManager: ComputeKind {
     static let collection = "instanceGroupManagers"
     static let scope = ComputeScope.zone
@@ -45,7 +47,9 @@ enum InstanceGroupManager: ComputeKind {
     }
 }
 
-/// A machine. Only its group creates one, and only one that a rolling update has taken out of its group outlasts that.
+/// A machine.
+///
+/// Only its group creates one, and only one that a rolling update has taken out of its group outlasts that.
 enum Instance: ComputeKind {
     static let collection = "instances"
     static let scope = ComputeScope.zone

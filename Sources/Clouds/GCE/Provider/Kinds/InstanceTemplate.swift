@@ -5,7 +5,9 @@ import Core
 import FoundationEssentials
 import GCEMachine
 
-/// What a group launches its machines from. It cannot be changed, so each version is a resource with a name of its own.
+/// What a group launches its machines from.
+///
+/// It cannot be changed, so each version is a resource with a name of its own.
 enum InstanceTemplate: ComputeKind {
     static let collection = "instanceTemplates"
     static let scope = ComputeScope.global

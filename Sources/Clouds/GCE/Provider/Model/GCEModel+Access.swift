@@ -34,7 +34,7 @@ extension GCEModel {
         }
     }
 
-    /// It lists and admits machines, attaches etcd's disks and no others, and reads the keys.
+    /// It lists and admits machines, attaches etcd's disks and no others, reads the keys, and changes the cluster's DNS zone.
     private var controlPlaneBindings: [Resource] {
         let permissions = [
             "disks.list", "disks.use", "instances.attachDisk", "instances.getGuestAttributes", "instances.list",
@@ -52,7 +52,10 @@ extension GCEModel {
             + disks.map { "resource.name.endsWith('/disks/\($0.name)')" }
         var keys = binding(SecretBinding.self, role.name, .text("roles/secretmanager.secretAccessor"))
         keys.attributes["secret_id"] = KeySecret.reference(names.keys)
-        return [
+        let zone =
+            project.dnsZone == nil || cluster.cluster.dnsServer != nil
+            ? [] : [binding(ZoneBinding.self, role.name, .text("roles/dns.admin"))]
+        return zone + [
             role, keys, binding(AccountBinding.self, role.name, .text("roles/iam.serviceAccountUser")),
             binding(ProjectBinding.self, role.name, .reference(role.reference), if: ownDisks.joined(separator: " || ")),
         ]

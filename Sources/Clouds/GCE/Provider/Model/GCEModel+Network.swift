@@ -85,7 +85,9 @@ extension GCEModel {
         if case .text(let range)? = spec.kubeAPIServer["serviceNodePortRange"] { range } else { "30000-32767" }
     }
 
-    /// A rule has sources of one family. Without any it would admit everybody, so it is disabled, as in kops.
+    /// A rule has sources of one family.
+    ///
+    /// Without any it would admit everybody, so it is disabled, as in kops.
     private func firewalls(
         _ name: String,
         _ ports: [String: [String]],

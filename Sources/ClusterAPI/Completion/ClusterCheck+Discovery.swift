@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+extension Cluster {
+    /// The annotation that turns gossip on or off, whatever the cluster's name.
+    public static let gossipAnnotation = "kopslite.io/gossip"
+    /// The annotation with the name server of `spec.dnsZone`, if that is not in the cloud.
+    public static let dnsServerAnnotation = "kopslite.io/dns-server"
+    /// The annotation that lets control planes take over the DNS records that kops has left.
+    public static let dnsAdoptAnnotation = "kopslite.io/dns-adopt"
+
+    package var dnsServer: String? { metadata.annotations[Self.dnsServerAnnotation] }
+
+    /// The zone in which control planes keep the names; a load balancer's name does not change, so an update sets that.
+    package var maintainedZone: String? { spec.api?.loadBalancer == nil ? spec.dnsZone : nil }
+}
+
+extension ClusterCheck {
+    func discoveryProblems() -> [SpecProblem] {
+        let (annotations, zone) = (SpecPath("metadata", "annotations"), SpecPath("spec", "dnsZone"))
+        var problems = [Cluster.gossipAnnotation, Cluster.dnsAdoptAnnotation].compactMap { name -> SpecProblem? in
+            guard let value = cluster.metadata.annotations[name], !["true", "false"].contains(value) else { return nil }
+            return SpecProblem(annotations.key(name), "must be true or false, found \"\(value)\"")
+        }
+        if full.dnsZone != nil, full.topology?.dns?.type == .unpublished {
+            problems.append(
+                SpecProblem(zone, "has no effect if topology.dns.type is None", remedy: "remove one of them")
+            )
+        }
+        let namesBalancers = cluster.dnsServer == nil && (rules.has(.balancerNames) || !rules.has(.dnsZone))
+        if full.dnsZone != nil, full.api?.loadBalancer != nil, !namesBalancers {
+            problems.append(
+                SpecProblem(zone, "cannot name a load balancer here", remedy: "remove it or spec.api.loadBalancer")
+            )
+        }
+        guard let server = cluster.dnsServer else { return problems }
+        let parts = server.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        if !DNSName.isSubdomain(parts[0])
+            || !parts.dropFirst().allSatisfy({ UInt16($0) ?? 0 > 0 && $0.allSatisfy(\.isNumber) })
+        {
+            let remedy = "use an address or a name, such as 192.0.2.53 or ns.example.com:5353"
+            problems.append(
+                SpecProblem(
+                    annotations.key(Cluster.dnsServerAnnotation),
+                    "\"\(server)\" is not a name server",
+                    remedy: remedy
+                )
+            )
+        }
+        if !DNSName.isSubdomain(full.dnsZone ?? "") {
+            problems.append(
+                SpecProblem(
+                    zone,
+                    "must name a zone of the server \(server)",
+                    remedy: "set it to a name in lower case such as example.com (--dns-zone)"
+                )
+            )
+        }
+        return problems
+    }
+}
