@@ -3,6 +3,7 @@ import Convergence
 import Core
 import NodeTasks
 import NodeTesting
+import Synchronization
 import Testing
 
 /// Random failures in random graphs: only the tasks that depend on them must be lost.
@@ -41,6 +42,27 @@ struct FaultGraphTests {
 
         private func failure(_ kind: Failure.Class) -> Failure {
             Failure(kind, code: "broken-\(kind.rawValue)", "do it", hint: "mend it")
+        }
+    }
+
+    /// A simulated clock for each concurrent task, since on a shared one the waits of some could use up another's deadline.
+    private final class SeparateClocks: Clock {
+        private let clocks = Mutex<[Int: SimulatedClock]>([:])
+
+        private var own: SimulatedClock {
+            let task = withUnsafeCurrentTask { $0?.hashValue ?? 0 }
+            return clocks.withLock { clocks in
+                let clock = clocks[task] ?? SimulatedClock()
+                clocks[task] = clock
+                return clock
+            }
+        }
+
+        var now: SimulatedClock.Instant { own.now }
+        var minimumResolution: Duration { own.minimumResolution }
+
+        func sleep(until deadline: SimulatedClock.Instant, tolerance: Duration?) async throws {
+            try await own.sleep(until: deadline, tolerance: tolerance)
         }
     }
 
@@ -91,7 +113,7 @@ struct FaultGraphTests {
         for (id, fate) in tried.fates { ledger.fail(id, with: fate.errors) }
         let options = ConvergeOptions(
             width: Int.random(in: 1...5, using: &random),
-            clock: SimulatedClock(),
+            clock: SeparateClocks(),
             random: Seeded(seed)
         )
         let report = await graph.converge(on: ledger, reader: ledger, options: options)
