@@ -105,6 +105,12 @@ struct CreateClusterCommand: ContextCommand {
         let edits = try fields.edits()
         var cluster = template.cluster
         if !edits.isEmpty { cluster = try Cluster(document: FieldEdit.apply(edits, to: .cluster(cluster)).document) }
+        // Scripts for earlier releases set the fields of the load balancer that --dns-zone implied there.
+        if template.topology.dnsZone != nil, template.topology.balancer == nil, cluster.spec.api?.loadBalancer != nil {
+            var balanced = template
+            balanced.topology.balancer = .public
+            return try specs(of: balanced, in: repository)
+        }
         let resolved = try ResolvedCluster(cluster, groups: template.groups, store: repository.store.url)
         return ([.cluster(cluster)] + template.groups.map(APIObject.instanceGroup), resolved)
     }

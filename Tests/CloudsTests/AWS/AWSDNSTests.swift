@@ -65,4 +65,11 @@ struct AWSDNSTests {
             #expect(try await records.addresses(including: ["api.demo.example.com"]) == [:])
         }
     }
+
+    @Test func aSettingOfTheLoadBalancerStillNeedsOnlyTheZone() async throws {
+        let spec = try await AWSBench(endpoint: "http://127.0.0.1:1").succeed(
+            "create cluster --zones us-east-1c --dns-zone example.com --set spec.api.loadBalancer.crossZoneLoadBalancing=true --dry-run -o yaml"
+        )
+        #expect(spec.contains("crossZoneLoadBalancing: true") && spec.contains("type: Public"))
+    }
 }
