@@ -71,15 +71,16 @@ test-scripts: test-build test-servers
 
 test-servers: prerequisites
 	@packaging/test-servers > /dev/null
+	@packaging/test-helm
 
 unit: test-servers test-build
 	Tests/swift-test --skip '$(COMPONENT)'
 
-component: test-servers test-build
+component: test-servers test-build assets
 	Tests/swift-test --filter '$(COMPONENT)'
 
 # Both in one run, in which some compute while others wait for their servers.
-swift-tests: test-servers test-build
+swift-tests: test-servers test-build assets
 	Tests/swift-test
 
 test-packages: release
@@ -99,7 +100,7 @@ soak: $(SOAK)
 soak-swift soak-packages soak-e2e soak-docker: export TEST_THOROUGH = 1
 soak-e2e soak-docker soak-long: export KOPSLITE_BUILD = release
 
-soak-swift: assets swift-tests
+soak-swift: swift-tests
 
 soak-rules: rules
 
@@ -147,6 +148,7 @@ bench: release assets test-build
 	@bench/aws
 	@bench/gce
 	@bench/gossip
+	@bench/addons
 	@bench/workers
 	@bench/boot
 	@bench/rolling

@@ -34,6 +34,13 @@ let clouds: KeyValuePairs<String, [String]> = [
     "Local": ["machine-image.sh", "package-lists.txt", "runc-wrapper.sh"],
     "Metal": [],
 ]
+/// Each has a file in `Sources/Catalogue/Entries`.
+let catalogue = [
+    "amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver", "aws-load-balancer-controller", "calico",
+    "cert-manager", "cilium", "cluster-autoscaler", "external-dns", "flannel", "gce-cloud-controller",
+    "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-local-dns", "node-problem-detector",
+    "pod-identity-webhook", "snapshot-controller",
+]
 let machines = clouds.map { Target.Dependency.byName(name: "\($0.key)Machine") }
 let providers = clouds.map { Target.Dependency.byName(name: "\($0.key)Provider") }
 
@@ -92,7 +99,8 @@ func tests(
 /// What tests need to run commands.
 let commands: [Target.Dependency] =
     [
-        "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "Discovery",
+        "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core",
+        "Discovery",
         "EtcdManager", "HTTP",
         "KopsLite", "KubeAPI", "NodeBuilders", "NodeOS", "Nodeup", "ObjectStores", "Operations", "PKI", "Platform",
         "Protokube",
@@ -130,6 +138,7 @@ let package = Package(
     ],
     targets: [
         .systemLibrary(name: "CCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+        .systemLibrary(name: "CLibYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CLinux"),
         .systemLibrary(name: "CMalloc"),
         .systemLibrary(name: "CSystemd", pkgConfig: "libsystemd", providers: [.apt(["libsystemd-dev"])]),
@@ -177,13 +186,20 @@ let package = Package(
         library("Assets", ["ClusterAPI", "Core", "HTTP", "NodeBuilders"]),
         library("KubeAPI", ["Core", "HTTP"]),
         library("Eviction", ["Core", "KubeAPI"]),
-        library("Addons", ["Core", "HTTP", "KubeAPI"]),
+        library("Addons", ["ClusterAPI", "Core", "HTTP", "KubeAPI", "PKI"]),
         library("AddonManager", ["Addons", "KubeAPI"]),
+        library(
+            "Catalogue",
+            ["Addons", "ClusterAPI", "Core", "KubeAPI", "NodeBuilders", "NodeOS", system],
+            resources: ["bootstrap", "kube-dns", "kube-proxy", "pod-network"].map { .embedInCode("BuiltIn/\($0).yaml") }
+                + catalogue.map { .embedInCode("Entries/\($0).yaml") }
+        ),
         library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
         library(
             "Operations",
             [
-                "Assets", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "Discovery",
+                "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence",
+                "Core", "Discovery",
                 "EtcdManager",
                 "Eviction", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform",
                 "StateStore", system, yams,
@@ -205,7 +221,8 @@ let package = Package(
         program(
             "Protokube",
             [
-                "Addons", "CMalloc", "ClusterAPI", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP", "KubeAPI",
+                "Addons", "CLibYAML", "CMalloc", "ClusterAPI", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP",
+                "KubeAPI",
                 "NodeBuilders",
                 "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "Platforms", "StateStore", argumentParser,
                 log, system,
@@ -255,7 +272,7 @@ let package = Package(
         ),
         tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
         tests("Discovery", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
-        tests("Addons", ["Core"]),
+        tests("Addons", ["ClusterAPI", "Core", "KubeAPI", "PKI"]),
         tests(
             "EtcdManager",
             [
@@ -267,6 +284,7 @@ let package = Package(
         tests("CloudObjects", ["Convergence", "Core"]),
         tests("Platforms", ["ClusterAPI", "Core", "Platform", system] + machines),
         tests("Clouds", commands + ["CommandTesting"], exclude: ["GCE/server", "GCE/other-clients"]),
+        tests("Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
         tests("Operations", commands + ["CommandTesting"]),
         tests(
             "Protokube",

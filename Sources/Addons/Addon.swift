@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import Core
+package import KubeAPI
 
 /// A named set of Kubernetes objects that belong together, such as `kube-dns`.
 public struct Addon: Sendable, Equatable {
@@ -7,6 +8,44 @@ public struct Addon: Sendable, Equatable {
     public var name: String
     /// Complete objects, each with `apiVersion`, `kind` and `metadata.name`.
     public var objects: [JSONValue]
+    package var origin = Origin.custom
+    /// What its channel asks to have pruned.
+    package var pruneRules: [PruneRule] = []
+    /// What releases without an inventory may have applied for it.
+    package var formerObjects: [ObjectReference] = []
+
+    /// Who has declared an add-on.
+    package enum Origin: String, Sendable, Codable, CaseIterable {
+        case builtIn = "built-in"
+        case catalogue
+        /// `spec.addons`.
+        case custom
+        /// `protokube addons apply`.
+        case channel
+
+        /// What tells an add-on from those of other origins, in generations and in the inventory.
+        package func key(of name: String) -> String { self == .builtIn ? name : "\(rawValue).\(name)" }
+
+        /// The origin and the name in a key.
+        package static func split(_ key: String) -> (origin: Self, name: String) {
+            let origin = allCases.first { key.hasPrefix("\($0.rawValue).") }
+            return origin.map { ($0, String(key.dropFirst($0.rawValue.count + 1))) } ?? (.builtIn, key)
+        }
+    }
+
+    package var key: String { origin.key(of: name) }
+
+    /// The add-on with a key, from its JSON in a generation.
+    package init(key: String, json: [UInt8]) throws {
+        let (origin, name) = Origin.split(key)
+        self.init(name: name, objects: try JSONValue(parsing: json).array ?? [])
+        self.origin = origin
+    }
+
+    package var references: [ObjectReference] { objects.compactMap { try? ObjectReference($0) } }
+
+    /// The SHA-256 of its objects.
+    package var digest: String { ((try? JSONValue.array(objects).encoded(pretty: false)) ?? []).sha256 }
 
     /// Makes an add-on from its parts.
     public init(name: String, objects: [JSONValue]) {
@@ -27,7 +66,7 @@ enum KindOrder {
     private static let groups: [[String]] = [
         ["Namespace"],
         ["CustomResourceDefinition"],
-        ["PriorityClass", "StorageClass", "RuntimeClass", "ResourceQuota", "LimitRange"],
+        ["PriorityClass", "StorageClass", "CSIDriver", "RuntimeClass", "ResourceQuota", "LimitRange"],
         ["ServiceAccount"],
         ["ClusterRole", "Role"],
         ["ClusterRoleBinding", "RoleBinding"],
@@ -44,5 +83,7 @@ enum KindOrder {
     )
 
     /// Unknown kinds come last: webhooks, aggregated APIs and custom resources need something that is already running.
-    static func rank(of object: JSONValue) -> Int { object["kind"]?.string.flatMap { ranks[$0] } ?? groups.count }
+    static func rank(of object: JSONValue) -> Int { rank(ofKind: object["kind"]?.string ?? "") }
+
+    static func rank(ofKind kind: String) -> Int { ranks[kind] ?? groups.count }
 }

@@ -21,8 +21,8 @@ package struct AssetCatalogue {
     static let agents = "kopslite/linux/amd64"
 
     /// Images that a repository may contain in addition to those of the release site; otherwise they are pulled from a
-    /// registry, or nodeup does their work.
-    package static let optionalImages = ["pause", "pod-network", "kube-dns"]
+    /// registry.
+    package static let optionalImages = ["pause", "kube-dns"]
 
     package init(release: KubernetesRelease, controlPlane: KubernetesRelease, etcdVersion: String) {
         (self.release, self.controlPlane, self.etcdVersion) = (release, controlPlane, etcdVersion)

@@ -65,3 +65,13 @@ public struct KubernetesVersion: Sendable, Hashable, Comparable, CustomStringCon
             < (right.major, right.minor, right.patch, right.stage, right.number)
     }
 }
+
+extension KubernetesVersion {
+    /// Parses what a component reports, without a build's suffix as in `v1.20.2+dirty`; `nil` unless it is plausible.
+    package init?(reported text: String) {
+        let (whole, numbers) = (text.prefix { $0 != "+" }, text.prefix { $0 != "-" && $0 != "+" })
+        guard let version = KubernetesVersion(String(whole)) ?? KubernetesVersion(String(numbers)), version.minor < 1000
+        else { return nil }
+        self = version
+    }
+}

@@ -7,8 +7,8 @@ import KubeAPI
 /// The scheduler follows a pod's preferences only once, and the first replicas start when the only node is a control
 /// plane. If that machine stops, nothing is left to take its pods out of the Service.
 package struct DNSPlacement {
-    /// The name of the Deployment in `kube-system`.
-    package static let name = "coredns"
+    /// The names of the Deployment in `kube-system`, for CoreDNS and for kube-dns.
+    package static let names = ["coredns", "kube-dns"]
     /// On the Deployment: the number of moves since the replicas were last in place, and a digest of the usable nodes.
     package static let annotation = "kopslite.io/dns-moves"
 

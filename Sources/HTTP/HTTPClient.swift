@@ -107,6 +107,10 @@ public struct TLSIdentity: Sendable, CustomStringConvertible {
     public var certificate: String?
     /// The client's private key.
     public var privateKey: String?
+    /// Whether any server is believed, as a kubeconfig may ask; otherwise empty ``authorities`` trust nobody.
+    package var skipsVerification = false
+    /// Whether the system's CAs take the place of the ``authorities``.
+    package var usesSystemAuthorities = false
 
     /// Creates an identity from its parts.
     public init(authorities: String, certificate: String? = nil, privateKey: String? = nil) {

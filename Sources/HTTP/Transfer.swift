@@ -140,9 +140,14 @@ final class Transfer {
 
     private func configureTLS(_ identity: TLSIdentity?) throws(FetchError) {
         guard let identity else { return }
-        // The blob replaces the system's bundle but not its directory, which must be disabled too.
-        try check(ccurl_set_string(easy, CURLOPT_CAPATH, nil), "authorities")
-        try set(CURLOPT_CAINFO_BLOB, identity.authorities, "authorities")
+        if identity.skipsVerification {
+            try check(ccurl_set_long(easy, CURLOPT_SSL_VERIFYPEER, 0), "authorities")
+            try check(ccurl_set_long(easy, CURLOPT_SSL_VERIFYHOST, 0), "authorities")
+        } else if !identity.usesSystemAuthorities {
+            // The blob replaces the system's bundle but not its directory, which must be disabled too.
+            try check(ccurl_set_string(easy, CURLOPT_CAPATH, nil), "authorities")
+            try set(CURLOPT_CAINFO_BLOB, identity.authorities, "authorities")
+        }
         guard let certificate = identity.certificate, let privateKey = identity.privateKey else { return }
         try check(ccurl_set_string(easy, CURLOPT_SSLCERTTYPE, "PEM"), "client certificate")
         try check(ccurl_set_string(easy, CURLOPT_SSLKEYTYPE, "PEM"), "client key")

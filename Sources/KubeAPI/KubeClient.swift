@@ -78,28 +78,6 @@ public struct KubeClient: Sendable {
         }
     }
 
-    /// Creates or changes an object by server-side apply.
-    ///
-    /// - Parameters:
-    ///   - object: The manifest; a namespaced object without a namespace goes to `default`.
-    ///   - fieldManager: The owner of the written fields.
-    ///   - force: Whether to take over fields from other managers.
-    /// - Returns: What happened, judging by the object's resource version.
-    /// - Throws: ``KubeError``, including the reasons `InvalidObject` and `NotServed`; `FetchError`.
-    @discardableResult
-    public func apply(_ object: JSONValue, fieldManager: String, force: Bool = true) async throws -> ApplyResult {
-        let reference = try ObjectReference(object)
-        let path = try await path(of: reference)
-        let before = try await get(path)?["metadata"]?["resourceVersion"]?.string
-        let query = "?fieldManager=\(PathText.escaped(fieldManager))&force=\(force)"
-        // JSON is valid YAML, and this is the only content type that every release accepts for server-side apply.
-        let body = try await placed(object, reference).encoded(pretty: false)
-        let response = try await send("PATCH", path + query, body, type: "application/apply-patch+yaml")
-        let after = try Self.document(response, "PATCH", path)
-        guard response.status != 201, let before else { return .created }
-        return before == after["metadata"]?["resourceVersion"]?.string ? .unchanged : .configured
-    }
-
     /// Creates an object that must not exist yet.
     ///
     /// - Parameters:
@@ -156,19 +134,8 @@ public struct KubeClient: Sendable {
         return "\(object.groupPath)\(scope)/\(PathText.escaped(resource.plural))/\(PathText.escaped(object.name))"
     }
 
-    private func resource(of object: ObjectReference) async throws -> Discovery.Resource {
+    func resource(of object: ObjectReference) async throws -> Discovery.Resource {
         try await discovery.resource(of: object) { try await get($0) }
-    }
-
-    /// The manifest with the same namespace as its path, because the server refuses any other.
-    private func placed(_ object: JSONValue, _ reference: ObjectReference) async throws -> JSONValue {
-        let isNamespaced = try await resource(of: reference).isNamespaced
-        var object = object
-        var metadata = object["metadata"]?.object ?? [:]
-        metadata.removeValue(forKey: "namespace")
-        if isNamespaced { metadata["namespace"] = .string(reference.namespace ?? "default") }
-        object["metadata"] = .object(metadata)
-        return object
     }
 
     private func pages(_ path: String, pageSize: Int?) async throws -> [JSONValue] {
@@ -204,7 +171,7 @@ public struct KubeClient: Sendable {
         }
     }
 
-    private func send(
+    func send(
         _ method: String,
         _ path: String,
         _ body: [UInt8] = [],
@@ -229,7 +196,7 @@ public struct KubeClient: Sendable {
         guard (200..<300).contains(response.status) else { throw KubeError(response, method: method, path: path) }
     }
 
-    private static func document(
+    static func document(
         _ response: HTTPResponse,
         _ method: String,
         _ path: String

@@ -28,6 +28,8 @@ public enum DisruptiveChange: Sendable, Equatable {
             self = .replacement("containerd's snapshotter changes")
         } else if minors[0] != minors[1] {
             self = .drain("Kubernetes changes from \(old.kubernetesVersion) to \(new.kubernetesVersion)")
+        } else if let addon = new.addonDigests?.filter({ old.addonDigests?[$0] ?? $1 != $1 }).keys.min() {
+            self = .drain("the add-on \(addon) changes, and has needsRollingUpdate")
         } else {
             return nil
         }

@@ -8,7 +8,7 @@ public enum NodeGraph {
     private static let builders: [any NodeBuilder] = [
         ProxyBuilder(),
         KernelBuilder(), HostsBuilder(), RuntimeBuilder(), ImagesBuilder(), KubeletBuilder(), CNIBuilder(),
-        MetadataGuardBuilder(), DiscoveryBuilder(),
+        MetadataGuardBuilder(), MountsBuilder(), DiscoveryBuilder(),
         APIServerBuilder(), EtcdBuilder(), AdminBuilder(), ProtokubeBuilder(), ControllerManagerBuilder(),
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), PackagesBuilder(), DriftBuilder(),
         FollowBuilder(), RenewBuilder(),

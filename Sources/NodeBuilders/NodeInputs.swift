@@ -84,6 +84,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     public var hasOwnKubeconfig: Bool?
     /// Whether the `docker` command is a package of its own, as from Debian 13 on; `nil` means no.
     public var hasDockerCLIPackage: Bool?
+    /// Whether a gossip agent has been configured, which has to stop if the cluster has no gossip; `nil` means no.
+    package var hasGossipAgent: Bool?
 
     /// Makes facts from their parts.
     public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {

@@ -24,7 +24,7 @@ struct NodeRun {
     static let tidied: [FilePath] =
         NodePaths.registryLoginFiles + [
             "/etc/systemd/system", "/etc/sysctl.d", NodePaths.cniConfiguration, NodePaths.manifests,
-            NodePaths.registryHosts, NodePaths.aptProxy,
+            NodePaths.registryHosts, NodePaths.aptProxy, NodePaths.gossipConfiguration,
         ]
 
     /// The name under which a cluster's tasks are recorded.

@@ -9,7 +9,7 @@ struct Protokube: AsyncParsableCommand {
         commandName: "protokube",
         abstract: "Run etcd, the API server and the add-ons of a control-plane machine.",
         version: Release.version,
-        subcommands: [RunCommand.self, EtcdCommand.self, DiscoveryCommand.self],
+        subcommands: [RunCommand.self, EtcdCommand.self, DiscoveryCommand.self, AddonsCommand.self],
         defaultSubcommand: RunCommand.self
     )
 

@@ -26,12 +26,13 @@ extension Run {
                 membership: { try await clusterState.groups(nodeState) }
             ),
             AddonsStep(
+                isEssential: true,
                 source: addons,
-                applier: AddonApplier(target: api, clock: clock),
-                stopwatch: Stopwatch(clock),
+                cluster: api,
+                clock: clock,
                 follows: { await reporter.follows(generation: $0, despite: $1) }
             ),
-            CustomAddonsStep(source: addons, target: api, clock: clock),
+            AddonsStep(isEssential: false, source: addons, cluster: api, clock: clock),
             DNSPlacementStep(client: { try await api.client() }, decides: decides),
         ]
     }

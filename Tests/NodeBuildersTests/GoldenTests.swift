@@ -60,15 +60,6 @@ import Testing
         try compare(text + "\n", with: "\(item.version)-kubeadm-\(role.rawValue).txt")
     }
 
-    @Test(arguments: cases)
-    func addonsAreAsReviewed(item: Case) throws {
-        let addons = try AddonSet.manifests(for: Samples.config(item.version, .controlPlane, item.runtime))
-        let text = try addons.map { name, objects in
-            try "# \(name)\n" + objects.map { String(decoding: try $0.encoded(), as: UTF8.self) }.joined()
-        }.joined(separator: "\n")
-        try compare(text, with: "\(item.version)-addons.txt")
-    }
-
     /// What `Tests/cis/check` judges: each setting of a control-plane machine, with the minors that have it.
     @Test func settingsOfEveryMinorAreAsReviewed() throws {
         var minors: [String: [Int]] = [:]

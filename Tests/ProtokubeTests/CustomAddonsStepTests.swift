@@ -15,7 +15,7 @@ import Testing
         try await fixture.seal()
         try await fixture.publish(addons: ["bootstrap"], custom: ["c", "b", "a"])
         #expect(try await fixture.source.current().set.addons.map(\.name) == ["bootstrap"])
-        let step = CustomAddonsStep(source: fixture.source, target: api, clock: clock)
+        let step = AddonsStep(isEssential: false, source: fixture.source, cluster: api, clock: clock)
         #expect(!step.isEssential)
         await api.refuse(["b"])
         for _ in 1...2 {
@@ -34,12 +34,24 @@ import Testing
     @Test func aNewGenerationIsAppliedAtOnce() async throws {
         try await fixture.seal()
         let first = try await fixture.publish(addons: ["bootstrap"])
-        let step = CustomAddonsStep(source: fixture.source, target: api, clock: clock)
+        let step = AddonsStep(isEssential: false, source: fixture.source, cluster: api, clock: clock)
         _ = try await fixture.source.current()
         try await step.converge(SilentObserver())
         try await fixture.publish(addons: ["bootstrap"], custom: ["a"], previous: first)
         _ = try await fixture.source.current()
         try await step.converge(SilentObserver())
         #expect(await api.names == ["a"])
+    }
+
+    @Test func oneThatLeavesTheGenerationIsRemoved() async throws {
+        try await fixture.seal()
+        let step = AddonsStep(isEssential: false, source: fixture.source, cluster: api, clock: clock)
+        var head = try await fixture.publish(addons: ["bootstrap"])
+        for custom in [["a", "b"], ["b"]] {
+            head = try await fixture.publish(addons: ["bootstrap"], custom: custom, previous: head)
+            _ = try await fixture.source.current()
+            try await step.converge(SilentObserver())
+            #expect(await api.stored.keys.sorted() == custom + ["kopslite-addons"])
+        }
     }
 }

@@ -3,6 +3,7 @@ import Addons
 import ClusterAPI
 import Core
 import FoundationEssentials
+import KubeAPI
 import NodeBuilders
 import NodeTesting
 import StateStore
@@ -85,7 +86,7 @@ struct Fixture: Sendable {
                 "apiVersion": "v1", "kind": "ConfigMap", "metadata": ["name": .string(name)],
                 "data": ["generation": .string("\(number)")],
             ]
-            let prefix = custom.contains(name) ? AddonSpec.objectPrefix : "addons/"
+            let prefix = custom.contains(name) ? "addons/custom." : "addons/"
             objects["\(prefix)\(name).json"] = try JSONValue.array([object]).encoded()
         }
         return try await GenerationWriter(
@@ -100,6 +101,7 @@ struct Fixture: Sendable {
 /// An API server in memory.
 actor FakeAPI: ControlPlaneAPI {
     private(set) var applied: [JSONValue] = []
+    private(set) var stored: [String: JSONValue] = [:]
     private var registered: [String: JSONValue] = [:]
     private var refused: Set<String> = []
     private(set) var changes = 0
@@ -124,10 +126,16 @@ actor FakeAPI: ControlPlaneAPI {
     var names: [String] { applied.compactMap { $0["metadata"]?["name"]?.string } }
 
     func ready() {}
-    func apply(_ object: JSONValue) throws -> Bool {
+    func find(_ object: ObjectReference) -> JSONValue? { stored[object.name] }
+    func remove(_ object: ObjectReference) { stored[object.name] = nil }
+    func objects(matching rule: PruneRule) -> [JSONValue] { [] }
+    func hasNodes() -> Bool { false }
+
+    func write(_ object: JSONValue, isDryRun: Bool) throws -> JSONValue {
         if refused.contains(object["metadata"]?["name"]?.string ?? "") { throw AddonError.permanent("refused") }
-        applied.append(object)
-        return true
+        if object.objectName != AddonInventory.reference.name { applied.append(object) }
+        stored[object.objectName] = object
+        return object
     }
     func servers() -> Int { 1 }
     func systemPod(_ name: String) -> JSONValue? { .none }

@@ -139,6 +139,7 @@ import Testing
         #expect(
             plane.paths == [
                 "/api/v1/namespaces/default/configmaps/bootstrap", "/api/v1/namespaces/default/configmaps/kube-dns",
+                "/api/v1/namespaces/kube-system/configmaps/kopslite-addons",
                 "/api/v1/nodes/cp-1",
             ]
         )

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import ClusterAPI
 import Core
 import FoundationEssentials
 import HTTP
+import KubeAPI
 import NodeBuilders
 import NodeTesting
 import Synchronization
@@ -24,7 +26,11 @@ import Testing
 
         func answer(_ failure: Failure?) { self.failure.withLock { $0 = failure } }
         func ready() throws { if let failure = failure.withLock({ $0 }) { throw failure } }
-        func apply(_ object: JSONValue) -> Bool { false }
+        func find(_ object: ObjectReference) -> JSONValue? { .none }
+        func write(_ object: JSONValue, isDryRun: Bool) -> JSONValue { object }
+        func remove(_ object: ObjectReference) {}
+        func objects(matching rule: PruneRule) -> [JSONValue] { [] }
+        func hasNodes() -> Bool { false }
         func servers() -> Int { 1 + (others.value ?? 2) }
         func nodes() -> [JSONValue] { registered.map { ["metadata": ["name": .string($0)]] } }
         func systemPod(_ name: String) -> JSONValue? { mirror.value }

@@ -63,9 +63,10 @@ import Testing
 
     func step() -> AddonsStep {
         AddonsStep(
+            isEssential: true,
             source: fixture.source,
-            applier: AddonApplier(target: api, clock: clock),
-            stopwatch: Stopwatch(clock),
+            cluster: api,
+            clock: clock,
             follows: { [heard] in heard.value = ($0, $1?.code) }
         )
     }

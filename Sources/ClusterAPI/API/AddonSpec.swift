@@ -7,9 +7,6 @@ public struct AddonSpec: Sendable, Equatable {
 
     /// Creates a source without any field set.
     public init() {}
-
-    /// How the names of such add-ons begin among a generation's objects: `addons/custom.<name>.json`.
-    package static let objectPrefix = "addons/custom."
 }
 
 extension AddonSpec: SpecObject {
@@ -19,14 +16,16 @@ extension AddonSpec: SpecObject {
 }
 
 extension ClusterCheck {
-    /// Only the form is checked, since the files are read by each update.
+    /// Of a URL only the form is checked, since the files are read by each update.
     func addonProblems() -> [SpecProblem] {
-        cluster.spec.addons.enumerated().filter { ManifestURL($0.element.manifest) == nil }.map {
-            SpecProblem(
-                SpecPath("spec", "addons").index($0.offset).key("manifest"),
-                "must be the URL of a file",
-                remedy: "use https://host/path, s3://bucket/key, gs://bucket/key or file:///path, without a password"
-            )
-        }
+        clouds.addons.problems(in: self)
+            + cluster.spec.addons.enumerated().filter { ManifestURL($0.element.manifest) == nil }.map {
+                SpecProblem(
+                    SpecPath("spec", "addons").index($0.offset).key("manifest"),
+                    "must be the URL of a file",
+                    remedy:
+                        "use https://host/path, s3://bucket/key, gs://bucket/key or file:///path, without a password"
+                )
+            }
     }
 }

@@ -37,8 +37,11 @@ extension AssetSource: SpecObject {
 
 /// How requests to the API are authorized.
 public struct Authorization: Sendable, Equatable {
-    /// By RBAC, the only supported way.
+    /// By RBAC.
     public var rbac: EmptyObject? = EmptyObject()
+
+    /// Whoever is authenticated may do anything.
+    package var alwaysAllow: EmptyObject?
 
     /// Creates authorization by RBAC.
     public init() {}
@@ -46,8 +49,8 @@ public struct Authorization: Sendable, Equatable {
 
 extension Authorization: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
+        fields.field("alwaysAllow", &alwaysAllow)
         fields.field("rbac", &rbac)
-        fields.remedy = "use rbac: {}"
     }
 }
 
@@ -55,6 +58,12 @@ extension Authorization: SpecObject {
 public struct KubeDNSSpec: Sendable, Equatable {
     /// The DNS domain of Services; the same as `clusterDNSDomain`.
     public var domain: String?
+    /// The program that serves names; `nil` for CoreDNS.
+    package var provider: String?
+    /// The requests and the limit of its container.
+    package var cpuRequest, memoryRequest, memoryLimit: String?
+    /// The fields that switch on add-ons of the catalogue.
+    package var addonSettings = CloudSettings()
     /// The number of replicas.
     public var replicas: Int?
     /// The address of its Service.
@@ -69,11 +78,15 @@ public struct KubeDNSSpec: Sendable, Equatable {
 extension KubeDNSSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("domain", &domain)
-        // CoreDNS serves the same names as kube-dns, and runs for either.
-        fields.fixed("provider", "CoreDNS", "KubeDNS")
+        addonSettings.walk(&fields, names: Schema.dnsSettings)
+        fields.field("cpuRequest", &cpuRequest)
+        fields.field("memoryLimit", &memoryLimit)
+        fields.field("memoryRequest", &memoryRequest)
+        fields.field("provider", &provider)
         fields.field("replicas", &replicas)
         fields.field("serverIP", &serverIP)
         fields.field("upstreamNameservers", &upstreamNameservers)
+        fields.remedy = "remove it, and patch the add-on kube-dns in spec.addonOverrides instead"
     }
 }
 
@@ -83,6 +96,13 @@ public struct NetworkingSpec: Sendable, Equatable {
     public var kubenet: EmptyObject? = EmptyObject()
     /// A network that the operator installs in the running cluster.
     public var cni: EmptyObject?
+    /// The networks of the catalogue, with their settings.
+    package var addonSettings = CloudSettings()
+
+    /// The names of the networks that are selected, of which there must be one.
+    package var selected: [String] {
+        (kubenet == nil ? [] : ["kubenet"]) + (cni == nil ? [] : ["cni"]) + addonSettings.values.keys.sorted()
+    }
 
     /// Creates a pod network of bridges and routes.
     public init() {}
@@ -92,12 +112,14 @@ public struct NetworkingSpec: Sendable, Equatable {
         switch name {
         case "kubenet": break
         case "cni": (kubenet, cni) = (nil, EmptyObject())
+        case _ where Schema.podNetworks.contains(name): (kubenet, addonSettings) = (nil, CloudSettings([name: [:]]))
         default: return nil
         }
     }
 
     /// The remedy for other pod networks.
-    public static let remedy = "supported: kubenet, or cni to install a pod network yourself"
+    public static let remedy =
+        "supported: kubenet, \(Schema.podNetworks.joined(separator: ", ")), or cni to install a pod network yourself"
 
     /// The names of all pod networks in kops' API, supported or not.
     public static let names: Set<String> = Set((Schema.kops.types["networking"] ?? [:]).keys)
@@ -107,6 +129,7 @@ extension NetworkingSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("cni", &cni)
         fields.field("kubenet", &kubenet)
+        addonSettings.walk(&fields, names: Schema.podNetworks)
         fields.remedy = Self.remedy
     }
 }

@@ -9,6 +9,10 @@ public struct ClusterSpec: Sendable, Equatable {
     public var additionalSans: [String] = []
     /// The channels and manifests of the operator's own add-ons.
     public var addons: [AddonSpec] = []
+    /// What the operator changes about any add-ons.
+    package var addonOverrides: [AddonOverride] = []
+    /// The fields that switch on add-ons of the catalogue.
+    package var addonSettings = CloudSettings()
     /// How clients find the API server.
     public var api: APIAccess?
     /// Where files are downloaded from.
@@ -103,6 +107,8 @@ public struct ClusterSpec: Sendable, Equatable {
 extension ClusterSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("additionalSans", &additionalSans)
+        fields.field("addonOverrides", &addonOverrides)
+        addonSettings.walk(&fields, names: Schema.addonSettings)
         fields.field("addons", &addons)
         fields.field("api", &api)
         fields.field("assets", &assets)

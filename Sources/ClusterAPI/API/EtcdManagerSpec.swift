@@ -6,6 +6,8 @@ public struct EtcdManagerSpec: Sendable, Equatable {
     public var backupInterval: String?
     /// The number of days of which a backup is kept.
     public var backupRetentionDays: Int?
+    /// The settings of kops' etcd-manager itself, which only get a warning.
+    var container = CloudSettings()
 
     /// Creates settings without any field set.
     public init() {}
@@ -15,6 +17,11 @@ extension EtcdManagerSpec: SpecObject {
     mutating func walk(_ fields: inout FieldWalker) {
         fields.field("backupInterval", &backupInterval)
         fields.field("backupRetentionDays", &backupRetentionDays)
+        container.walk(&fields, names: ["env", "image", "logLevel"])
+        // Any other variable is meant for etcd.
+        if container.parts("env").contains(where: { $0.text("name")?.hasPrefix("ETCD_MANAGER_") != true }) {
+            fields.reject("env", remedy: "remove it, etcd takes no variables here")
+        }
         fields.remedy = "remove it, protokube manages etcd, not a container"
     }
 }

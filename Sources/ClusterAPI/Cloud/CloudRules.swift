@@ -36,6 +36,12 @@ package protocol CloudRules: Sendable {
     func issuer(of cluster: Cluster) -> String?
     /// The queue in which the cloud announces that it takes machines away; `nil` if there is none.
     func noticeQueue(of cluster: Cluster) -> String?
+    /// What entries of the catalogue find below `cloud`, given the ID of the account.
+    func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue]
+    /// The patch of a pod's spec that gives it credentials of its own; `nil` if it has to use its machine's.
+    func credentials(for identity: AddonNeeds.Identity, in cluster: Cluster, account: String) -> JSONValue?
+    /// The groups of the cloud that an instance group consists of.
+    func scalingGroups(of group: InstanceGroup, in cluster: Cluster) -> [ScalingGroup]
 }
 
 extension CloudRules {
@@ -47,6 +53,11 @@ extension CloudRules {
     package func problem(ofStore url: String) -> SpecProblem? { nil }
     package func issuer(of cluster: Cluster) -> String? { nil }
     package func noticeQueue(of cluster: Cluster) -> String? { nil }
+    package func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue] { [:] }
+    package func credentials(for identity: AddonNeeds.Identity, in cluster: Cluster, account: String) -> JSONValue? {
+        .none
+    }
+    package func scalingGroups(of group: InstanceGroup, in cluster: Cluster) -> [ScalingGroup] { [] }
 
     package func has(_ feature: FieldSupport.Feature) -> Bool { support.features.contains(feature) }
 

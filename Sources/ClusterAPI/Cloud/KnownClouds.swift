@@ -6,9 +6,11 @@ package struct KnownClouds: Sendable {
     /// The cloud of a new cluster for which nothing else is chosen.
     package let standard: any CloudRules
     package let all: [any CloudRules]
+    /// The add-ons that clusters in them can have.
+    let addons: any AddonRules
 
-    package init(_ standard: any CloudRules, _ others: [any CloudRules]) {
-        self.standard = standard
+    package init(_ standard: any CloudRules, _ others: [any CloudRules], addons: any AddonRules) {
+        (self.standard, self.addons) = (standard, addons)
         all = [standard] + others
     }
 

@@ -60,8 +60,10 @@ extension ClusterSpec {
             let members = zip(Self.memberNames(of: names), names).map { EtcdMemberSpec(name: $0, instanceGroup: $1) }
             etcdClusters = [EtcdClusterSpec(name: "main", members: members)]
         }
+        // The official sites lack a complete archive of the oldest etcd.
+        let official = assets?.fileRepository == nil ? VersionPolicy.etcd(forNew: kubernetesVersion.minor) : nil
         for cluster in etcdClusters.indices {
-            etcdClusters[cluster].version = etcdClusters[cluster].version ?? kubernetesVersion.impliedEtcd
+            etcdClusters[cluster].version = etcdClusters[cluster].version ?? official ?? kubernetesVersion.impliedEtcd
             for member in etcdClusters[cluster].etcdMembers.indices {
                 let size = etcdClusters[cluster].etcdMembers[member].volumeSize
                 etcdClusters[cluster].etcdMembers[member].volumeSize = size ?? volumeSize

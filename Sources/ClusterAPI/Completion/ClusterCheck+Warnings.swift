@@ -4,13 +4,26 @@ import Core
 extension ClusterCheck {
     /// The fields that are accepted, although something else happens than they say.
     package func warnings() -> [SpecProblem] {
-        let provider = SpecProblem(
-            SpecPath("spec", "kubeDNS", "provider"),
-            "CoreDNS runs instead of KubeDNS",
-            remedy: "remove it"
+        let open = SpecProblem(
+            SpecPath("spec", "authorization", "alwaysAllow"),
+            "makes every user, node and pod an administrator",
+            remedy: "use rbac: {}"
         )
-        return placeWarnings() + (cluster.document["spec"]?["kubeDNS"]?["provider"] == "KubeDNS" ? [provider] : [])
-            + rules.warnings(in: self)
+        return placeWarnings() + managerWarnings() + (cluster.spec.authorization?.alwaysAllow == nil ? [] : [open])
+            + rules.warnings(in: self) + clouds.addons.warnings(in: self)
+    }
+
+    private func managerWarnings() -> [SpecProblem] {
+        cluster.spec.etcdClusters.enumerated().flatMap { number, etcd in
+            (etcd.manager?.container.values.keys.sorted() ?? []).map { name in
+                let path = SpecPath("spec", "etcdClusters").index(number).key("manager").key(name)
+                return SpecProblem(
+                    path,
+                    "is not used, since protokube manages etcd, not a container",
+                    remedy: "remove the field"
+                )
+            }
+        }
     }
 
     /// A file from kops names the bucket that kops has used.

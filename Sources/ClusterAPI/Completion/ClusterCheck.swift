@@ -13,7 +13,7 @@ public struct ClusterCheck: Sendable {
     let store: String?
     let clouds: KnownClouds
     /// Those of the standard cloud stand in while the spec names none that is known.
-    let rules: any CloudRules
+    package let rules: any CloudRules
 
     /// Checks a cluster with its instance groups.
     ///
@@ -136,9 +136,22 @@ public struct ClusterCheck: Sendable {
 
     private func settingProblems() -> [SpecProblem] {
         var problems: [SpecProblem] = []
-        if let networking = cluster.spec.networking, (networking.kubenet == nil) == (networking.cni == nil) {
-            let message = networking.cni == nil ? "selects no pod network" : "selects two pod networks"
-            problems.append(SpecProblem(spec.key("networking"), message, remedy: "use either kubenet: {} or cni: {}"))
+        if let selected = cluster.spec.networking?.selected, selected.count != 1 {
+            let message = selected.isEmpty ? "selects no pod network" : "selects two pod networks"
+            problems.append(
+                SpecProblem(spec.key("networking"), message, remedy: "use one, such as kubenet: {} or cni: {}")
+            )
+        }
+        if let provider = full.kubeDNS?.provider {
+            problems += SettingRule.oneOf(["CoreDNS", "KubeDNS"]).problems(
+                of: .string(provider),
+                at: spec.key("kubeDNS").key("provider")
+            )
+        }
+        if cluster.spec.authorization?.alwaysAllow != nil, cluster.spec.authorization?.rbac != nil {
+            problems.append(
+                SpecProblem(spec.key("authorization"), "has both alwaysAllow and rbac", remedy: "remove one of them")
+            )
         }
         if let url = cluster.spec.assets?.fileRepository, !Self.isFileRepository(url) {
             problems.append(Self.badFileRepository(url, at: spec.key("assets").key("fileRepository")))

@@ -15,9 +15,15 @@ extension ClusterSpec {
     var omittedProxyProblems: [SpecProblem] {
         guard omitsKubeProxy else { return [] }
         let path = SpecPath("spec", "kubeProxy")
-        guard networking?.cni != nil else {
+        guard let networking, networking.kubenet == nil else {
             let remedy = "set it to true, since nothing else would serve Services"
-            return [SpecProblem(path.key("enabled"), "can be false only with networking.cni", remedy: remedy)]
+            return [
+                SpecProblem(
+                    path.key("enabled"),
+                    "can be false only with a pod network that serves Services",
+                    remedy: remedy
+                )
+            ]
         }
         return kubeProxy.keys.filter { $0 != "enabled" }.sorted().map {
             SpecProblem(path.key($0), "has no effect with enabled: false", remedy: "remove it")

@@ -28,6 +28,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     package var recordedAddresses: [String: String]?
     /// Where groups launch the machines, the instance group of each one that the control plane has seen, by the machine's name.
     public var instances: [String: String] = [:]
+    /// What the add-ons of the catalogue need, which only an update knows.
+    package var addonNeeds: [AddonNeeds] = []
     /// The public key with which machines are launched.
     public var sshCredential: SSHCredential?
     private let cloud: ChosenCloud
@@ -215,7 +217,7 @@ extension ClusterSpec {
         guard let host = masterInternalName, let pods = podCIDR, let services = serviceClusterIPRange,
             let api = services.address(at: 1), let dns = kubeDNS?.serverIP, let domain = clusterDNSDomain
         else { return nil }
-        return NetworkConfig(
+        var network = NetworkConfig(
             apiHost: host,
             apiPort: 443,
             podCIDR: pods.description,
@@ -223,7 +225,9 @@ extension ClusterSpec {
             apiServiceAddress: api.description,
             dnsAddress: dns.description,
             dnsDomain: domain,
-            hasExternalCNI: networking?.cni == nil ? nil : true
+            hasExternalCNI: networking?.kubenet == nil ? true : nil
         )
+        network.podNetwork = networking?.addonSettings.values.keys.first
+        return network
     }
 }

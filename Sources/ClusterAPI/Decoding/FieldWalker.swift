@@ -136,6 +136,11 @@ struct FieldWalker {
         }
     }
 
+    /// Refuses a field that has been visited, for its value.
+    mutating func reject(_ name: String, remedy: String) {
+        problems.append(SpecProblem(path.key(name), "is not supported", remedy: remedy))
+    }
+
     /// Reports every field that was not visited.
     mutating func rejectUnknownFields() {
         for name in members.keys.sorted() {

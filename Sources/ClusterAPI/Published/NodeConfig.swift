@@ -82,6 +82,10 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var usesGossip: Bool?
     /// The fingerprints of the keys of which one must have signed a new machine's image; `nil` allows any image.
     public var imageKeys: [String]?
+    /// The types of the file systems that add-ons need, by their mount points; `nil` if they need none.
+    package var mounts: [String: String]?
+    /// The digests of the add-ons that take effect only when the node is drained, by name; `nil` if there are none.
+    package var addonDigests: [String: String]?
     /// The configuration of the control plane; `nil` on workers.
     public var controlPlane: ControlPlaneConfig?
 
@@ -186,8 +190,13 @@ public struct NetworkConfig: Codable, Sendable, Equatable {
     public var dnsAddress: String
     /// The DNS domain of Services, such as `cluster.local`.
     public var dnsDomain: String
-    /// Whether the operator installs the pod network; `nil` means no.
+    /// Whether an add-on or the operator brings the pod network; `nil` means no.
     public var hasExternalCNI: Bool?
+    /// The field of `spec.networking` that selects a network of the catalogue; `nil` for others.
+    package var podNetwork: String?
+
+    /// The field of `spec.networking` that selects the pod network.
+    package var podNetworkName: String { podNetwork ?? (hasExternalCNI == true ? "cni" : "kubenet") }
 
     /// Creates a network from its parts.
     public init(

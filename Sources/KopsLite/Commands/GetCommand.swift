@@ -11,7 +11,8 @@ struct GetCommand: ParsableCommand {
         subcommands: [
             GetClusters.self, GetInstanceGroups.self, GetAll.self, GetAssets.self, GetKeypairs.self, GetSecrets.self,
             GetTimings.self,
-            GetDrift.self, GetEndpoints.self, GetInstances.self, GetMachineDeployments.self, GetMachineSets.self,
+            GetDrift.self, GetEndpoints.self, GetAddons.self, GetInstances.self, GetMachineDeployments.self,
+            GetMachineSets.self,
             GetMachines.self,
             GetSSHPublicKeys.self,
         ],

@@ -26,7 +26,10 @@ struct SoftwareOptions: ParsableArguments {
     var containerRuntime: String?
     @Option(help: "What sets up kubelet and the control plane: nodeup (the default) or kubeadm.")
     var bootstrapper: String?
-    @Option(help: "The pod network: kubenet, or cni to install one yourself.")
+    @Option(
+        help:
+            "The pod network: kubenet, calico, cilium, flannel, kindnet, kuberouter, amazonvpc, or cni to install one yourself."
+    )
     var networking = "kubenet"
     @Option(
         name: .customLong("preload-image"),
@@ -49,7 +52,11 @@ struct SoftwareOptions: ParsableArguments {
                 remedy: "use one such as \(KubernetesVersion.standard)"
             )
         }
-        guard let podNetwork = NetworkingSpec(name: networking) else {
+        guard
+            let podNetwork = NetworkingSpec(
+                name: networking == "flannel-vxlan" ? "flannel" : networking.filter { $0 != "-" }
+            )
+        else {
             let isKnown = NetworkingSpec.names.contains(networking)
             throw CommandFailure(
                 "--networking: \"\(networking)\" is \(isKnown ? "not supported by this version" : "not a pod network")",

@@ -31,7 +31,7 @@ struct CNIBuilder: NodeBuilder {
 }
 
 extension NodeConfig {
-    /// Whether there is an image for a pod that keeps up the pod network.
+    /// Whether the generation is from an earlier release, and has a pod that keeps up the pod network.
     var hasPodNetworkImage: Bool { assets["pod-network"] != nil }
     /// Whether nodeup keeps up the pod network, or at least kube-proxy's hosts file.
     var hasNetworkService: Bool {

@@ -8,6 +8,7 @@ package import SystemPackage
 /// The service that keeps the local API address, and the gossip agent from which it may learn.
 struct DiscoveryBuilder: NodeBuilder {
     static let service = "nodeup-discovery.service"
+    private static let gossip = "nodeup-gossip.service"
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let follower = Declare.service(
@@ -16,7 +17,10 @@ struct DiscoveryBuilder: NodeBuilder {
             after: ["conntrack", "iproute2", "iptables"].map { .package($0) },
             restartOn: []
         )
-        guard let secret = context.inputs.gossipSecret else { return [follower] }
+        guard let secret = context.inputs.gossipSecret else {
+            let stop = ServiceTask(Self.gossip, running: false, enabled: false, id: .service(Self.gossip))
+            return context.facts.hasGossipAgent == true ? [follower, stop] : [follower]
+        }
         let configuration = try Gossip.configuration(
             of: context.boot.instance,
             at: context.boot.address,
@@ -36,7 +40,7 @@ struct DiscoveryBuilder: NodeBuilder {
             ),
             Declare.secretFile(NodePaths.gossipConfiguration, bytes: configuration),
             Declare.service(
-                "nodeup-gossip.service",
+                Self.gossip,
                 definition: String(decoding: PackageResources.nodeup_gossip_service, as: UTF8.self),
                 after: [.package("serf")],
                 restartOn: [.file(NodePaths.gossipConfiguration)]
@@ -50,7 +54,8 @@ extension NodePaths {
     package static let knownEndpoints: FilePath = "/var/lib/kopslite/endpoints.json"
     /// Where the gossip agent leaves the records that it receives.
     package static let gossipInbox: FilePath = "/run/kopslite-gossip"
-    static let gossipConfiguration: FilePath = "/etc/kopslite/gossip.json"
+    /// It has the key, and the agent does not start without it.
+    package static let gossipConfiguration: FilePath = "/etc/kopslite/gossip.json"
 }
 
 extension NodeInputs {

@@ -83,7 +83,7 @@ public struct KubernetesRelease: Sendable, Equatable {
         switch component {
         case "pause": pauseImage
         case "kube-dns": coreDNSImage
-        case "pod-network": "kopslite/pod-network:\(version)"
+
         default: "\(imageRegistry)/\(component):v\(version)"
         }
     }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import Core
+package import ClusterAPI
+package import Core
 
 /// The requests and limits of a component's container.
-struct ContainerResources: Sendable {
+package struct ContainerResources: Sendable {
     /// Whether the spec says anything about them.
     let isDeclared: Bool
     /// The container's `resources`.
-    let document: JSONValue
+    package let document: JSONValue
 
-    init(of component: Component, in config: NodeConfig) {
+    package init(of component: Component, in config: NodeConfig) {
         let declared = config.controlPlane?.resources?[component.rawValue]
         let resources = declared ?? PodResources()
         var document: JSONValue = [

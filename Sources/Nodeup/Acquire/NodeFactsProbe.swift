@@ -16,6 +16,7 @@ enum NodeFactsProbe {
         (facts.resolverFile, facts.podResolver) = await ResolverProbe(node: node).observe()
         if try await node.status(of: NodePaths.rootKubeconfig)?.kind == .regular { facts.hasOwnKubeconfig = true }
         if await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
+        if try await node.status(of: NodePaths.gossipConfiguration) != nil { facts.hasGossipAgent = true }
         return facts
     }
 

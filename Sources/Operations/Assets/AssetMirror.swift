@@ -68,7 +68,7 @@ extension AssetLock.Entry {
 }
 
 extension AssetLock {
-    /// Every file that machines download, as the file repository has them now; throws if an update would refuse any.
+    /// Every file that machines download or add-ons are made from, as they are now; throws if an update would refuse any.
     package static func resolve(
         for cluster: ResolvedCluster,
         of repository: ClusterRepository,
@@ -80,7 +80,7 @@ extension AssetLock {
         _ = try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(
             for: UpdateRequest(repository: repository, cluster: cluster)
         )
-        return lock
+        return AssetLock(assets: lock.assets + (try await Entry.ofAddons(of: cluster, in: repository, world)))
     }
 
     /// Copies the files to the store at a URL, reporting each.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import CloudObjects
 import Clouds
 import ClusterAPI
@@ -121,8 +122,12 @@ package struct ClusterDump {
     private func addGeneration(to files: inout DumpFiles) async throws {
         let generation = try await repository.generations(of: name).current()
         files.contents["generation/manifest.json"] = try encodeForStore(generation.manifest)
-        // Nobody knows which values of the operator's own add-ons are harmless.
-        for path in generation.manifest.objects.keys.sorted() where !path.hasPrefix(AddonSpec.objectPrefix) {
+        // Nobody knows which values of the operator's own add-ons and patches are harmless.
+        let isPlain = generation.manifest.objects[AddonIndex.objectName] == nil
+        for path in generation.manifest.objects.keys.sorted()
+        where !path.hasPrefix("addons/")
+            || isPlain && AddonIndex.key(of: path).map(Addon.Origin.split)?.origin == .builtIn
+        {
             await files.gather("\(path) of the current generation") { files in
                 let bytes = try await generation.object(named: path)
                 try files.add(object: bytes, named: path, below: "generation/", isAuthentic: true)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import ClusterAPI
 import Convergence
 import Core
-import KubeAPI
 
 /// What differs between the objects of two generations.
 package struct ObjectDifference {
@@ -11,25 +11,49 @@ package struct ObjectDifference {
         /// Such as `spec/cluster.json`.
         let name: String
         var fields: [FieldChange] = []
-        /// What a new add-on of the operator's contains, since its source may have added it unasked.
+        /// The objects that an add-on gains or loses.
         var contents: [Change] = []
+        /// Whether it is an add-on that may have any text of the operator's in it.
+        var isPrivate = false
     }
 
     private let entries: [Entry]
 
     package init(from old: [String: [UInt8]], to new: [String: [UInt8]]) {
+        let index = new[AddonIndex.objectName].flatMap { try? AddonIndex(json: $0) }
+        let hasOverrides = index != nil || old[AddonIndex.objectName] != nil
         entries = Set(old.keys).union(new.keys).sorted().compactMap { name -> Entry? in
-            guard let after = new[name] else { return Entry(sign: "-", name: name) }
-            guard let before = old[name] else {
-                let contents: [Change] = name.hasPrefix(AddonSpec.objectPrefix) ? Self.objects(in: after) : []
-                return Entry(sign: "+", name: name, contents: contents)
+            guard old[name] != new[name] else { return nil }
+            var entry = Entry(sign: new[name] == nil ? "-" : old[name] == nil ? "+" : "~", name: name)
+            var documents =
+                entry.sign == "~" ? [old[name], new[name]].compactMap { try? JSONValue(parsing: $0 ?? []) } : []
+            if let key = AddonIndex.key(of: name) {
+                let isBuiltIn = Addon.Origin.split(key).origin == .builtIn
+                let difference = AddonDifference(
+                    from: old[name],
+                    to: new[name],
+                    isReleased: new[name] == nil && (index ?? AddonIndex()).kept.contains(key)
+                )
+                (entry.contents, entry.isPrivate) = (
+                    isBuiltIn && entry.sign == "+" ? [] : difference.objects, hasOverrides || !isBuiltIn
+                )
+                if documents.count == 2 { documents = [difference.common.old, difference.common.new] }
+            } else if name == AddonIndex.objectName {
+                documents = documents.map(Self.withoutDigests)
             }
-            guard before != after else { return nil }
-            let documents = [before, after].compactMap { try? JSONValue(parsing: $0) }
-                .map { name.hasPrefix("spec/") ? $0 : Self.keyed($0) }
-            guard documents.count == 2 else { return Entry(sign: "~", name: name) }
-            return Entry(sign: "~", name: name, fields: FieldChange.between(documents[0], and: documents[1]))
+            guard documents.count == 2 else { return entry }
+            if !name.hasPrefix("spec/") { documents = documents.map(Self.keyed) }
+            entry.fields = FieldChange.between(documents[0], and: documents[1])
+            return entry
         }
+    }
+
+    private static func withoutDigests(_ index: JSONValue) -> JSONValue {
+        .object(
+            (index["addons"]?.object ?? [:]).mapValues {
+                .object($0.object?.filter { $0.key != "inputs" && $0.key != "files" } ?? [:])
+            }
+        )
     }
 
     /// One change per object, with the fields that differ as its parts.
@@ -38,7 +62,7 @@ package struct ObjectDifference {
     func changes(withholding: Bool) -> [Change] {
         entries.map { entry -> Change in
             var allowlist = ValueAllowlist(of: entry.name)
-            let fields = withholding ? entry.fields.map { allowlist.shown($0) } : entry.fields
+            let fields = withholding ? (entry.isPrivate ? [] : entry.fields).map { allowlist.shown($0) } : entry.fields
             let contents: [Change] = withholding ? [] : entry.contents
             return Change(entry.sign, entry.name.onOneLine, parts: contents + fields.map(\.change))
         }
@@ -58,11 +82,6 @@ package struct ObjectDifference {
             parts = ["update " + (topics.isEmpty ? "add-ons" : topics.sorted().joined(separator: ", "))]
         }
         return parts.isEmpty ? nil : Self.list(parts, separator: "; ").onOneLine
-    }
-
-    private static func objects(in addon: [UInt8]) -> [Change] {
-        let objects: [JSONValue] = (try? JSONValue(parsing: addon))?.array ?? []
-        return objects.compactMap { try? ObjectReference($0) }.map { Change("+", $0.description.onOneLine) }
     }
 
     private static func summary(of entry: Entry) -> String {

@@ -12,8 +12,8 @@ struct PastGeneration: Sendable {
     let number: Int
     /// The specs by name, such as `spec/cluster.json`.
     let declared: [String: [UInt8]]
-    /// The operator's own add-ons as they were published.
-    let addons: [String: [UInt8]]
+    /// The add-ons as they were published.
+    let addons: PublishedAddons
     private(set) var lock: AssetLock
     /// The current specs that the generation does not have, and that going back to it deletes.
     private var obsolete: Set<String> = []
@@ -41,9 +41,11 @@ struct PastGeneration: Sendable {
             )
         }
         self.declared = declared
-        addons = try await generation.customAddons()
+        addons = try await PublishedAddons(of: generation)
         let bytes = try await generation.object(named: AssetLock.objectName)
         lock = try JSONDecoder().decode(AssetLock.self, from: Data(bytes))
+        // nodeup does the work of the image that earlier releases had for the bridge network.
+        lock.assets.removeAll { $0.name == "pod-network" }
     }
 
     /// Keeps the current nodeup and protokube, because those from before machine keys cannot join or report any more.

@@ -19,9 +19,9 @@ struct AssetInventory {
 
     /// The lock file, sorted by name and without duplicates.
     ///
-    /// - Throws: ``Failure`` `no-file-repository`, `asset-unknown`, `image-not-in-repository`, `lock-damaged`.
+    /// - Throws: ``Failure``  `asset-unknown`, `image-not-in-repository`, `lock-damaged`.
     func lock() async throws -> AssetLock {
-        let source = try repository()
+        let source = repository()
         let catalogue = try self.catalogue()
         let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)
         var entries = try await resolver.resolve(
@@ -29,13 +29,12 @@ struct AssetInventory {
             isSealed: cluster.cluster.spec.assets?.sealed == true,
             installed: installed
         )
-        // Only nodeup's pod network has a tunnel.
-        let usesImage = cluster.facts.podRouting == .link && cluster.network.hasExternalCNI != true
-        let optional = AssetCatalogue.optionalImages.filter { $0 != "pod-network" || usesImage }
         for role in roles {
             let required = catalogue.requests(for: role)
             // If a name occurs twice, a required file takes precedence over an optional image.
-            let images = try resolver.lockedImages(optional) + resolver.images(carrying: preloaded(on: role))
+            let images =
+                try resolver.lockedImages(AssetCatalogue.optionalImages)
+                + resolver.images(carrying: preloaded(on: role))
             for image in images where entries[image.name] == nil { entries[image.name] = image }
             for name in Set(required.map(\.name) + images.map(\.name)) { entries[name]?.roles.append(role) }
         }
@@ -78,17 +77,11 @@ struct AssetInventory {
         }
     }
 
-    /// The URLs of the file repository and its mirrors, without trailing slashes.
-    func repository() throws -> (base: String, mirrors: [String]) {
-        guard let assets = cluster.cluster.spec.assets, let base = assets.fileRepository, !base.isEmpty else {
-            throw Failure(
-                .permanent,
-                code: "no-file-repository",
-                "\(cluster.name) has no file repository to download Kubernetes from",
-                hint: "set spec.assets.fileRepository to a URL with the layout of the official release site"
-            )
-        }
-        return (AssetResolver.bare(base), assets.mirrors.map(AssetResolver.bare))
+    /// The URLs of the file repository and its mirrors, without trailing slashes; a file from kops names none.
+    func repository() -> (base: String, mirrors: [String]) {
+        let assets = cluster.cluster.spec.assets
+        let base = assets?.fileRepository ?? world.environment["KOPSLITE_RELEASES"] ?? AssetCatalogue.releaseSite
+        return (AssetResolver.bare(base), (assets?.mirrors ?? []).map(AssetResolver.bare))
     }
 
     /// Images for workloads that machines load at boot, since they may not reach a registry.

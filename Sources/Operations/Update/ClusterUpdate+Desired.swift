@@ -29,7 +29,7 @@ extension ClusterUpdate {
             keys: keys,
             lock: lock
         )
-        renderer.usesGossip = usesGossip
+        (renderer.addons, renderer.usesGossip) = (addons.published, usesGossip)
         let zone = ClusterZone(of: cluster.name, by: inForce, in: repository, world)
         renderer.names = try await ClusterZone(declaredFor: cluster, after: zone, in: repository, world)?.names
         let cloud = try DesiredCloud(cluster, machines: machines(lock, secrets?.keyring).all(), in: repository, world)
@@ -47,9 +47,7 @@ extension ClusterUpdate {
             throw failure
         }
         let secrets = try await provisioner.secrets(keyring)
-        let declared = plan.desired.objects.filter {
-            $0.key.hasPrefix("spec/") || $0.key.hasPrefix(AddonSpec.objectPrefix)
-        }
+        let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
         return try await desired(declared, plan.lock, secrets)
     }
 

@@ -19,6 +19,8 @@ public struct ClusterUpdate: Sendable {
     let world: any World
     /// One time for everything that the update writes.
     let now: Date
+    /// The add-ons of the next generation, once they have been read.
+    private(set) var addons = ResolvedAddons() { didSet { request.cluster.addonNeeds = addons.needs } }
 
     /// Prepares an update without reading anything; throws if the cluster's cloud is not supported.
     public init(_ request: UpdateRequest, in world: any World) throws {
@@ -35,7 +37,8 @@ public struct ClusterUpdate: Sendable {
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
         try await repository.refuseOtherAccount(of: cluster.name) { await found?.location()?.account }
         let view = try await repository.pinned(cluster.name)
-        let planned = try await preferring(found?.inventory.machines ?? []).reading(view).plan(found)
+        var update = preferring(found?.inventory.machines ?? []).reading(view)
+        let planned = try await update.plan(found)
         if let expected = request.expectedPlan { try planned.require(digest: expected) }
         return planned
     }
@@ -43,7 +46,9 @@ public struct ClusterUpdate: Sendable {
     /// Makes the changes of a plan, reports each one, and returns the number of the generation that has them.
     @discardableResult
     public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
-        try await preferring(plan.launched).carryOut(plan, progress: progress)
+        var update = preferring(plan.launched)
+        update.addons = plan.addons
+        return try await update.carryOut(plan, progress: progress)
     }
 
     private func preferring(_ launched: [CloudInventory.Machine]) -> ClusterUpdate {
@@ -58,7 +63,7 @@ public struct ClusterUpdate: Sendable {
         return update
     }
 
-    private func plan(_ found: (any CloudSnapshot)?) async throws -> UpdatePlan {
+    private mutating func plan(_ found: (any CloudSnapshot)?) async throws -> UpdatePlan {
         let own = try await provisioner.keyring()
         // Before anything else pins the head, which would look like a rollback beside reports that are newer.
         let board = try await StatusBoard.read(of: cluster.name, in: store)
@@ -77,7 +82,9 @@ public struct ClusterUpdate: Sendable {
         let doubts = try await DigestCheck(lock: lock, inventory: assets, commands: commands).run(for: request)
         let specs = try await validatedSpecs()
         let declared = request.past?.declared ?? request.edit?.declared ?? specs?.mapValues(\.bytes) ?? [:]
-        let desired = try await desired(addingAddons(to: declared, over: standing), lock, secrets)
+        let location = await found?.location()
+        addons = try await resolveAddons(over: standing, account: location?.account)
+        let desired = try await desired(declared, lock, secrets)
         var changes = missing.map { PlanEntry(.create, $0) } + versions
         if let change = try await generationChange(desired.objects, standing, keyring) { changes.append(change) }
         if changes.last?.kind == "generation", let zone = await abandonedZone(by: desired.objects) {
@@ -111,6 +118,8 @@ public struct ClusterUpdate: Sendable {
         return UpdatePlan(
             changes: changes,
             acceptedDigests: doubts,
+            addonWarnings: try await addonWarnings(about: desired.objects, over: standing),
+            addons: addons,
             missing: missing,
             lock: lock,
             standing: standing,
@@ -119,7 +128,7 @@ public struct ClusterUpdate: Sendable {
             desired: (desired.objects, wanted),
             removal: removal,
             found: found,
-            location: await found?.location(),
+            location: location,
             scope: request.scope
         )
     }

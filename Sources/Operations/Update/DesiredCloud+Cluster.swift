@@ -16,7 +16,7 @@ extension DesiredCloud {
             clusterName: cluster.name,
             networkCIDR: cluster.networkCIDR.description,
             store: repository.store.url,
-            fileRepository: try AssetInventory(cluster: cluster, world: world).repository().base,
+            fileRepository: AssetInventory(cluster: cluster, world: world).repository().base,
             machines: machines,
             volumes: DesiredVolumes(cluster: cluster).all
         )

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
+import Catalogue
 import ClusterAPI
 import Core
 import Foundation
@@ -7,29 +9,36 @@ import NodeBuilders
 /// Turns a cluster's completed specs into the objects of a generation.
 struct GenerationRenderer {
     let cluster: ResolvedCluster
-    /// The specs, which a revert needs, and the operator's own add-ons, by their names in the generation.
+    /// The specs, which a revert needs, by their names in the generation.
     let declared: [String: [UInt8]]
     /// What machines need to know about the keys.
     let keys: PublishedKeys
     /// Every download.
     let lock: AssetLock
+    /// The add-ons that come from files.
+    var addons = PublishedAddons()
     var usesGossip = false
     /// Where control planes keep the cluster's names.
     var names: PublishedNames?
 
     /// The objects by name: `nodes/<instance group>.json`, `addons/<name>.json`, `assets.lock.json` and `spec/…`.
     func objects() throws -> [String: [UInt8]] {
-        var objects = declared
+        var objects = try declared.merging(addons.objects()) { spec, _ in spec }
+        var builtIn: [Addon] = []
         objects[AssetLock.objectName] = try encoded(lock)
         for group in cluster.groups {
             let config = try config(of: group)
             objects["nodes/\(group.metadata.name).json"] = try encoded(config)
-            guard config.role == .controlPlane else { continue }
-            for addon in try AddonSet.manifests(for: config) {
-                objects["addons/\(addon.name).json"] = try JSONValue.array(addon.objects).encoded()
+            if config.role == .controlPlane {
+                builtIn = try Catalogue.standard.builtInAddons(of: cluster, controlPlane: config)
             }
         }
-        try CustomAddon.refuseConflicts(in: objects)
+        for addon in builtIn {
+            objects[AddonIndex.objectName(of: addon.key)] = try JSONValue.array(addon.objects).encoded()
+        }
+        let all = try builtIn + addons.addons()
+        try AddonSet.refuseConflicts(among: all)
+        for addon in all { try addon.requireSecrets(among: keys.secrets[.controlPlane] ?? [], of: cluster.name) }
         return objects
     }
 
@@ -61,6 +70,7 @@ struct GenerationRenderer {
         config.facts = cluster.facts
         let files = cluster.files(for: group)
         if !files.isEmpty { config.files = files }
+        provideForAddons(in: &config)
         config.containerd = cluster.containerd(for: group)
         config.egressProxy = cluster.egressProxy
         config.imageKeys = group.imageKeys
@@ -80,6 +90,23 @@ struct GenerationRenderer {
             }
         }
         return config
+    }
+
+    /// What the spec declares takes precedence over what add-ons need.
+    private func provideForAddons(in config: inout NodeConfig) {
+        for needs in cluster.addonNeeds {
+            config.sysctls.merge(needs.sysctls) { declared, _ in declared }
+            for (flag, value) in needs.kubeletFlags where config.flags["kubelet"]?[flag] == nil {
+                config.flags["kubelet", default: [:]][flag] = value
+            }
+            for (path, text) in needs.files.sorted(by: <)
+            where config.files?.contains(where: { $0.path == path }) != true {
+                config.files = (config.files ?? []) + [NodeFile(path: path, mode: 0o644, contents: Data(text.utf8))]
+            }
+            if !needs.mounts.isEmpty { config.mounts = needs.mounts.merging(config.mounts ?? [:]) { $1 } }
+        }
+        let digests = addons.digests(rolling: config.role)
+        if !digests.isEmpty { config.addonDigests = digests }
     }
 
     private func controlPlane(_ config: NodeConfig) throws -> ControlPlaneConfig {
@@ -103,7 +130,7 @@ struct GenerationRenderer {
         controlPlane.names = names
         var complete = config
         complete.controlPlane = controlPlane
-        controlPlane.addons = try AddonSet.manifests(for: complete).map(\.name)
+        controlPlane.addons = try Catalogue.standard.builtInAddons(of: cluster, controlPlane: complete).map(\.name)
         return controlPlane
     }
 

@@ -36,10 +36,10 @@ struct InPlaceCheck {
             try refuseRanges(from: old, because: "because the Nodes and Services in etcd keep their addresses")
         }
         if hasData || !machines.isEmpty, let old = inForce.nodes.values.first?.network,
-            old.hasExternalCNI != cluster.network.hasExternalCNI
+            old.podNetworkName != cluster.network.podNetworkName
         {
             throw CommandFailure(
-                "spec.networking of \(cluster.name) cannot be changed from \(old.hasExternalCNI == true ? "cni" : "kubenet"),"
+                "spec.networking of \(cluster.name) cannot be changed from \(old.podNetworkName),"
                     + " because pods of one network cannot reach those of the other",
                 remedy: undo
             )

@@ -22,7 +22,7 @@ struct MirrorCheck {
 
     /// One line for each file that its witness contradicts, or that has none.
     func objections(to entries: [AssetLock.Entry]) async throws -> [String] {
-        let base = try inventory.repository().base
+        let base = inventory.repository().base
         guard !isTrusted(base) else { return [] }
         let requests = try inventory.requests()
         let world = inventory.world

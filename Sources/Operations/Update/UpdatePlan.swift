@@ -10,6 +10,9 @@ public struct UpdatePlan {
     public internal(set) var changes: [PlanEntry]
     /// The downloads that pass only because the request accepts new digests, each with the reason for doubt.
     public let acceptedDigests: [String]
+    /// What an operator should know about the add-ons.
+    package let addonWarnings: [String]
+    let addons: ResolvedAddons
     /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
     let missing: [String]
     /// Every download.

@@ -49,14 +49,6 @@ extension KubernetesVersion {
     /// Such as `1.20`.
     var minorText: String { "\(major).\(minor)" }
 
-    /// Parses what a component reports, without a build's suffix as in `v1.20.2+dirty`; `nil` unless it is plausible.
-    init?(reported text: String) {
-        let (whole, numbers) = (text.prefix { $0 != "+" }, text.prefix { $0 != "-" && $0 != "+" })
-        guard let version = KubernetesVersion(String(whole)) ?? KubernetesVersion(String(numbers)), version.minor < 1000
-        else { return nil }
-        self = version
-    }
-
     /// Parses the tag of an image, such as `k8s.gcr.io/kube-proxy:v1.20.2`.
     init?(image: String) {
         self.init(reported: String(image.prefix { $0 != "@" }.split(separator: ":").last ?? ""))

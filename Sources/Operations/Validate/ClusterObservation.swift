@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import Clouds
 import ClusterAPI
 import Core
@@ -24,6 +25,8 @@ struct ClusterObservation: Sendable {
     var pods: [JSONValue] = []
     /// The workloads of `kube-system`; `nil` if the API server could not be asked.
     var workloads: SystemWorkloads?
+    /// The add-ons; `nil` if the cluster has only the built-in ones, or the API server could not be asked.
+    var addons: AddonSurvey?
     /// When each node last renewed its Lease, by its own clock.
     var renewals: [String: Date] = [:] { didSet { newestRenewal = renewals.values.max() } }
     private(set) var newestRenewal: Date?
@@ -98,6 +101,9 @@ struct ClusterObservation: Sendable {
             result.renewals = renewals(in: leases["items"]?.array ?? [])
             let builtIn = await SystemWorkloads.builtIn(of: current)
             result.workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn)
+            if let current, current.manifest.objects[AddonIndex.objectName] != nil {
+                result.addons = try? await AddonSurvey(of: current, in: api)
+            }
         } catch is CancellationError {
             throw CancellationError()
         } catch {

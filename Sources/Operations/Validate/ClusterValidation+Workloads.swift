@@ -19,23 +19,23 @@ extension ClusterValidation {
             problems.append(outage)
         } else if let stray = strayReplica, !stray.isGivenUp {
             let fault = "waits for protokube to move \(stray.text) to another node, once all its pods are ready"
-            problems.append(SystemWorkloads.problem(SystemWorkloads.Name.dns, fault))
+            problems.append(SystemWorkloads.problem(workloads.dns, fault))
         }
         return problems
     }
 
     /// A DNS replica that the scheduler keeps putting back.
     func workloadWarnings() -> [ValidationReport.Problem] {
-        guard let stray = strayReplica, stray.isGivenUp else { return [] }
+        guard let workloads = observation.workloads, let stray = strayReplica, stray.isGivenUp else { return [] }
         let fault =
             "keeps \(stray.text), because the scheduler takes no other node, so names may not resolve while that"
             + " machine is down; make room on a worker, and delete the pod"
-        return [SystemWorkloads.problem(SystemWorkloads.Name.dns, fault)]
+        return [SystemWorkloads.problem(workloads.dns, fault)]
     }
 
     /// The DNS replica that has to move next; `nil` too if the cluster's protokube is of a release that moves none.
     private var strayReplica: (text: String, isGivenUp: Bool)? {
-        guard let workloads = observation.workloads, let deployment = workloads.objects[SystemWorkloads.Name.dns] else {
+        guard let workloads = observation.workloads, let deployment = workloads.objects[workloads.dns] else {
             return nil
         }
         let placement = DNSPlacement(deployment: deployment, pods: workloads.pods, nodes: observation.nodes ?? [])

@@ -34,9 +34,11 @@ struct ClusterValidation {
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + unenrolledNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         problems += workloadProblems() + versionProblems() + runtimeProblems()
+        problems += observation.addons?.findings(ofRequired: true) ?? []
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
         var warnings = agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings()
+        warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
         return ValidationReport(

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import Core
 import Eviction
 import KubeAPI
@@ -13,7 +14,7 @@ struct SystemWorkloads: Sendable {
         var kind: String
         var name: String
 
-        static let dns = Name(kind: "Deployment", name: DNSPlacement.name)
+        var isDNS: Bool { kind == "Deployment" && DNSPlacement.names.contains(name) }
     }
 
     /// Those of the built-in add-ons, which have to exist.
@@ -21,11 +22,15 @@ struct SystemWorkloads: Sendable {
     var objects: [Name: JSONValue] = [:]
     var pods: [JSONValue] = []
 
+    /// The Deployment of the cluster's DNS.
+    var dns: Name { builtIn.first(where: \.isDNS) ?? Name(kind: "Deployment", name: DNSPlacement.names[0]) }
+
     /// The workloads of the built-in add-ons in a generation; only DNS, which every cluster has, if it cannot be read.
     static func builtIn(of generation: Generation?) async -> Set<Name> {
-        var names: Set<Name> = [Name.dns]
-        guard let generation else { return names }
-        for key in generation.manifest.objects.keys where key.hasPrefix("addons/") && !key.hasPrefix("addons/custom.") {
+        guard let generation else { return [SystemWorkloads(builtIn: []).dns] }
+        var names: Set<Name> = []
+        for key in generation.manifest.objects.keys
+        where AddonIndex.key(of: key).map(Addon.Origin.split)?.origin == .builtIn {
             guard let bytes = try? await generation.object(named: key), let list = try? JSONValue(parsing: bytes) else {
                 continue
             }
@@ -34,7 +39,9 @@ struct SystemWorkloads: Sendable {
                 names.insert(Name(kind: kind, name: object.objectName))
             }
         }
-        return names
+        // Without an index, no add-on has been left to the operator.
+        let isPlain = generation.manifest.objects[AddonIndex.objectName] == nil
+        return isPlain && !names.contains(where: \.isDNS) ? names.union([SystemWorkloads(builtIn: []).dns]) : names
     }
 
     /// Asks the API server.
@@ -87,14 +94,14 @@ struct SystemWorkloads: Sendable {
         var cause = scheduling ?? PodHealth.problem(of: pod)?.message ?? "pod \"\(pod.objectName)\" is not ready"
         if let node = pod.podNode, unreadyNodes.contains(node) { cause = "node \"\(node)\" is not ready" }
         return Self.problem(
-            Name.dns,
+            dns,
             "has no ready pod, so names do not resolve in pods: \(cause); see kubectl describe pod \(pod.objectName)"
                 + " --namespace kube-system"
         )
     }
 
     static func problem(_ name: Name, _ fault: String) -> ValidationReport.Problem {
-        let subject = name == Name.dns ? "the DNS Deployment" : name.kind
+        let subject = name.isDNS ? "the DNS Deployment" : name.kind
         return .init(kind: name.kind, name: "kube-system/\(name.name)", message: "\(subject) \"\(name.name)\" \(fault)")
     }
 

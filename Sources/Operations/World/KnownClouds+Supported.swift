@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-
+import Catalogue
 package import Clouds
 public import ClusterAPI
+
 
 extension Providers {
     package static var all: [any CloudProvider] { [embedded] + others }
@@ -11,7 +12,7 @@ extension Providers {
 
 extension KnownClouds {
     /// The rules of the ``Providers``.
-    package static let supported = KnownClouds(Providers.embedded, Providers.others)
+    package static let supported = KnownClouds(Providers.embedded, Providers.others, addons: Catalogue.standard)
 }
 
 extension Cluster {

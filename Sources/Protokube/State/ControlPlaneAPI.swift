@@ -3,7 +3,7 @@ import Addons
 import Core
 
 /// This machine's API server, as protokube's steps use it.
-protocol ControlPlaneAPI: AddonTarget {
+protocol ControlPlaneAPI: AddonCluster {
     /// Returns when the API server is ready.
     ///
     /// - Throws: ``Failure`` `api-server-not-ready` (waiting).

@@ -44,9 +44,17 @@ actor LocalAPIServer: ControlPlaneAPI {
         }
     }
 
-    func apply(_ object: JSONValue) async throws -> Bool {
-        try await client().apply(object)
+    func find(_ object: ObjectReference) async throws -> JSONValue? { try await client().find(object) }
+
+    func write(_ object: JSONValue, isDryRun: Bool) async throws -> JSONValue {
+        try await client().write(object, isDryRun: isDryRun)
     }
+
+    func remove(_ object: ObjectReference) async throws { try await client().remove(object) }
+
+    func objects(matching rule: PruneRule) async throws -> [JSONValue] { try await client().objects(matching: rule) }
+
+    func hasNodes() async throws -> Bool { try await client().hasNodes() }
 
     func servers() async throws -> Int {
         let client = try await client()

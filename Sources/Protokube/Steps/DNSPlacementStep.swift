@@ -17,7 +17,7 @@ struct DNSPlacementStep: Step {
     /// Short where it is cheap to list the nodes, because `validate` waits for the moves.
     var cadence: Duration { .seconds((nodeCount.value ?? 0) > 10 ? 20 : 3) }
 
-    private static let path = "/apis/apps/v1/namespaces/kube-system/deployments/\(DNSPlacement.name)"
+    private static let deployments = "/apis/apps/v1/namespaces/kube-system/deployments/"
 
     init(client: @escaping @Sendable () async throws -> KubeClient, decides: @escaping @Sendable () -> Bool) {
         self.client = client
@@ -27,7 +27,13 @@ struct DNSPlacementStep: Step {
     func converge(_ observer: any StepObserver) async throws {
         guard decides() else { return }
         let client = try await client()
-        guard let deployment = try await client.get(Self.path) else { return }
+        for name in DNSPlacement.names {
+            guard let deployment = try await client.get(Self.deployments + name) else { continue }
+            return try await place(deployment, at: Self.deployments + name, with: client)
+        }
+    }
+
+    private func place(_ deployment: JSONValue, at path: String, with client: KubeClient) async throws {
         let pods = try await client.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns")
         let nodes = try await client.list("/api/v1/nodes")
         nodeCount.value = nodes.count
@@ -35,7 +41,7 @@ struct DNSPlacementStep: Step {
         let isInPlace = placement.isSettled && placement.misplaced?.objectName == nil
         if placement.record == nil || (isInPlace && placement.record != "0") {
             // At once, since it tells `validate` that there is somebody to wait for.
-            try await client.merge(Self.patch(recording: "0"), into: Self.path)
+            try await client.merge(Self.patch(recording: "0"), into: path)
             return
         }
         guard placement.isSettled, !placement.isGivenUp, let pod = placement.misplaced else { return }
@@ -52,7 +58,7 @@ struct DNSPlacementStep: Step {
             // The disruption budget refuses while a drain moves another replica.
             guard try await eviction.evict(pod: pod) == nil else { return }
         }
-        try await client.merge(patch, into: Self.path)
+        try await client.merge(patch, into: path)
     }
 
     private static func patch(recording record: String) -> JSONValue {

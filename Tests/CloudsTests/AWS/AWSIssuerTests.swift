@@ -27,7 +27,7 @@ struct AWSIssuerTests {
         try await AWSBench.run { bench in
             let before = try await bench.left()
             try await Self.createCluster(bench)
-            try await Self.makePublic(bench)
+            try await bench.publicBucket("keys")
             try await bench.lintTemplate()
             try await bench.converge()
             try await bench.succeed("set cluster \(Self.discovery).additionalAudiences=sts.amazonaws.com")
@@ -67,7 +67,7 @@ struct AWSIssuerTests {
             try await Self.expectRefusal("somebody else has created a provider", bench)
             try await bench.succeed("unset cluster \(Self.discovery).enableAWSOIDCProvider")
             try await Self.expectRefusal("is not public", bench)
-            try await Self.makePublic(bench)
+            try await bench.publicBucket("keys")
             try await bench.converge()
             // Whoever takes over the bucket's name can serve the same documents.
             try await Self.expectRefusalOfForeignBucket(bench)
@@ -95,7 +95,7 @@ struct AWSIssuerTests {
     }
 
     private static func createCluster(_ bench: AWSBench) async throws {
-        try await put("", at: "keys", bench)
+        try await bench.put("", at: "keys")
         try await bench.succeed("create cluster --zones us-east-1a")
         try await bench.succeed("set cluster \(discovery).discoveryStore=s3://keys/a")
         try await bench.succeed("set cluster \(discovery).enableAWSOIDCProvider=true")
@@ -112,23 +112,6 @@ struct AWSIssuerTests {
         try await expectRefusal("use a bucket of the account \(account)", bench)
         #expect(bench.wire.takeCalls().filter(AWSWire.isWrite) == [])
         _ = try await CurlClient().send(HTTPRequest(url: "\(bench.endpoint)/owner?\(account)"))
-    }
-
-    private static func makePublic(_ bench: AWSBench) async throws {
-        let statement =
-            #"{"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::keys/*"}"#
-        try await put(#"{"Version": "2012-10-17", "Statement": [\#(statement)]}"#, at: "keys?policy", bench)
-    }
-
-    private static func put(_ body: String, at path: String, _ bench: AWSBench) async throws {
-        let request = HTTPRequest(
-            method: "PUT",
-            url: "\(bench.endpoint)/\(path)",
-            headers: [(name: "content-type", value: "application/octet-stream")],
-            body: Array(body.utf8)
-        )
-        let response = try await CurlClient().send(request)
-        try #require(response.status < 300)
     }
 
     private static func keyIDs(in folder: String, _ bench: AWSBench) async throws -> Set<String> {

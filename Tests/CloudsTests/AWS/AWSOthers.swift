@@ -43,4 +43,22 @@ extension AWSBench {
         try await tag(id, tags)
         return id
     }
+
+    /// Creates a bucket, unless it exists, and lets everybody read it.
+    func publicBucket(_ name: String) async throws {
+        let statement =
+            #"{"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::\#(name)/*"}"#
+        try await put("", at: name)
+        try await put(#"{"Version": "2012-10-17", "Statement": [\#(statement)]}"#, at: "\(name)?policy")
+    }
+
+    func put(_ body: String, at path: String) async throws {
+        let request = HTTPRequest(
+            method: "PUT",
+            url: "\(endpoint)/\(path)",
+            headers: [(name: "content-type", value: "application/octet-stream")],
+            body: Array(body.utf8)
+        )
+        try #require(await CurlClient().send(request).status < 300)
+    }
 }

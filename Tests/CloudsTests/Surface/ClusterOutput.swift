@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Catalogue
 import CloudObjects
 import Core
 import Foundation
@@ -12,7 +13,8 @@ import Foundation
 
 /// Everything that machines and the cloud get from a cluster's specs, found without any server.
 struct ClusterOutput {
-    private let resolved: ResolvedCluster
+    private var resolved: ResolvedCluster
+    private let addons: [CatalogueAddon]
 
     init(_ cluster: JSONValue, _ groups: [JSONValue]) throws {
         resolved = try ResolvedCluster(
@@ -20,6 +22,8 @@ struct ClusterOutput {
             groups: groups.map { try InstanceGroup(document: $0) },
             store: "file:///store"
         )
+        addons = Catalogue.standard.addons(of: resolved) { _ in true }
+        resolved.addonNeeds = addons.map(\.needs)
     }
 
     func lines() throws -> [String] {
@@ -30,6 +34,7 @@ struct ClusterOutput {
             lock: AssetLock(assets: [])
         ).objects()
         var lines = objects.map { "\($0.key) \(String(decoding: $0.value, as: UTF8.self))" }.sorted()
+        lines += try addons.map { "\($0.isManaged) " + String(decoding: try $0.recipe.encoded(), as: UTF8.self) }
         if resolved.rules.name == "aws" { return try lines + awsResources() + [terraformPreamble()] }
         if let resources = CloudSurface.of(resolved.rules).resources {
             return try lines

@@ -66,7 +66,7 @@ struct CorpusTests {
     }
 
     /// How many of the files for AWS have been accepted so far; raise it with every one more.
-    private static let floor = 28
+    private static let floor = 42
 
     @Test(.enabled(if: directory != nil, "KOPS_CORPUS names no folder"))
     func acceptedFilesAreGivenBack() async throws {

@@ -51,6 +51,11 @@ actor AWSAccount {
         return caller
     }
 
+    /// The refusal to list the roles of IAM; `nil` if there was none.
+    private(set) var unlistedRoles: Failure?
+
+    func note(unlistedRoles failure: Failure) { unlistedRoles = failure }
+
     /// The ID of the caller's account.
     func number() async throws -> String { try await caller()["Account"] }
 

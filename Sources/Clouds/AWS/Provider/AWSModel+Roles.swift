@@ -14,7 +14,7 @@ extension AWSModel {
             let needed = InstanceRole.allCases.filter { $0.needsIAMRole(among: cluster.groups) }
             return try needed.flatMap { role -> [any AWSResource] in
                 [try iamRole(role), InstanceProfile(name: names.iamRole(role), role: names.iamRole(role))]
-            }
+            } + serviceAccountRoles()
         }
     }
 
@@ -25,6 +25,7 @@ extension AWSModel {
         }
         var statements = storeStatements(of: role) + (role == .controlPlane ? controlPlaneStatements : [])
         if settings.part("iam")?.flag("allowContainerRegistry") == true { statements.append(Self.registryStatement) }
+        statements += addonStatements(of: role)
         if role == .node, !groupsWithWarmPoolHook.isEmpty {
             statements.append(Self.allowing(["autoscaling:CompleteLifecycleAction"], on: groupsWithWarmPoolHook))
         }

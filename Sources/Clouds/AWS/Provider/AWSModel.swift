@@ -22,6 +22,8 @@ struct AWSModel {
     var queueSurvey = QueueSurvey()
     var formerIssuers = FormerIssuers()
     var pinned = PinnedDefaults()
+    /// The ID of the account, if service accounts have roles.
+    var account = ""
 
     var cluster: ResolvedCluster { declaration.cluster }
     var spec: ClusterSpec { cluster.cluster.spec }

@@ -8,7 +8,9 @@ extension AWSSnapshot {
     static func issuers(of secrets: [KeySecret], in account: AWSAccount) async throws -> [Target.Object] {
         let locations = secrets.flatMap(\.discoveryLocations)
         var objects: [Target.Object] = try await DiscoveryStore.all(of: secrets, in: account) as [Target.Object]
-        objects += try await OIDCProvider.all(at: locations, in: account) as [Target.Object]
+        let providers = try await OIDCProvider.all(at: locations, in: account)
+        objects += providers as [Target.Object]
+        objects += try await IAMRole.all(trusting: providers.map(\.name), in: account) as [Target.Object]
         return objects
     }
 
@@ -17,6 +19,12 @@ extension AWSSnapshot {
         for store in model.discoveryStores {
             try refuseStateBucket(for: store)
             if try await isTaken(store) { throw store.takenFailure }
+        }
+        for case let role as IAMRole in model.serviceAccountRoles()
+        where !objects.contains(where: { $0.reference == role.reference }) {
+            if let denial = await account.unlistedRoles { throw denial }
+            // This notes the name as taken if the role is somebody else's.
+            _ = try await role.current(in: account)
         }
         for provider in model.oidcProviders where !objects.contains(where: { $0.reference == provider.reference }) {
             _ = try await provider.current(in: account)

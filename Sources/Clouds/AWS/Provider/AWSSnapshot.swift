@@ -149,7 +149,8 @@ struct AWSSnapshot: CloudSnapshot {
             overrides: try await FirewallOverrides(of: declaration.cluster, in: self),
             queueSurvey: try await QueueSurvey(for: declaration.cluster.cluster.spec, after: self),
             formerIssuers: FormerIssuers(of: declaration.cluster, in: self),
-            pinned: await PinnedDefaults(of: declaration.cluster, in: self)
+            pinned: await PinnedDefaults(of: declaration.cluster, in: self),
+            account: declaration.cluster.cluster.oidcAudiences == nil ? "" : try await account.number()
         )
         let resources = try model.resources()
         try await refuseOwnIDs(in: resources)

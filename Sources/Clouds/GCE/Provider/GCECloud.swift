@@ -23,7 +23,7 @@ struct GCECloud: ObjectCloud {
         AnyKind(BackendService.self), AnyKind(ForwardingRule.self), AnyKind(ServiceAccount.self),
         AnyKind(CustomRole.self), AnyKind(KeySecret.self),
         AnyKind(ProjectBinding.self), AnyKind(BucketBinding.self), AnyKind(SecretBinding.self),
-        AnyKind(AccountBinding.self), AnyKind(ZoneBinding.self),
+        AnyKind(AccountBinding.self), AnyKind(WorkerAccountBinding.self), AnyKind(ZoneBinding.self),
     ]
 
     init(context: CloudContext) { (self.context, tokens) = (context, GoogleTokens(context.requests)) }

@@ -44,11 +44,16 @@ package struct GCEProvider: CloudProvider {
             .terraform,
         ],
         cluster: [
-            "project": project, "cloudConfig": .fields(["gceServiceAccount": account, "gceUseStartupScript": .any]),
+            "project": project,
+            "cloudConfig": .fields([
+                "gceServiceAccount": account, "gceUseStartupScript": .any, "gcpPDCSIDriver": .any,
+                "manageStorageClasses": .any,
+            ]),
         ],
         etcdMember: ["volumeType": diskType],
         group: [
-            "associatePublicIp": .any, "gcpProvisioningModel": .oneOf(["STANDARD", "SPOT"]), "rootVolumeType": diskType,
+            "associatePublicIp": .any, "autoscale": .any, "autoscalePriority": .any,
+            "gcpProvisioningModel": .oneOf(["STANDARD", "SPOT"]), "rootVolumeType": diskType,
         ],
         remedy: "remove it, it has no effect on GCE yet"
     )

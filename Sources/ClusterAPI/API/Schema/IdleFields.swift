@@ -15,7 +15,7 @@ enum IdleFields {
         "iam.useServiceAccountExternalPermissions": false, "iam.serviceAccountExternalPermissions": [],
         "docker.skipInstall": true, "ntp.managed": false, "cloudConfig.manageStorageClasses": false,
         "kubelet.cpuManagerPolicy": "", "kubelet.topologyManagerPolicy": "", "kubeAPIServer.auditLogFormat": "",
-        "externalDns.disable": true, "externalDns.provider": "none",
+
     ]
 
     /// A spec without them.
@@ -23,7 +23,16 @@ enum IdleFields {
         var spec = spec
         // kops writes it for every cloud, but only AWS has such a registry.
         if spec["cloudProvider"] != "aws" { spec["iam"]?["allowContainerRegistry"] = nil }
-        return pruned(spec, type)
+        var effective = pruned(spec, type)
+        // A new cluster in these clouds gets a storage driver unless it says otherwise.
+        guard let driver = ["aws": "awsEBSCSIDriver", "gce": "gcpPDCSIDriver"][spec["cloudProvider"]?.string ?? ""]
+        else { return effective }
+        for name in [driver, "manageStorageClasses"] {
+            guard let value = spec["cloudConfig"]?[name] else { continue }
+            if effective["cloudConfig"]?.object == nil { effective["cloudConfig"] = [:] }
+            effective["cloudConfig"]?[name] = value
+        }
+        return effective
     }
 
     private static func pruned(_ value: JSONValue, _ type: String) -> JSONValue {
@@ -34,8 +43,10 @@ enum IdleFields {
                 members[name] = nil
             } else if field.kind == .object {
                 let rest = pruned(member, field.type)
-                // kube-proxy is the one thing that runs unless it is turned off.
-                let isOff = member["enabled"] == .bool(false) && name != "kubeProxy"
+                // These two are on unless they are turned off.
+                let isOff =
+                    member["enabled"] == .bool(false) && name != "kubeProxy" && name != "masquerade"
+                    || name == "externalDns" && (member["disable"] == .bool(true) || member["provider"] == "none")
                 members[name] = isOff || containers.contains(name) && rest == .object([:]) ? nil : rest
             }
         }

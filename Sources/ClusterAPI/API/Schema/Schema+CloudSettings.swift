@@ -13,11 +13,20 @@ extension Schema {
         "project", "serviceAccountIssuerDiscovery", "sshKeyName", "target", "warmPool",
     ]
 
+    /// The fields of a cluster, of its `kubeDNS` and of its `networking` whose meaning is the catalogue's to say.
+    package static let addonSettings = [
+        "awsLoadBalancerController", "certManager", "cloudControllerManager", "clusterAutoscaler", "externalDns",
+        "metricsServer", "nodeProblemDetector", "podIdentityWebhook", "snapshotController",
+    ]
+    static let dnsSettings = ["nodeLocalDNS"]
+    static let podNetworks = ["amazonvpc", "calico", "cilium", "flannel", "kindnet", "kuberouter"]
+
     /// The fields of an etcd member that are ``CloudSettings``.
     static let etcdMemberSettings = ["encryptedVolume", "kmsKeyId", "volumeIops", "volumeThroughput", "volumeType"]
 
     /// The fields of an instance group that are ``CloudSettings``.
     static let groupSettings = [
+        "autoscale", "autoscalePriority",
         "additionalSecurityGroups", "associatePublicIp", "capacityRebalance", "cpuCredits",
         "detailedInstanceMonitoring",
         "externalLoadBalancers", "gcpProvisioningModel", "iam", "instanceInterruptionBehavior", "instanceMetadata",

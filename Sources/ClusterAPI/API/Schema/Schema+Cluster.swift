@@ -8,7 +8,7 @@ extension Schema {
             texts additionalNetworkCIDRs additionalSans kubernetesApiAccess nodePortAccess packages sshAccess
                 sysctlParameters
             map additionalPolicies cloudLabels
-            list addons:addon etcdClusters:etcdCluster fileAssets:fileAsset hooks:hook subnets:clusterSubnet
+            list addonOverrides:addonOverride addons:addon  etcdClusters:etcdCluster fileAssets:fileAsset hooks:hook subnets:clusterSubnet
             object api: assets: authentication: authorization:
                 awsLoadBalancerController: certManager:
                 cloudConfig: cloudControllerManager:
@@ -26,6 +26,11 @@ extension Schema {
                 keyStore kubernetesVersion masterInternalName masterPublicName networkCIDR networkID nonMasqueradeCIDR
                 podCIDR project secretStore serviceClusterIPRange sshKeyName updatePolicy
             lists externalPolicies
+        addonOverride
+            text name version
+            bool enabled managed
+            anys patches
+            any values
         addon
             text manifest
         api

@@ -11,7 +11,7 @@ import SystemPackage
 struct GetAssets: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "assets",
-        abstract: "Show every file that machines download, or copy them to a mirror."
+        abstract: "Show every file that machines download or add-ons are made from, or copy them to a mirror."
     )
 
     @Argument(help: "The cluster's name.")
@@ -43,7 +43,9 @@ struct GetAssets: ContextCommand {
         switch output {
         case .table:
             let rows = lock.assets.map { entry in
-                let roles = entry.roles.isEmpty ? "all" : entry.roles.map(\.rawValue).joined(separator: ",")
+                let roles =
+                    entry.isOfAddon
+                    ? "none" : entry.roles.isEmpty ? "all" : entry.roles.map(\.rawValue).joined(separator: ",")
                 return [entry.name, entry.size.map(String.init) ?? "-", entry.sha256, roles, entry.sources.first ?? ""]
             }
             context.console.output(Table(["NAME", "SIZE", "SHA256", "ROLES", "SOURCE"], rows: rows).text)

@@ -107,7 +107,7 @@ struct APIServerBuilder: NodeBuilder {
         let readOnce = StartupFiles(by: .apiServer, among: files).adding(policy).adding(webhook)
         return StaticPod(
             name: Self.name,
-            image: AddonSet.image(of: Self.name, in: context.config, context.release),
+            image: context.config.image(of: Self.name, in: context.release),
             flags: flags,
             directory: Self.directory.string,
             resources: ContainerResources(of: .apiServer, in: context.config),

@@ -38,7 +38,7 @@ struct ControllerManagerBuilder: NodeBuilder {
     func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
         StaticPod(
             name: Self.name,
-            image: AddonSet.image(of: Self.name, in: context.config, context.release),
+            image: context.config.image(of: Self.name, in: context.release),
             flags: flags(context).overridden(by: context.config.flags[Self.name]),
             directory: Self.directory.string,
             resources: ContainerResources(of: .controllerManager, in: context.config),

@@ -39,7 +39,7 @@ struct SchedulerBuilder: NodeBuilder {
         if context.release.hasInsecureComponentPort { flags["port"] = "0" }
         return StaticPod(
             name: Self.name,
-            image: AddonSet.image(of: Self.name, in: context.config, context.release),
+            image: context.config.image(of: Self.name, in: context.release),
             flags: flags.overridden(by: context.config.flags[Self.name]),
             directory: Self.directory.string,
             resources: ContainerResources(of: .scheduler, in: context.config),

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
+import CloudClients
 import CloudObjects
 import ClusterAPI
 import Core
 
-/// What a role's machines may do: an IAM role with one inline policy of the same name.
+/// What a role's machines, or the pods of a service account, may do: an IAM role with one inline policy of the same name.
 struct IAMRole: AWSObject {
     static let kind = "iam-role"
     static let trustsCreation = true
+    /// The tag with the name of the service account that a role is for.
+    static let serviceAccountTag = "service-account.kops.k8s.io/name"
     static let ec2Trust: JSONValue = [
         "Version": "2012-10-17",
         "Statement": [["Effect": "Allow", "Principal": ["Service": "ec2.amazonaws.com"], "Action": "sts:AssumeRole"]],
@@ -22,6 +25,8 @@ struct IAMRole: AWSObject {
     /// The ARN of the policy that limits all others.
     let boundary: String?
     let tags: Tags
+    /// The name of the provider whose tokens it takes, without which it would not be found again.
+    var provider: String?
 
     var attributes: [String: AttributeValue] {
         var attributes: [String: AttributeValue] = [
@@ -29,6 +34,7 @@ struct IAMRole: AWSObject {
             "managed-policies": .stated(["attached": .set(attached), "boundary": boundary.map(AttributeValue.text)]),
         ]
         attributes["policy"] = policy.map { .text($0.line) }
+        attributes["provider"] = provider.map(OIDCProvider.reference)
         return attributes
     }
 
@@ -37,6 +43,31 @@ struct IAMRole: AWSObject {
         async let controlPlane = named(account.names.iamRole(.controlPlane), in: account)
         async let node = named(account.names.iamRole(.node), in: account)
         return try await [controlPlane, node].compactMap(\.self)
+    }
+
+    /// The roles of service accounts; an operator whose cluster has none need not be allowed to list roles.
+    static func all(trusting providers: [String], in account: AWSAccount) async throws -> [Self] {
+        guard !providers.isEmpty else { return [] }
+        let listed: [AWSAnswer]
+        do {
+            listed = try await account.client.list("Roles", .iam, "ListRoles", ["MaxItems": 1000])
+        } catch let failure as Failure where failure.isCloudDenial {
+            await account.note(unlistedRoles: failure)
+            return []
+        }
+        var roles: [Self] = []
+        for role in listed where providers.contains(provider(in: document(role.part("AssumeRolePolicyDocument"))) ?? "")
+        {
+            if let own = try await named(role["RoleName"], in: account), own.tags.values[serviceAccountTag] != nil {
+                roles.append(own)
+            }
+        }
+        return roles
+    }
+
+    private static func provider(in trust: JSONValue) -> String? {
+        let arn = trust["Statement"]?.array?.last?["Principal"]?["Federated"]?.string
+        return arn?.split(separator: ":oidc-provider/").last.map(String.init)
     }
 
     func current(in account: AWSAccount) async throws -> Self? { try await Self.named(name, in: account) }
@@ -66,7 +97,8 @@ struct IAMRole: AWSObject {
             policy: policy.map { document($0.part("PolicyDocument")) },
             attached: attached,
             boundary: boundary.isEmpty ? nil : boundary,
-            tags: Tags(role.tags)
+            tags: Tags(role.tags),
+            provider: provider(in: document(role.part("AssumeRolePolicyDocument")))
         )
     }
 

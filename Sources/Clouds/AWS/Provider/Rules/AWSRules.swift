@@ -53,6 +53,7 @@ extension AWSProvider {
     /// As in kops, a cluster with private subnets has a public load balancer unless it says otherwise.
     package func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec) {
         spec.assignSubnetCIDRs()
+        spec.separateServicesFromVPC(declared: declared)
         if declared.api == nil, spec.hasPrivateSubnets { spec.api = APIAccess(loadBalancer: LoadBalancerSpec()) }
     }
 
@@ -64,7 +65,20 @@ extension AWSProvider {
     }
 
     package func problems(in check: ClusterCheck) -> [SpecProblem] {
-        check.awsProblems() + check.awsSettingProblems() + check.discoveryProblems()
+        check.awsProblems() + check.awsSettingProblems() + check.discoveryProblems() + check.serviceAccountProblems()
+    }
+
+    package func warnings(in check: ClusterCheck) -> [SpecProblem] {
+        guard check.full.cloudSettings.part("nodeTerminationHandler")?.flag("enableSQSTerminationDraining") == false
+        else { return [] }
+        let path = SpecPath("spec", "nodeTerminationHandler", "enableSQSTerminationDraining")
+        return [
+            SpecProblem(
+                path,
+                "notices come through a queue nevertheless, not from the metadata service",
+                remedy: "remove it"
+            )
+        ]
     }
 
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] {

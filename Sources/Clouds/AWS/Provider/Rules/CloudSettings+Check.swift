@@ -18,6 +18,12 @@ extension ClusterCheck {
             let (field, remedy) = (path.key("nodeTerminationHandler"), "set that, or remove the whole field")
             problems.append(SpecProblem(field, "has no effect without enabled: true", remedy: remedy))
         }
+        // Without bastions, their policies ask for nothing.
+        for field in ["additionalPolicies", "externalPolicies"]
+        where settings.part(field)?.values["bastion"] != nil && groups.contains(where: \.spec.role.isBastion) {
+            let remedy = "remove it, bastions have no role in IAM unless their group names one with iam.profile"
+            problems.append(SpecProblem(path.key(field).key("bastion"), "is not supported", remedy: remedy))
+        }
         for role in InstanceRole.allCases where !role.needsIAMRole(among: groups) {
             for field in ["additionalPolicies", "externalPolicies"] {
                 guard settings.part(field)?.values[role.policyKey] != nil else { continue }

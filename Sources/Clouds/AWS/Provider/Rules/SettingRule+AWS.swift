@@ -8,10 +8,14 @@ extension SettingRule {
     static let cluster: [String: Self] = [
         "additionalNetworkCIDRs": .each(.form("an IPv4 network", example: "172.21.0.0/16") { IPv4CIDR($0) != nil }),
         "additionalPolicies": byRole(statements), "externalPolicies": byRole(.each(policy)), "sshKeyName": .any,
-        "iam": .fields(["allowContainerRegistry": .any, "legacy": .oneOf(["false"]), "permissionsBoundary": policy]),
+        "cloudConfig": .fields(["awsEBSCSIDriver": .any, "manageStorageClasses": .any]),
+        "iam": .fields([
+            "allowContainerRegistry": .any, "legacy": .oneOf(["false"]), "permissionsBoundary": policy,
+            "serviceAccountExternalPermissions": .each(serviceAccount), "useServiceAccountExternalPermissions": .any,
+        ]),
         "warmPool": warmPool,
         "nodeTerminationHandler": .fields([
-            "enableRebalanceDraining": .any, "enableSQSTerminationDraining": .oneOf(["true"]),
+            "enableRebalanceDraining": .any, "enableSQSTerminationDraining": .any,
             "enableScheduledEventDraining": .any, "enableSpotInterruptionDraining": .any, "enabled": .any,
         ]),
         "serviceAccountIssuerDiscovery": discovery, "target": target,
@@ -24,7 +28,8 @@ extension SettingRule {
 
     static let group: [String: Self] = [
         "additionalSecurityGroups": .each(securityGroup), "securityGroupOverride": securityGroup,
-        "associatePublicIp": .any, "capacityRebalance": .any, "cpuCredits": .oneOf(["standard", "unlimited"]),
+        "associatePublicIp": .any, "autoscale": .any, "autoscalePriority": .any, "capacityRebalance": .any,
+        "cpuCredits": .oneOf(["standard", "unlimited"]),
         "detailedInstanceMonitoring": .any, "externalLoadBalancers": .each(loadBalancer),
         "iam": .fields(["profile": arn("an instance profile", "iam::123456789012", "instance-profile/")]),
         // Auto Scaling neither stops nor hibernates a spot instance.
@@ -45,6 +50,13 @@ extension SettingRule {
     }
     private static let policy = arn("a policy", "iam::123456789012", "policy/")
     private static let key = arn("a key", "kms:us-east-1:123456789012", "key/")
+    private static let serviceAccount = fields([
+        "aws": fields(["inlinePolicy": statements, "policyARNs": .each(policy)]),
+        "name": form("the name of a service account", example: "my-app") { DNSName.isSubdomain($0) },
+        "namespace": form("a namespace, or a pattern for some", example: "team-*") {
+            DNSName.isLabel($0.replacing("*", with: "a"))
+        },
+    ])
     private static let loadBalancer = fields([
         "loadBalancerName": .any,
         "targetGroupArn": arn("a target group", "elasticloadbalancing:us-east-1:123456789012", "targetgroup/"),
@@ -91,10 +103,7 @@ extension SettingRule {
         } == true
     }
 
-    private static func byRole(_ rule: Self) -> Self {
-        let remedy = "remove it, bastions have no role in IAM unless their group names one with iam.profile"
-        return .fields(["bastion": .refused(remedy: remedy), "master": rule, "node": rule])
-    }
+    private static func byRole(_ rule: Self) -> Self { .fields(["bastion": rule, "master": rule, "node": rule]) }
 
     private static func arn(_ noun: String, _ owner: String, _ type: String) -> Self {
         .form("the ARN of \(noun)", example: "arn:aws:\(owner):\(type)…") { text in

@@ -178,20 +178,3 @@ enum SecretBinding: Binding {
     }
     static func terraformArguments(of resource: Resource, in project: GCEProject) -> [String: HCL] { [:] }
 }
-
-/// In the policy of the control plane's service account: whoever attaches a disk to a machine has to be allowed to act as it.
-enum AccountBinding: Binding {
-    static let schema: KindSchema = describing(
-        "service-account-binding",
-        terraform: "google_service_account_iam_member"
-    )
-
-    static func holder(in project: GCEProject) -> (service: GoogleClient.Service, path: String)? {
-        (.iam, "\(project.path)/serviceAccounts/\(project.email(of: .controlPlane))")
-    }
-
-    static func terraformArguments(of resource: Resource, in project: GCEProject) -> [String: HCL] {
-        let own = TerraformResource.reference(ServiceAccount.schema.terraform ?? "", resource["member"], "name")
-        return ["service_account_id": project.sharedAccount == nil ? own : .text(holder(in: project)?.path ?? "")]
-    }
-}

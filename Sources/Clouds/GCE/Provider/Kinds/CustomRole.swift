@@ -8,6 +8,8 @@ import GCEMachine
 /// The permissions of the control plane in the project, since every predefined role has many more.
 enum CustomRole: IAMKind {
     static let name = "control-plane"
+    /// The name of the role that has what add-ons need.
+    static let addons = "addons"
     static let schema = KindSchema(
         "role",
         terraform: "google_project_iam_custom_role",
@@ -19,9 +21,13 @@ enum CustomRole: IAMKind {
 
     static func list(in project: GCEProject) async throws -> [Resource] {
         let roles = try await project.client.list("roles", .iam, "\(project.path)/roles", query: ["view": "FULL"])
-        let own = roles.filter { project.names.owns($0) && $0.text("name").resourceName.hasPrefix(prefix(in: project)) }
-        return own.sorted { $0.text("name") < $1.text("name") }.enumerated().map {
-            found($0 == 0 ? name : $1.text("name").resourceName, id: $1.text("name"), $1)
+        return [name, addons].flatMap { name in
+            let own = roles.filter {
+                project.names.owns($0) && $0.text("name").resourceName.hasPrefix(prefix(of: name, in: project))
+            }
+            return own.sorted { $0.text("name") < $1.text("name") }.enumerated().map {
+                found($0 == 0 ? name : $1.text("name").resourceName, id: $1.text("name"), $1)
+            }
         }
     }
 
@@ -29,7 +35,7 @@ enum CustomRole: IAMKind {
     static func create(_ resource: Resource, in project: GCEProject) async throws {
         var role = resource.document
         role["description"] = .string(project.names.mark)
-        let id = "\(prefix(in: project))_\(UUID().uuidString.prefix(8))"
+        let id = "\(prefix(of: resource.name, in: project))_\(UUID().uuidString.prefix(8))"
         do {
             try await project.client.call(
                 .iam,
@@ -71,10 +77,10 @@ enum CustomRole: IAMKind {
 
     /// Terraform restores a deleted role by itself.
     static func terraformArguments(of resource: Resource, in project: GCEProject) -> [String: HCL] {
-        ["role_id": .text(prefix(in: project)), "description": .text(project.names.mark)]
+        ["role_id": .text(prefix(of: resource.name, in: project)), "description": .text(project.names.mark)]
     }
 
-    private static func prefix(in project: GCEProject) -> String {
+    private static func prefix(of name: String, in project: GCEProject) -> String {
         project.names.suffixed(name, limit: 55).replacing("-", with: "_")
     }
 }

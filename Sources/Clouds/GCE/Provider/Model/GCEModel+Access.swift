@@ -14,7 +14,9 @@ extension GCEModel {
             project.sharedAccount != nil
             ? []
             : InstanceRole.allCases.map { ServiceAccount.declared($0.rawValue, ["display_name": .text($0.rawValue)]) }
-        return try accounts + InstanceRole.allCases.flatMap(storeBindings) + controlPlaneBindings + [secret()]
+        return try accounts + InstanceRole.allCases.flatMap(storeBindings) + controlPlaneBindings + addonBindings + [
+            secret()
+        ]
     }
 
     func account(of role: InstanceRole) -> AttributeValue {
@@ -59,6 +61,23 @@ extension GCEModel {
             role, keys, binding(AccountBinding.self, role.name, .text("roles/iam.serviceAccountUser")),
             binding(ProjectBinding.self, role.name, .reference(role.reference), if: ownDisks.joined(separator: " || ")),
         ]
+    }
+
+    /// Add-ons run on the control plane, with a role of their own that gives them no disks but those of claims.
+    private var addonBindings: [Resource] {
+        let permissions = Set(cluster.addonNeeds.flatMap(\.permissions).compactMap(\.string)).sorted()
+        guard !permissions.isEmpty else { return [] }
+        let role = CustomRole.declared(
+            CustomRole.addons,
+            ["title": .text("Add-ons of \(cluster.name)"), "stage": .text("GA"), "permissions": .texts(permissions)]
+        )
+        let claims =
+            "resource.type != 'compute.googleapis.com/Disk' || resource.name.extract('/disks/{name}').startsWith('pvc-')"
+        // Whoever attaches a disk to a worker has to be allowed to act as it.
+        var workers = binding(WorkerAccountBinding.self, role.name, .text("roles/iam.serviceAccountUser"))
+        workers.attributes["service_account_id"] = account(of: .node)
+        return [role, binding(ProjectBinding.self, role.name, .reference(role.reference), if: claims)]
+            + (permissions.contains("compute.instances.attachDisk") && project.sharedAccount == nil ? [workers] : [])
     }
 
     private func binding<Kind: Binding>(

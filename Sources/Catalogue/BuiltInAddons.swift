@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Addons
+package import ClusterAPI
+import Core
+import NodeBuilders
+import SystemPackage
+
+/// The add-ons that a cluster needs before any download, from the manifests in `BuiltIn`.
+extension Catalogue {
+    /// In the order in which they are applied: what a joining kubelet needs comes first.
+    package static let builtInNames = ["bootstrap", "kube-proxy", "pod-network", "kube-dns"]
+
+    /// The built-in add-ons that are not left to the operator, with the operator's patches.
+    ///
+    /// - Throws: ``Failure`` if a patch does not fit, or a flag of kube-proxy has no field in its configuration.
+    package func builtInAddons(of cluster: ResolvedCluster, controlPlane config: NodeConfig) throws -> [Addon] {
+        let (spec, template) = (cluster.cluster.spec, try Self.template(of: cluster, config))
+        let texts: [[UInt8]?] = [
+            PackageResources.bootstrap_yaml,
+            spec.omitsKubeProxy ? nil : PackageResources.kube_proxy_yaml,
+            config.network.hasExternalCNI == true ? nil : PackageResources.pod_network_yaml,
+            PackageResources.kube_dns_yaml,
+        ]
+        return try zip(Self.builtInNames, texts).compactMap { name, text in
+            guard let text, spec.override(of: name)?.managed != false else { return nil }
+            let objects = documents(in: text).compactMap(template.filled)
+            var addon = Addon(
+                name: name,
+                objects: try spec.override(of: name)?.patching(objects, parse: parse) ?? objects
+            )
+            addon.origin = .builtIn
+            return addon
+        }
+    }
+
+    private static func template(of cluster: ResolvedCluster, _ config: NodeConfig) throws -> Template {
+        let (spec, release) = (cluster.cluster.spec, try KubernetesRelease(config.kubernetesVersion))
+        let (replicas, servers) = (spec.kubeDNS?.replicas ?? 2, spec.kubeDNS?.upstreamNameservers ?? [])
+        let dns: JSONValue = [
+            "image": .string(config.image(of: "kube-dns", in: release)),
+            // A file repository with an image for DNS may be all that the machines reach.
+            "isKubeDNS": .bool(spec.kubeDNS?.provider == "KubeDNS" && config.assets["kube-dns"] == nil),
+            "upstreams": .string(servers.isEmpty ? "/etc/resolv.conf" : servers.joined(separator: " ")),
+            "localZones": [.string(config.network.dnsDomain), "in-addr.arpa", "ip6.arpa"],
+            "dnsmasqServers": .array(servers.map { .string($0.replacing(":", with: "#")) }),
+            "replicaWeight": .int(cluster.etcd.etcdMembers.count > 1 ? 100 : max(50 / max(replicas, 1), 1)),
+            "hasOneControlPlane": .bool(cluster.etcd.etcdMembers.count <= 1),
+            "disruptionBudgetAPI": .string(release.disruptionBudgetAPI),
+        ]
+        let kubeProxy = KubeProxySettings(
+            config: config,
+            hasOwnPodRange: !cluster.addonNeeds.contains(where: \.sharesMachineNetwork)
+        )
+        var proxy: JSONValue = [
+            "image": .string(config.image(of: "kube-proxy", in: release)),
+            "configuration": try kubeProxy.configuration(), "kubeconfig": kubeProxy.kubeconfig,
+            "resources": ContainerResources(of: .proxy, in: config).document,
+        ]
+        proxy["verbosity"] = config.flags["kube-proxy"]?["v"].map(JSONValue.string)
+        proxy["server"] = config.network.apiAddress.map { "https://\($0):\(config.network.apiPort)" }
+        if config.facts.apiAddress == .perMachine { proxy["hosts"] = .string(NodePaths.hostsCopy.string) }
+        return Template(parameters: [
+            "spec": spec.document, "alwaysAllow": .bool(spec.authorization?.alwaysAllow != nil), "dns": dns,
+            "proxy": proxy,
+        ])
+    }
+}

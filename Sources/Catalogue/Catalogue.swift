@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Addons
+package import ClusterAPI
+import Core
+import Synchronization
+
+/// The add-ons that a spec can switch on by kops' fields, and the built-in ones.
+package final class Catalogue: Sendable {
+    /// Stands for the ID of the cloud's account while that is not known.
+    package static let unknownAccount = "UNKNOWN-ACCOUNT"
+
+    let parse: ManifestParser
+    private let texts: [[UInt8]]
+    /// Most commands need none of the files, so each is parsed at its first use.
+    private let parsed = Mutex<[[UInt8]: [JSONValue]]>([:])
+
+    /// The catalogue of this release, or one with other entries.
+    package init(entries: [[UInt8]]? = nil, parse: @escaping ManifestParser) {
+        (texts, self.parse) = (entries ?? Self.shipped, parse)
+    }
+
+    var entries: [CatalogueEntry] { texts.flatMap(documents).map(CatalogueEntry.init) }
+
+    /// The documents of one of this program's own files, which the tests have read.
+    func documents(in text: [UInt8]) -> [JSONValue] {
+        parsed.withLock { parsed in
+            if parsed[text] == nil {
+                parsed[text] = (try? parse(String(decoding: text, as: UTF8.self), "the catalogue")) ?? []
+            }
+            return parsed[text] ?? []
+        }
+    }
+
+    /// The names of the add-ons that a cloud can have.
+    package func names(in cloud: String) -> [String] { entries.filter { $0.suits(cloud: cloud) }.map(\.name) }
+
+    /// The add-ons of a cluster, without those that have no release for it.
+    ///
+    /// - Parameters:
+    ///   - cluster: The cluster.
+    ///   - account: The ID of its account in the cloud.
+    ///   - keepsDefault: Whether it gets an add-on that is on by default, given its name, if its spec is silent.
+    /// - Returns: The add-ons, in the order of their names.
+    package func addons(
+        of cluster: ResolvedCluster,
+        account: String = unknownAccount,
+        keepsDefault: (String) -> Bool
+    ) -> [CatalogueAddon] {
+        let subject = AddonSubject(cluster.cluster, groups: cluster.groups, rules: cluster.rules, account: account)
+        return chosen(for: subject, keepsDefault: keepsDefault).compactMap(\.addon).sorted { $0.name < $1.name }
+    }
+
+    func chosen(
+        for subject: AddonSubject,
+        keepsDefault: (String) -> Bool
+    ) -> [(entry: CatalogueEntry, addon: CatalogueAddon?)] {
+        let chosen = entries.filter { entry in
+            let isChosen = entry.isChosen(in: subject.spec, subject.cluster.spec.override(of: entry.name))
+            return entry.suits(cloud: subject.rules.name) && isChosen ?? (entry.isDefault && keepsDefault(entry.name))
+        }
+        let parameters = subject.parameters(with: chosen.map(\.name))
+        return chosen.map { ($0, CatalogueAddon($0, for: subject, parameters, parse: parse)) }
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+
+/// An add-on that its own project maintains, as one of the files in `Entries` describes it.
+struct CatalogueEntry: Sendable {
+    let document: JSONValue
+
+    var name: String { document["name"]?.string ?? "" }
+    /// The field of the spec that switches it on, such as `networking.calico`.
+    var field: String { document["field"]?.string ?? "" }
+    var path: SpecPath { field.split(separator: ".").reduce(SpecPath("spec")) { $0.key(String($1)) } }
+    var isPodNetwork: Bool { field.hasPrefix("networking.") }
+    /// Whether a new cluster gets it unless its spec says otherwise.
+    var isDefault: Bool { document["default"] == .bool(true) }
+    /// The settings below its field, each with its default or null; those of a nested object have dots in their names.
+    var defaults: [String: JSONValue] { document["settings"]?.object ?? [:] }
+    private var releases: [JSONValue] { document["releases"]?.array ?? [] }
+
+    func suits(cloud: String) -> Bool { document["clouds"]?.array?.contains(.string(cloud)) ?? true }
+
+    /// Whether a spec switches it on or off; `nil` if it does neither.
+    func isChosen(in spec: JSONValue, _ override: AddonOverride?) -> Bool? {
+        if let enabled = override?.enabled { return enabled }
+        guard let stated = spec.member(at: field) else { return nil }
+        return stated["enabled"].map { $0 == .bool(true) } ?? (defaults["enabled"] == nil || isDefault)
+    }
+
+    /// What a spec states, with the defaults.
+    func settings(in spec: JSONValue) -> JSONValue {
+        var settings: JSONValue = [:]
+        for (name, value) in defaults {
+            let (parts, stated) = (name.split(separator: ".").map(String.init), spec.member(at: "\(field).\(name)"))
+            if parts.count > 1, settings[parts[0]]?.object == nil { settings[parts[0]] = [:] }
+            if parts.count > 1 {
+                settings[parts[0]]?[parts[1]] = stated ?? value
+            } else {
+                settings[name] = stated ?? value
+            }
+        }
+        return settings
+    }
+
+    /// The settings that it does not take.
+    func problems(of stated: JSONValue, below prefix: String = "", at path: SpecPath) -> [SpecProblem] {
+        CloudSettings(stated.object ?? [:]).values.sorted { $0.key < $1.key }.flatMap { key, value -> [SpecProblem] in
+            let setting = prefix + key
+            if defaults.keys.contains(where: { $0.hasPrefix(setting + ".") }) {
+                return problems(of: value, below: setting + ".", at: path.key(key))
+            }
+            guard defaults[setting] != nil else {
+                let means = document["chart"] == .bool(true) ? "values or patches" : "patches"
+                return [
+                    SpecProblem(
+                        path.key(key),
+                        "is not supported",
+                        remedy: "remove it, and give the add-on \(name) \(means) in spec.addonOverrides"
+                    )
+                ]
+            }
+            let choices = document["choices"]?[setting]?.array?.compactMap(\.scalarText)
+            return choices.map { SettingRule.oneOf($0).problems(of: value, at: path.key(key)) } ?? []
+        }
+    }
+
+    /// The release with a version, or else the first for a release of Kubernetes; `nil` if there is none.
+    func release(_ version: String?, for kubernetes: KubernetesVersion) -> JSONValue? {
+        let wanted = version.map(Self.bare)
+        let found = releases.first { release in
+            guard let wanted else {
+                return VersionRange(release["kubernetes"]?.string ?? "")?.contains(kubernetes.release) == true
+            }
+            return Self.bare(release["version"]?.string ?? "") == wanted
+        }
+        if let found { return found }
+        guard let wanted, KubernetesVersion(reported: wanted) != nil, FlagRule.consists(wanted, of: ".-") else {
+            return .none
+        }
+        return Template(parameters: ["version": .string(wanted)]).filled(document["otherReleases"])
+    }
+
+    /// Its releases, for a remedy.
+    var offer: String {
+        releases.map { "\($0["version"]?.string ?? "") for Kubernetes \($0["kubernetes"]?.string ?? "")" }.joined(
+            separator: ", "
+        )
+    }
+
+    /// The files of a release.
+    func files(of release: JSONValue) -> [AddonFile] {
+        let (source, version) = (
+            (release["source"] ?? document["source"])?.string ?? "", release["version"]?.string ?? ""
+        )
+        let listed = release["files"] ?? document["files"]
+        let digests =
+            listed?.object ?? Dictionary(uniqueKeysWithValues: (listed?.array ?? []).map { ($0.string ?? "", .null) })
+        return digests.sorted { $0.key < $1.key }.map { name, digest in
+            let path = "addons/\(self.name)/\(version)/\(name.split(separator: "/").last ?? "")"
+            return AddonFile(name: name, url: "\(source)/\(name)", path: path, sha256: digest.string)
+        }
+    }
+
+    var allFiles: [AddonFile] { releases.flatMap(files) }
+
+    private static func bare(_ version: String) -> String { String(version.trimmingPrefix("v")) }
+}
+
+/// A manifest or a chart.
+package struct AddonFile: Sendable, Equatable {
+    /// Its path in its project.
+    let name: String
+    /// Where its project has it.
+    package let url: String
+    /// Its path in a file repository.
+    package let path: String
+    /// `nil` if it is locked at its first use.
+    package var sha256: String?
+}

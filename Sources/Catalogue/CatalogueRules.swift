@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+import Addons
+package import ClusterAPI
+import Core
+
+extension Catalogue: AddonRules {
+    package func problems(in check: ClusterCheck) -> [SpecProblem] {
+        guard let subject = Self.subject(of: check) else { return [] }
+        let refusals = chosen(for: subject) { _ in false }.flatMap { entry, addon in
+            addon?.refusals ?? [Self.missingRelease(of: entry, for: subject)]
+        }
+        return settingProblems(of: subject) + refusals + overrideProblems(of: subject)
+    }
+
+    package func warnings(in check: ClusterCheck) -> [SpecProblem] {
+        guard let subject = Self.subject(of: check) else { return [] }
+        return chosen(for: subject) { _ in false }.flatMap { $0.addon?.warnings ?? [] }
+    }
+
+    /// Returns `nil` if the spec says nothing about add-ons.
+    private static func subject(of check: ClusterCheck) -> AddonSubject? {
+        let spec = check.full
+        let stated = [
+            spec.addonSettings, spec.kubeDNS?.addonSettings, spec.networking?.addonSettings,
+            spec.cloudSettings.part("cloudConfig"),
+        ]
+        guard !spec.addonOverrides.isEmpty || stated.contains(where: { $0?.values.isEmpty == false }) else {
+            return nil
+        }
+        let cluster = Cluster(metadata: check.cluster.metadata, spec: spec)
+        let groups = check.groups.map { $0.completed(in: cluster, by: check.rules) }
+        return AddonSubject(cluster, groups: groups, rules: check.rules, account: unknownAccount)
+    }
+
+    private static func missingRelease(of entry: CatalogueEntry, for subject: AddonSubject) -> SpecProblem {
+        let version =
+            subject.cluster.spec.override(of: entry.name)?.version
+            ?? entry.settings(in: subject.spec)["version"]?.scalarText
+        let lack = version.map { "no release \($0)" } ?? "no release for Kubernetes \(subject.kubernetes)"
+        return SpecProblem(entry.path, "the catalogue has \(lack) of \(entry.name)", remedy: "it has \(entry.offer)")
+    }
+
+    private func settingProblems(of subject: AddonSubject) -> [SpecProblem] {
+        Dictionary(grouping: entries, by: \.field).sorted { $0.key < $1.key }.flatMap {
+            field,
+            entries -> [SpecProblem] in
+            guard let stated = subject.spec.member(at: field) else { return [] }
+            guard let entry = entries.first(where: { $0.suits(cloud: subject.rules.name) }) else {
+                // The cloud itself refuses what it does not know of its own settings.
+                let problem = SpecProblem(
+                    entries[0].path,
+                    "is not supported on \(subject.rules.title)",
+                    remedy: "remove it"
+                )
+                return field.hasPrefix("cloudConfig.") ? [] : [problem]
+            }
+            let isIdle = stated["enabled"] == nil && stated != [:] && entry.isChosen(in: subject.spec, nil) == false
+            let idle = SpecProblem(
+                entry.path,
+                "has no effect without enabled: true",
+                remedy: "set that, or remove the whole field"
+            )
+            let problems = entry.problems(of: stated, at: entry.path)
+            return problems.isEmpty && isIdle && subject.cluster.spec.override(of: entry.name)?.enabled != true
+                ? [idle] : problems
+        }
+    }
+
+    private func overrideProblems(of subject: AddonSubject) -> [SpecProblem] {
+        let overrides = subject.cluster.spec.addonOverrides
+        return overrides.enumerated().flatMap { number, override -> [SpecProblem] in
+            let path = SpecPath("spec", "addonOverrides").index(number)
+            let entry = entries.first { $0.name == override.name && $0.suits(cloud: subject.rules.name) }
+            let known = Self.builtInNames + names(in: subject.rules.name)
+            let near = Spelling.nearest(to: override.name, in: known).map { "did you mean \($0)?" }
+            let rules: [(field: String, isBroken: Bool, message: String, remedy: String)] = [
+                (
+                    "name", overrides[..<number].contains { $0.name == override.name },
+                    "\"\(override.name)\" is used twice", "join the two"
+                ),
+                (
+                    "name", subject.cluster.spec.addons.isEmpty && !known.contains(override.name),
+                    "there is no add-on \"\(override.name)\"",
+                    near ?? "use one of \(known.joined(separator: ", "))"
+                ),
+                (
+                    "enabled", override.enabled != nil && entry?.isPodNetwork != false,
+                    "is only for add-ons of the catalogue that are no pod networks",
+                    "remove it; managed: false leaves an add-on to you"
+                ),
+                (
+                    "version", override.version != nil && entry == nil, "is only for add-ons of the catalogue",
+                    "remove it"
+                ),
+                (
+                    "values", override.values != nil && entry?.document["chart"] != .bool(true),
+                    "is only for add-ons that are charts", "use patches"
+                ),
+            ]
+            let malformed = override.patches.enumerated().compactMap { place, patch -> SpecProblem? in
+                do {
+                    guard patch["patch"] != nil else {
+                        throw Failure(invalidAddon: " has no patch", hint: "write target and patch")
+                    }
+                    _ = try Patch(patch, at: "", parse: parse)
+                    return nil
+                } catch {
+                    let message = "\(error)".drop { $0 == " " || $0 == ":" }
+                    return SpecProblem(
+                        path.key("patches").index(place),
+                        String(message),
+                        remedy: (error as? Failure)?.hint
+                    )
+                }
+            }
+            return rules.filter(\.isBroken).map { SpecProblem(path.key($0.field), $0.message, remedy: $0.remedy) }
+                + malformed
+        }
+    }
+}

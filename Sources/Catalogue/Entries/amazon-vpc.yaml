@@ -1,0 +1,66 @@
+name: amazon-vpc
+field: networking.amazonvpc
+clouds: [aws]
+releases: [{version: v1.21.2, kubernetes: ">=1.25.0"}]
+source: https://raw.githubusercontent.com/aws/amazon-vpc-cni-k8s/d441678ab9076a16831e7a4ef07fc7aa2c4cec0f/config/master
+files:
+  aws-k8s-cni.yaml: 73f9c7252faccc72c91f00b3d2fed8c3c9988860ec5a48bba6f869eb3603e703
+settings:
+  env:
+  imageName:
+  initImageName:
+  networkPolicyAgentImage:
+refusals:
+- $if: "!cluster.kubeProxy"
+  message: does not serve Services
+  remedy: remove spec.kubeProxy.enabled
+warnings:
+- $if: "!spec.kubelet.maxPods"
+  message: gives a machine only as many pods as its type has addresses, which the scheduler is not told
+  remedy: set kubelet.maxPods in the cluster or in each group
+patches:
+- target: {kind: DaemonSet, name: aws-node}
+  patch:
+    spec:
+      template:
+        spec:
+          initContainers: [{name: aws-vpc-cni-init, image: "${settings.initImageName}"}]
+          containers:
+          - name: aws-node
+            image: ${settings.imageName}
+            env:
+            - {name: CLUSTER_NAME, value: "${cluster.name}"}
+            # By this tag an interface that is left over is deleted with the cluster.
+            - {name: ADDITIONAL_ENI_TAGS, value: '{"kubernetes.io/cluster/${cluster.name}": "owned"}'}
+            - {$each: settings.env, $then: {name: "${item.name}", value: "${item.value | text}"}}
+          - {name: aws-eks-nodeagent, image: "${settings.networkPolicyAgentImage}"}
+needs:
+  machineNetwork: true
+  mounts: {/sys/fs/bpf: bpf}
+  files:
+    # Otherwise systemd-networkd deletes the routes and rules of pods whenever it starts, and udev changes their links' addresses.
+    /etc/systemd/networkd.conf.d/kopslite-pods.conf: |
+      [Network]
+      ManageForeignRoutes=no
+      ManageForeignRoutingPolicyRules=no
+    /etc/systemd/network/99-default.link.d/kopslite-pods.conf: |
+      [Link]
+      MACAddressPolicy=none
+  serviceAccount: kube-system/aws-node
+  workload: {kind: DaemonSet, name: aws-node}
+  everyNode: true
+  permissions:
+  - Action:
+    - ec2:AssignPrivateIpAddresses
+    - ec2:AttachNetworkInterface
+    - ec2:CreateNetworkInterface
+    - ec2:DeleteNetworkInterface
+    - ec2:DescribeInstanceTypes
+    - ec2:DescribeInstances
+    - ec2:DescribeNetworkInterfaces
+    - ec2:DescribeSubnets
+    - ec2:DescribeTags
+    - ec2:DetachNetworkInterface
+    - ec2:ModifyNetworkInterfaceAttribute
+    - ec2:UnassignPrivateIpAddresses
+  - {Action: [ec2:CreateTags], Resource: "arn:aws:ec2:*:*:network-interface/*"}

@@ -1,0 +1,66 @@
+# Only its controller for load balancers runs: kubelet labels its own node, and protokube deletes those of machines that are gone.
+name: aws-cloud-controller
+field: cloudControllerManager
+clouds: [aws]
+default: true
+releases:
+- {version: v1.36.1, kubernetes: ">=1.36.0"}
+- {version: v1.34.0, kubernetes: ">=1.34.0"}
+- {version: v1.33.2, kubernetes: ">=1.33.0"}
+- {version: v1.32.5, kubernetes: ">=1.32.0"}
+- {version: v1.31.8, kubernetes: ">=1.31.0"}
+- {version: v1.30.9, kubernetes: ">=1.30.0"}
+- {version: v1.29.8, kubernetes: ">=1.29.0"}
+- {version: v1.28.9, kubernetes: ">=1.28.0"}
+- {version: v1.27.9, kubernetes: ">=1.27.0"}
+- {version: v1.26.11, kubernetes: ">=1.26.0"}
+- {version: v1.25.15, kubernetes: ">=1.25.0"}
+- {version: v1.24.19, kubernetes: ">=1.24.0"}
+source: https://raw.githubusercontent.com/kubernetes/cloud-provider-aws/7656c21bcc13700566830f6bc4d753063513e6f7/examples/existing-cluster/base
+files:
+  apiserver-authentication-reader-role-binding.yaml: 7b1c43110064ac43717358c85d2308981d6606ccad18d02c1708106a205e56dc
+  aws-cloud-controller-manager-daemonset.yaml: c7182ccf876dabee51a5e0f7155c667089a9a664536e4c2a33ac06ea8ce4c65e
+  cluster-role-binding.yaml: 94257525a59ad9e171bb1ecfdc35e282ae75021425d4c0c719933ba0024a0949
+  cluster-role.yaml: 5d68da38f2f4e586e88be18dab44a55dcf4d245de670b5b23c80991b13196cdb
+  service-account.yaml: bc55f6b9af0c43fb357a7fad7875945b628e5d85dc056a39cb4ac22c4e68ad94
+settings:
+  cloudProvider:
+  cpuRequest:
+  image:
+  logLevel: 2
+choices:
+  cloudProvider: [aws]
+let:
+  image: registry.k8s.io/provider-aws/cloud-controller-manager:${release.version}
+patches:
+- target: {kind: DaemonSet, name: aws-cloud-controller-manager}
+  patch:
+    spec:
+      template:
+        spec:
+          priorityClassName: system-cluster-critical
+          tolerations: [{operator: Exists, effect: NoSchedule}]
+          containers:
+          - name: aws-cloud-controller-manager
+            image: ${settings.image ?? let.image}
+            args:
+            - --cloud-provider=aws
+            - --cluster-name=${cluster.name}
+            - --controllers=service
+            - --configure-cloud-routes=false
+            - --use-service-account-credentials=true
+            - --v=${settings.logLevel}
+            resources: {requests: {cpu: "${settings.cpuRequest}"}}
+needs:
+  serviceAccount: kube-system/cloud-controller-manager
+  workload: {kind: DaemonSet, name: aws-cloud-controller-manager}
+  permissions:
+  - Action: [ec2:CreateSecurityGroup, ec2:Describe*, elasticloadbalancing:Describe*]
+  - Action: [iam:CreateServiceLinkedRole]
+    Condition: {StringEquals: {"iam:AWSServiceName": elasticloadbalancing.amazonaws.com}}
+  - Action: [ec2:CreateTags]
+    Condition: {StringEquals: {"ec2:CreateAction": CreateSecurityGroup}}
+  - Action: [elasticloadbalancing:AddTags, elasticloadbalancing:Create*]
+    Condition: {StringEquals: {"aws:RequestTag/KubernetesCluster": "${cluster.name}"}}
+  - Action: [ec2:AuthorizeSecurityGroupIngress, ec2:DeleteSecurityGroup, ec2:RevokeSecurityGroupIngress, "elasticloadbalancing:*"]
+    Condition: {StringEquals: {"aws:ResourceTag/KubernetesCluster": "${cluster.name}"}}

@@ -1,0 +1,159 @@
+name: cilium
+field: networking.cilium
+chart: true
+namespace: kube-system
+source: https://helm.cilium.io
+releases:
+- version: 1.18.6
+  kubernetes: ">=1.30.0"
+  files: {cilium-1.18.6.tgz: fb2af7f257395f5f9e5c2144febabf2b49b883f222345247ba107e36edb8794b}
+- version: 1.16.19
+  kubernetes: ">=1.21.0"
+  files: {cilium-1.16.19.tgz: 91672864f438a2a45fbfac65b0f8b42a8dd76e9e712cabe602311c34f290f7a3}
+otherReleases:
+  version: ${version}
+  files: ["cilium-${version}.tgz"]
+settings:
+  IPTablesRulesNoinstall:
+  agentPodAnnotations:
+  agentPrometheusPort:
+  autoDirectNodeRoutes:
+  bpfCTGlobalAnyMax:
+  bpfCTGlobalTCPMax:
+  bpfLBAlgorithm:
+  bpfLBMapMax:
+  bpfLBSock:
+  bpfLBSockHostNSOnly:
+  bpfPolicyMapMax:
+  clusterID:
+  clusterName:
+  cniExclusive:
+  cpuRequest: 25m
+  debug:
+  disableMasquerade:
+  enableBPFMasquerade:
+  enableEncryption:
+  enableEndpointHealthChecking:
+  enableHostFirewall:
+  enableL7Proxy:
+  enableLocalRedirectPolicy:
+  enableNodePort:
+  enablePolicy:
+  enablePrometheusMetrics:
+  enableRemoteNodeIdentity:
+  enableServiceTopology:
+  encryptionType:
+  etcdManaged:
+  extraConfig:
+  gatewayAPI.enabled:
+  hubble.enabled: false
+  hubble.metrics:
+  identityAllocationMode:
+  ingress.defaultLoadBalancerMode:
+  ingress.enabled:
+  ipam: kubernetes
+  memoryRequest: 128Mi
+  monitorAggregation:
+  nodeEncryption:
+  operatorPodAnnotations:
+  preallocateBPFMaps:
+  tunnel:
+  version:
+choices:
+  enableRemoteNodeIdentity: [true]
+  encryptionType: [wireguard]
+  etcdManaged: [false]
+  identityAllocationMode: [crd]
+  ipam: [kubernetes, eni]
+  tunnel: [vxlan, geneve, disabled]
+let:
+  isENI: {$if: settings.ipam == eni, $then: true}
+  isNative: {$if: settings.ipam == eni || settings.tunnel == disabled, $then: true}
+refusals:
+- {$if: let.isENI && cloud.name != aws, field: ipam, message: is only supported on AWS, remedy: remove it}
+- $if: let.isNative && !let.isENI && cloud.podRouting == tunnel
+  field: tunnel
+  message: cannot be disabled, since this cloud drops the addresses of pods
+  remedy: remove it
+- {$if: settings.enableEncryption && !settings.encryptionType, message: has no keys for IPsec, remedy: "set encryptionType: wireguard"}
+warnings:
+- $if: settings.disableMasquerade && !let.isNative
+  field: disableMasquerade
+  message: keeps pods from reaching anything outside of the cluster
+  remedy: remove it, unless something else masquerades them
+values:
+  autoDirectNodeRoutes: {$if: let.isNative && !let.isENI, $then: true, $else: "${settings.autoDirectNodeRoutes}"}
+  bpf:
+    ctAnyMax: ${settings.bpfCTGlobalAnyMax}
+    ctTcpMax: ${settings.bpfCTGlobalTCPMax}
+    lbMapMax: ${settings.bpfLBMapMax}
+    masquerade: ${settings.enableBPFMasquerade}
+    monitorAggregation: ${settings.monitorAggregation}
+    policyMapMax: ${settings.bpfPolicyMapMax}
+    preallocateMaps: ${settings.preallocateBPFMaps}
+  cluster: {id: "${settings.clusterID}", name: "${settings.clusterName}"}
+  cni: {exclusive: "${settings.cniExclusive}"}
+  debug: {enabled: "${settings.debug}"}
+  enableIPv4Masquerade: ${settings.disableMasquerade | not}
+  encryption: {enabled: "${settings.enableEncryption}", type: "${settings.encryptionType}", nodeEncryption: "${settings.nodeEncryption}"}
+  endpointHealthChecking: {enabled: "${settings.enableEndpointHealthChecking}"}
+  eni: {enabled: "${let.isENI}"}
+  extraConfig:
+    $merge: ${settings.extraConfig}
+    install-iptables-rules: {$if: settings.IPTablesRulesNoinstall, $then: "false"}
+  gatewayAPI: {enabled: "${settings.gatewayAPI.enabled}"}
+  hostFirewall: {enabled: "${settings.enableHostFirewall}"}
+  # The chart would make up keys for Hubble's server, so there is only its socket on each node, and its metrics.
+  hubble:
+    enabled: ${settings.hubble.enabled}
+    listenAddress: ""
+    peerService: {targetPort: 4244}
+    tls: {enabled: false}
+    metrics: {enabled: "${settings.hubble.metrics}"}
+  ingressController: {enabled: "${settings.ingress.enabled}", loadbalancerMode: "${settings.ingress.defaultLoadBalancerMode}"}
+  ipam: {mode: "${settings.ipam}"}
+  ipv4NativeRoutingCIDR: {$if: let.isNative && !let.isENI, $then: "${spec.podCIDR}"}
+  k8sServiceHost: ${spec.masterInternalName}
+  k8sServicePort: 443
+  kubeProxyReplacement: {$if: settings.enableNodePort || !cluster.kubeProxy, $then: true}
+  l7Proxy: ${settings.enableL7Proxy}
+  loadBalancer: {algorithm: "${settings.bpfLBAlgorithm}", serviceTopology: "${settings.enableServiceTopology}"}
+  localRedirectPolicy: ${settings.enableLocalRedirectPolicy}
+  operator: {replicas: "${cluster.replicas}", podAnnotations: "${settings.operatorPodAnnotations}"}
+  podAnnotations: ${settings.agentPodAnnotations}
+  policyEnforcementMode: ${settings.enablePolicy}
+  prometheus: {enabled: "${settings.enablePrometheusMetrics}", port: "${settings.agentPrometheusPort}"}
+  resources: {requests: {cpu: "${settings.cpuRequest}", memory: "${settings.memoryRequest}"}}
+  routingMode: {$if: let.isNative, $then: native}
+  socketLB: {enabled: "${settings.bpfLBSock}", hostNamespaceOnly: "${settings.bpfLBSockHostNSOnly}"}
+  tunnelProtocol: {$if: "!let.isNative", $then: "${settings.tunnel}"}
+needs:
+  ports:
+  - tcp/4240
+  - {$if: settings.tunnel == geneve, $then: udp/6081, $else: udp/8472}
+  - {$if: settings.enableEncryption, $then: udp/51871}
+  sysctls: {net.ipv4.conf.all.rp_filter: 0, net.ipv4.conf.default.rp_filter: 0}
+  mounts: {/sys/fs/bpf: bpf}
+  files:
+    # Otherwise systemd-networkd deletes the routes and rules of pods whenever it starts, and udev changes their links' addresses.
+    /etc/systemd/networkd.conf.d/kopslite-pods.conf: |
+      [Network]
+      ManageForeignRoutes=no
+      ManageForeignRoutingPolicyRules=no
+    /etc/systemd/network/99-default.link.d/kopslite-pods.conf: |
+      [Link]
+      MACAddressPolicy=none
+  machineNetwork: ${let.isENI}
+  serviceAccount: kube-system/cilium-operator
+  workload: {kind: Deployment, name: cilium-operator}
+  permissions:
+  - $if: let.isENI
+    Action:
+    - ec2:AssignPrivateIpAddresses
+    - ec2:AttachNetworkInterface
+    - ec2:CreateNetworkInterface
+    - ec2:DeleteNetworkInterface
+    - ec2:Describe*
+    - ec2:ModifyNetworkInterfaceAttribute
+    - ec2:UnassignPrivateIpAddresses
+  - {$if: let.isENI, Action: [ec2:CreateTags], Resource: "arn:aws:ec2:*:*:network-interface/*"}

@@ -1,0 +1,105 @@
+# Only its controller for load balancers runs: kubelet labels its own node, and protokube deletes those of machines that are gone.
+name: gce-cloud-controller
+field: cloudControllerManager
+clouds: [gce]
+default: true
+releases: [{version: v35.0.0, kubernetes: ">=1.29.0"}]
+source: https://raw.githubusercontent.com/kubernetes/cloud-provider-gcp/5efae2d228b66db5478bee2fba8a3dccd18c8a5b/deploy/packages/default
+files:
+  manifest.yaml: a3ba63e5d9b3c87cfabd93bdd2e3e3ded2880c94767985058383428d81270bd5
+settings:
+  cloudProvider:
+  cpuRequest:
+  image:
+  logLevel: 2
+choices:
+  cloudProvider: [gce]
+let:
+  image: registry.k8s.io/cloud-provider-gcp/cloud-controller-manager:${release.version}
+objects:
+- apiVersion: v1
+  kind: ConfigMap
+  metadata: {name: cloud-controller-manager, namespace: kube-system}
+  data:
+    cloud.config: |
+      [global]
+      project-id = ${spec.project}
+      network-name = ${cloud.network}
+      subnetwork-name = ${cloud.subnetwork}
+      node-tags = ${cloud.nodeTag}
+      multizone = true
+patches:
+- target: {kind: DaemonSet, name: cloud-controller-manager}
+  patch:
+    spec:
+      template:
+        spec:
+          nodeSelector: null
+          containers:
+          - name: cloud-controller-manager
+            image: ${settings.image ?? let.image}
+            args:
+            - --cloud-provider=gce
+            - --cloud-config=/etc/kubernetes/cloud.config
+            - --cluster-name=${cloud.network}
+            - --controllers=service
+            - --configure-cloud-routes=false
+            - --use-service-account-credentials=true
+            - --v=${settings.logLevel}
+            resources: {requests: {cpu: "${settings.cpuRequest}"}}
+            volumeMounts: [{mountPath: /etc/kubernetes/cloud.config, subPath: cloud.config}]
+          volumes: [{name: cloudconfig, hostPath: null, configMap: {name: cloud-controller-manager}}]
+needs:
+  permissions:
+  - compute.addresses.create
+  - compute.addresses.createInternal
+  - compute.addresses.delete
+  - compute.addresses.deleteInternal
+  - compute.addresses.get
+  - compute.addresses.list
+  - compute.addresses.use
+  - compute.addresses.useInternal
+  - compute.firewalls.create
+  - compute.firewalls.delete
+  - compute.firewalls.get
+  - compute.firewalls.update
+  - compute.forwardingRules.create
+  - compute.forwardingRules.delete
+  - compute.forwardingRules.get
+  - compute.globalOperations.get
+  - compute.healthChecks.create
+  - compute.healthChecks.delete
+  - compute.healthChecks.get
+  - compute.healthChecks.update
+  - compute.healthChecks.useReadOnly
+  - compute.httpHealthChecks.create
+  - compute.httpHealthChecks.delete
+  - compute.httpHealthChecks.get
+  - compute.httpHealthChecks.update
+  - compute.httpHealthChecks.useReadOnly
+  - compute.instanceGroups.create
+  - compute.instanceGroups.delete
+  - compute.instanceGroups.get
+  - compute.instanceGroups.list
+  - compute.instanceGroups.update
+  - compute.instanceGroups.use
+  - compute.instances.get
+  - compute.instances.use
+  - compute.networks.get
+  - compute.networks.updatePolicy
+  - compute.networks.use
+  - compute.regionBackendServices.create
+  - compute.regionBackendServices.delete
+  - compute.regionBackendServices.get
+  - compute.regionBackendServices.update
+  - compute.regionBackendServices.use
+  - compute.regionOperations.get
+  - compute.subnetworks.get
+  - compute.subnetworks.use
+  - compute.targetPools.addInstance
+  - compute.targetPools.create
+  - compute.targetPools.delete
+  - compute.targetPools.get
+  - compute.targetPools.removeInstance
+  - compute.targetPools.use
+  - compute.zones.list

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Core
+
+/// What the catalogue of add-ons makes of specs.
+package protocol AddonRules: Sendable {
+    /// The settings that no add-on takes, and the add-ons that do not suit the cluster.
+    func problems(in check: ClusterCheck) -> [SpecProblem]
+    /// The settings that are accepted, although they deserve a word.
+    func warnings(in check: ClusterCheck) -> [SpecProblem]
+}
+
+/// What an add-on needs of the machines and of the cloud; `needs` in an entry of the catalogue.
+package struct AddonNeeds: Sendable, Equatable {
+    /// The pods that call the cloud.
+    package struct Identity: Sendable, Equatable {
+        package let namespace, serviceAccount: String
+
+        package init(namespace: String, serviceAccount: String) {
+            (self.namespace, self.serviceAccount) = (namespace, serviceAccount)
+        }
+    }
+
+    private let needs: CloudSettings
+
+    package init(_ document: JSONValue?) { needs = CloudSettings(document?.object ?? [:]) }
+
+    /// Kernel settings, the types of file systems by their mount points, the texts of files by their paths, and flags.
+    package var sysctls: [String: String] { texts("sysctls") }
+    package var mounts: [String: String] { texts("mounts") }
+    package var files: [String: String] { texts("files") }
+    package var kubeletFlags: [String: String] { texts("kubelet") }
+    /// What its pods send to those on other machines, such as `udp/8472`, or `ip/4` for a protocol of IP.
+    package var ports: [String] { needs.texts("ports") }
+    /// Whether pods get their addresses from the machines' network.
+    package var sharesMachineNetwork: Bool { needs.flag("machineNetwork") == true }
+    /// In the terms of the cluster's cloud.
+    package var permissions: [JSONValue] { needs.values["permissions"]?.array ?? [] }
+
+    /// The workload that uses the permissions, as the target of a patch.
+    package var workload: JSONValue? { permissions.isEmpty ? .none : needs.values["workload"] }
+
+    /// Whether workers use the permissions too, unless the ``identity`` has them.
+    package var runsEverywhere: Bool { needs.flag("everyNode") == true }
+
+    /// `nil` if it needs no permissions.
+    package var identity: Identity? {
+        guard let parts = needs.text("serviceAccount")?.split(separator: "/"), parts.count == 2, !permissions.isEmpty
+        else { return nil }
+        return Identity(namespace: String(parts[0]), serviceAccount: String(parts[1]))
+    }
+
+    private func texts(_ name: String) -> [String: String] {
+        needs.part(name)?.values.compactMapValues(\.scalarText) ?? [:]
+    }
+}
+
+/// A group of the cloud's that cluster-autoscaler may resize.
+package struct ScalingGroup: Sendable {
+    /// As cluster-autoscaler takes it.
+    package let name: String
+    package let sizes: ClosedRange<Int>
+
+    package init(name: String, sizes: ClosedRange<Int>) { (self.name, self.sizes) = (name, sizes) }
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+import Core
+
+extension NodeConfig {
+    /// The image of the pods' sandboxes.
+    package func sandboxImage(in release: KubernetesRelease) -> String {
+        containerd?.sandboxImage ?? image(of: "pause", in: release)
+    }
+
+    /// The image of a component: the one in its asset, or else the registry's.
+    package func image(of component: String, in release: KubernetesRelease) -> String {
+        assets[component]?.image ?? release.image(of: component)
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+import Addons
+import Catalogue
+import ClusterAPI
+import Core
+import HTTP
+import KubeAPI
+import StateStore
+
+/// The add-ons of the next generation.
+struct ResolvedAddons: Sendable {
+    var published = PublishedAddons()
+    var needs: [AddonNeeds] = []
+    var warnings: [String] = []
+}
+
+/// Reads, renders and patches the add-ons of a cluster, so that machines need no access to their sources.
+struct AddonResolver {
+    let cluster: ResolvedCluster
+    /// `nil` for a new cluster.
+    let earlier: PublishedAddons?
+    let world: any World
+    var catalogue = Catalogue.standard
+    /// The ID of the account in the cloud, if it has been asked.
+    var account: String?
+    var acceptsNewDigests = false
+    /// Whether the operator's own add-ons stay as they are, and so does any other whose source is down.
+    var isUrgent = false
+
+    var reader: AddonReader {
+        var reader = AddonReader(http: world.http, parse: YamlDocument.manifest)
+        reader.bucket = { [world] url in
+            try await world.store(at: url.folder).read(
+                StoreKey(parts: [PercentEncoding.decode(url.fileName) ?? url.fileName])
+            )?.bytes
+        }
+        return reader
+    }
+
+    var files: AddonFiles { AddonFiles(inventory: AssetInventory(cluster: cluster, world: world), reader: reader) }
+
+    /// The add-ons of the catalogue: those that the spec asks for, and those that the cluster gets or has got by default.
+    var chosen: [CatalogueAddon] {
+        catalogue.addons(of: cluster, account: account ?? earlier?.index.account ?? Catalogue.unknownAccount) { name in
+            earlier.map { $0.isLost || $0.index.addons[Addon.Origin.catalogue.key(of: name)] != nil } ?? true
+        }
+    }
+
+    /// The earlier add-ons, without reading any source.
+    var unchanged: ResolvedAddons {
+        ResolvedAddons(published: earlier ?? PublishedAddons(), needs: chosen.map(\.needs))
+    }
+
+    func resolve() async throws -> ResolvedAddons {
+        var result = ResolvedAddons()
+        for addon in chosen { try await add(addon, to: &result) }
+        try await CustomAddons(resolver: self).add(to: &result)
+        for name in Catalogue.builtInNames {
+            guard let override = cluster.cluster.spec.override(of: name) else { continue }
+            result.published.index.addons[name, default: AddonIndex.Entry()].isManaged = override.managed != false
+        }
+        let present = result.published.index.addons.keys.map { Addon.Origin.split($0).name }
+        for override in cluster.cluster.spec.addonOverrides
+        where !present.contains(override.name) && override.enabled != false {
+            result.warnings.append(
+                "spec.addonOverrides: the cluster has no add-on \(override.name), so its entry has no effect"
+            )
+        }
+        for (key, entry) in earlier?.index.addons ?? [:]
+        where entry.inputs?["kubelet"] != nil && result.published.index.addons[key] == nil {
+            result.warnings.append(
+                "pods that have been started with the add-on \(Addon.Origin.split(key).name) depend on it; restart them all"
+            )
+        }
+        return result
+    }
+
+    private func add(_ addon: CatalogueAddon, to result: inout ResolvedAddons) async throws {
+        let (key, recipe) = (Addon.Origin.catalogue.key(of: addon.name), try addon.recipe.encoded(pretty: false))
+        let old = (entry: earlier?.index.addons[key], manifest: earlier?.manifests[key])
+        var entry = AddonIndex.Entry()
+        entry.isManaged = addon.isManaged && (addon.isStated || earlier?.isLost != true)
+        if entry.isManaged {
+            (entry.version, entry.isRequired, entry.inputs) = (
+                addon.version, addon.isPodNetwork ? true : nil, ["recipe": recipe.sha256]
+            )
+            if !addon.needs.kubeletFlags.isEmpty { entry.inputs?["kubelet"] = "" }
+            do {
+                if let manifest = old.manifest, old.entry?.inputs == entry.inputs {
+                    (result.published.manifests[key], entry.files) = (manifest, old.entry?.files)
+                } else {
+                    (result.published.manifests[key], entry.files) = try await render(
+                        addon,
+                        recipe,
+                        locked: old.entry?.files ?? []
+                    )
+                }
+            } catch let failure as Failure where failure.code == AddonReader.unavailable {
+                if earlier == nil, !addon.isStated {
+                    let field = "give it enabled: true or false in spec.addonOverrides"
+                    return result.warnings.append(
+                        "\(failure.message), so the new cluster is made without it; to decide that yourself, \(field)"
+                    )
+                }
+                guard isUrgent, let kept = old.entry, let manifest = old.manifest else { throw failure }
+                (result.published.manifests[key], entry) = (manifest, kept)
+                result.warnings.append("\(failure.message), so it stays as it is")
+            }
+        }
+        if let known = account ?? earlier?.index.account, recipe.contains(known.utf8) {
+            result.published.index.account = known
+        }
+        result.published.index.addons[key] = entry
+        result.needs.append(addon.needs)
+    }
+
+    private func render(
+        _ addon: CatalogueAddon,
+        _ recipe: [UInt8],
+        locked: [AssetLock.Entry]
+    ) async throws -> (manifest: [UInt8], files: [AssetLock.Entry]) {
+        guard !recipe.contains(Catalogue.unknownAccount.utf8) else {
+            throw CommandFailure(
+                "the add-on \(addon.name) names a role in the cloud, but the account is not known",
+                remedy: "update the cluster once with credentials for the cloud, and without --target store"
+            )
+        }
+        var fetched: [(bytes: [UInt8], entry: AssetLock.Entry)] = []
+        for file in addon.files {
+            let digest = acceptsNewDigests ? nil : locked.first { $0.path == file.path }?.sha256
+            fetched.append(try await files.fetch(file, of: addon.name, locked: digest))
+        }
+        let objects = try await addon.objects(from: fetched.map(\.bytes), helm: Helm(environment: world.environment))
+        return (try Self.manifest(of: objects, from: "the add-on \(addon.name)"), fetched.map(\.entry))
+    }
+
+    /// The objects as they are published; a Secret must be empty, for a controller or for protokube to fill.
+    static func manifest(of objects: [JSONValue], from source: String) throws -> [UInt8] {
+        for object in objects where object["kind"] == "Secret" && object["apiVersion"] == "v1" {
+            guard ["data", "stringData"].contains(where: { object[$0]?.object?.isEmpty == false }) else { continue }
+            throw CommandFailure(
+                "\(source): \(try ObjectReference(object)) has data, which would be readable in the state store and in plans",
+                remedy: "remove the data, and name sealed secrets in its annotation \(SecretSource.sealedAnnotation)"
+            )
+        }
+        return try JSONValue.array(objects).encoded(pretty: false)
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+import Addons
+import Catalogue
+import ClusterAPI
+import Core
+import KubeAPI
+import StateStore
+
+extension ClusterUpdate {
+    /// The add-ons of the next generation, given the ID of the account in the cloud if that is known.
+    func resolveAddons(over standing: GenerationHealth, account: String?) async throws -> ResolvedAddons {
+        // The sources may have changed since, or be gone.
+        if let past = request.past {
+            return AddonResolver(cluster: cluster, earlier: past.addons, world: world).unchanged
+        }
+        let earlier = try await PublishedAddons.latest(of: cluster.name, at: standing, in: repository)
+        var resolver = AddonResolver(cluster: cluster, earlier: earlier, world: world, account: account)
+        // Errors of the sources would quote their URLs and contents.
+        if request.withholdsFreeText { return earlier == nil ? ResolvedAddons() : resolver.unchanged }
+        // Deleting a group may be urgent, and is no occasion to sign what a source has changed.
+        if let spec = request.edit?.replaced["spec/cluster.json"] {
+            resolver.isUrgent = standing.generation?.manifest.objects["spec/cluster.json"] == spec.bytes.sha256
+        }
+        resolver.acceptsNewDigests = request.acceptsNewDigests
+        return try await resolver.resolve()
+    }
+
+    /// What the control plane will not be able to do with the add-ons among the objects of the next generation.
+    func addonWarnings(about objects: [String: [UInt8]], over standing: GenerationHealth) async throws -> [String] {
+        var warnings = addons.warnings
+        if cluster.cluster.spec.kubeDNS?.provider == "KubeDNS",
+            objects[AddonIndex.objectName(of: "kube-dns")]?.contains("Corefile".utf8) == true
+        {
+            warnings.append(
+                "spec.kubeDNS.provider: the file repository has an image for DNS, which runs instead of KubeDNS; remove the field"
+            )
+        }
+        for (name, bytes) in objects.sorted(by: { $0.key < $1.key }) {
+            guard let key = AddonIndex.key(of: name), let current = standing.generation,
+                current.manifest.objects[name] ?? bytes.sha256 != bytes.sha256,
+                let old = try? await current.object(named: name)
+            else { continue }
+            warnings += try ImmutableFields.changes(from: Addon(key: key, json: old), to: Addon(key: key, json: bytes))
+        }
+        return warnings
+    }
+}
+
+extension Addon {
+    /// Throws if one of its Secrets asks for a sealed secret that control planes do not get.
+    func requireSecrets(among sealed: [String], of cluster: String) throws {
+        for object in objects {
+            guard let missing = SecretSource.sealedSecrets(of: object).values.filter({ !sealed.contains($0) }).min()
+            else { continue }
+            throw CommandFailure(
+                "\(try ObjectReference(object)) of the add-on \(name) needs the secret \(missing), which control planes do not have",
+                remedy: "run kopslite create secret \(missing) --name \(cluster) --for control-plane -f FILE"
+            )
+        }
+    }
+}
+
+extension AssetLock.Entry {
+    /// The files of a cluster's add-ons, with those of their sources that have them.
+    static func ofAddons(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws -> [Self] {
+        let earlier = try await PublishedAddons.latest(
+            of: cluster.name,
+            at: repository.standing(of: cluster.name),
+            in: repository
+        )
+        let resolver = AddonResolver(cluster: cluster, earlier: earlier, world: world)
+        let files = resolver.files
+        var entries: [Self] = []
+        for addon in resolver.chosen where addon.isManaged {
+            let locked = earlier?.index.addons[Addon.Origin.catalogue.key(of: addon.name)]?.files ?? []
+            var own: [Self] = []
+            do {
+                for file in addon.files {
+                    var entry = locked.first { $0.path == file.path && $0.sha256 == file.sha256 ?? $0.sha256 }
+                    if entry == nil { entry = try await files.fetch(file, of: addon.name, locked: nil).entry }
+                    entry?.sources = files.sources(of: file)
+                    own += entry.map { [$0] } ?? []
+                }
+            } catch let failure as Failure
+                where failure.code == AddonReader.unavailable && earlier == nil && !addon.isStated
+            {
+                // An update would leave it out too.
+                continue
+            }
+            entries += own
+        }
+        return entries
+    }
+
+    /// Whether the CLI reads the file, instead of machines.
+    package var isOfAddon: Bool { name.hasPrefix("addon:") }
+}

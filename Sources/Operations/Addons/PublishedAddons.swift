@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+import Addons
+import Catalogue
+import ClusterAPI
+import Core
+import StateStore
+
+extension Catalogue {
+    /// The catalogue of this release.
+    static let standard = Catalogue(parse: YamlDocument.manifest)
+}
+
+/// The add-ons of a generation that come from files, and so cannot be made again from its specs alone.
+struct PublishedAddons: Sendable, Equatable {
+    var index = AddonIndex()
+    /// The JSON of the catalogue's add-ons and of the operator's own, by their keys.
+    var manifests: [String: [UInt8]] = [:]
+    /// Whether the store has lost them.
+    var isLost = false
+
+    /// As objects of a generation, by name.
+    func objects() throws -> [String: [UInt8]] {
+        var objects = Dictionary(uniqueKeysWithValues: manifests.map { (AddonIndex.objectName(of: $0), $1) })
+        if index != AddonIndex() { objects[AddonIndex.objectName] = try ClusterSecrets.encoded(index) }
+        return objects
+    }
+
+    func addons() throws -> [Addon] {
+        try manifests.sorted { $0.key < $1.key }.map { try Addon(key: $0.key, json: $0.value) }
+    }
+
+    /// The digests of the add-ons for whose changes the nodes of a role have to be drained, by name.
+    func digests(rolling role: InstanceRole) -> [String: String] {
+        index.addons.filter { $0.value.rolls?.contains(role) == true }.reduce(into: [:]) { digests, addon in
+            digests[Addon.Origin.split(addon.key).name] = manifests[addon.key]?.sha256
+        }
+    }
+}
+
+extension PublishedAddons {
+    /// Reads and verifies those of a generation.
+    init(of generation: Generation) async throws {
+        for name in generation.manifest.objects.keys {
+            if name == AddonIndex.objectName { index = try AddonIndex(json: await generation.object(named: name)) }
+            guard let key = AddonIndex.key(of: name), Addon.Origin.split(key).origin != .builtIn else { continue }
+            manifests[key] = try await generation.object(named: name)
+        }
+    }
+
+    /// Those of the newest generation that has them whole; `nil` if the cluster has never been published.
+    static func latest(
+        of cluster: String,
+        at standing: GenerationHealth,
+        in repository: ClusterRepository
+    ) async throws -> Self? {
+        guard standing.place.number > 0 || standing.place.version != nil else { return nil }
+        if let current = standing.generation, let found = try await unlessDamaged(current) { return found }
+        for generation in (try? await repository.generations(of: cluster).history()) ?? [] {
+            if let found = try await unlessDamaged(generation) { return found }
+        }
+        // Nobody knows which add-ons the cluster has got by default, so none of them may be pruned.
+        var unknown = Self()
+        unknown.isLost = true
+        return unknown
+    }
+
+    private static func unlessDamaged(_ generation: Generation) async throws -> Self? {
+        do { return try await Self(of: generation) } catch is GenerationError { return nil }
+    }
+}

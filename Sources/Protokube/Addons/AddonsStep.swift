@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+import Addons
+import ClusterAPI
+import Core
+import KubeAPI
+
+/// Applies add-ons of the current generation: at once when it changes, and every few minutes to correct drift.
+///
+/// A pipeline has two. The first applies the add-ons that the cluster cannot work without, and later steps need it. The
+/// second applies all others and removes those that are gone; one that fails there is only reported.
+struct AddonsStep: Step {
+    let isEssential: Bool
+    private let source: AddonSource
+    private let cluster: any AddonCluster
+    private let clock: any Clock<Duration>
+    private let stopwatch: Stopwatch
+    /// Receives the generation that is followed, and why no newer one could be read.
+    private let follows: @Sendable (Int, Failure?) async -> Void
+    private let schedule = SharedValue<AddonSchedule>()
+    /// The keys of the add-ons that are tried again before the next pass is due.
+    private let failed = SharedValue<[String]>()
+
+    var name: String { isEssential ? "addons" : "custom-addons" }
+    var activity: String { isEssential ? "applying add-ons" : "applying custom add-ons" }
+    let patience: Duration = .seconds(300)
+    /// How soon a new generation is noticed; the schedule decides whether anything is applied.
+    let cadence: Duration = .seconds(10)
+
+    init(
+        isEssential: Bool,
+        source: AddonSource,
+        cluster: any AddonCluster,
+        clock: any Clock<Duration>,
+        follows: @escaping @Sendable (Int, Failure?) async -> Void = { _, _ in }
+    ) {
+        (self.isEssential, self.source, self.cluster, self.clock, self.follows) = (
+            isEssential, source, cluster, clock, follows
+        )
+        stopwatch = Stopwatch(clock)
+    }
+
+    func converge(_ observer: any StepObserver) async throws {
+        guard let published = try await published() else { return }
+        var next = schedule.value ?? AddonSchedule()
+        let (isDue, again) = (next.isDue(at: stopwatch.elapsed(), generation: published.generation), failed.value ?? [])
+        guard isDue || !again.isEmpty else { return }
+        let set = try published.addonSet()
+        var reconciler = AddonReconciler(set, in: cluster, clock: clock)
+        reconciler.secrets = try await source.secrets()
+        // Waiting for a kind that may never be served would hold up all other steps; the pipeline retries instead.
+        reconciler.patience = isEssential ? .seconds(5) : .zero
+        let isMine = { (key: String) in
+            (set.addons.contains { $0.key == key } && published.isRequired(key)) == isEssential
+        }
+        let outcomes = try await reconciler.reconcile {
+            isMine($0) && (isDue || again.contains($0))
+        } observe: {
+            await tell(observer, of: $0)
+        }
+        failed.value = outcomes.filter { $0.failure != nil }.map(\.key)
+        // A pass that could not be recorded is repeated whole.
+        if isDue, failed.value?.contains(AddonInventory.reference.name) != true {
+            next.finished(at: stopwatch.elapsed(), generation: published.generation, succeeded: true)
+        }
+        schedule.value = next
+        if let failure = failure(of: outcomes, among: set.addons.count { isMine($0.key) }) { throw failure }
+    }
+
+    private func published() async throws -> AddonSource.Set? {
+        guard isEssential else { return await source.readCache() }
+        let (set, storeFailure) = try await source.current()
+        await follows(set.generation, storeFailure)
+        return set
+    }
+
+    private func tell(_ observer: any StepObserver, of event: AddonReconciler.Event) async {
+        switch event {
+        case .began(let addon) where isEssential: await observer.partBegan("addons:\(addon)")
+        case .succeeded(let addon) where isEssential: await observer.partEnded("addons:\(addon)")
+        case .progress(let text): await observer.progress(text)
+        default: break
+        }
+    }
+
+    /// Combines all failed add-ons into one failure; `total` counts those that were not tried as well.
+    private func failure(of outcomes: [AddonReconciler.Outcome], among total: Int) -> Failure? {
+        let reasons = outcomes.compactMap { outcome in outcome.failure.map { "\(outcome.name): \($0)" } }
+        guard !reasons.isEmpty else { return nil }
+        let isRetryable = outcomes.contains { $0.failure?.isTransient == true }
+        let update = "kopslite update cluster \(source.clusterState.boot.clusterName) --yes"
+        // A permanent failure would be reported instead of those of earlier steps, such as a backup's.
+        return Failure(
+            isRetryable || !isEssential ? .transient : .permanent,
+            code: "addon-not-applied",
+            "\(reasons.count) of \(max(total, reasons.count)) add-ons could not be applied: \(reasons.joined(separator: "; "))",
+            hint: isRetryable ? nil : "fix the add-on and publish it with `\(update)`"
+        )
+    }
+}

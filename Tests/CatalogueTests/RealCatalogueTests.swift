@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+import Addons
+import ClusterAPI
+import Core
+import Foundation
+import KubeAPI
+import PKI
+import Testing
+
+@testable import Catalogue
+@testable import CommandTesting
+@testable import Operations
+
+/// The projects' real manifests, patched from specs, on a real API server.
+@Suite(.enabled(if: AddonCorpus.folder != nil, "KOPS_CORPUS names no folder"))
+struct RealCatalogueTests {
+    private static let roles = """
+        iam: {useServiceAccountExternalPermissions: true}, \
+        serviceAccountIssuerDiscovery: {discoveryStore: "s3://keys/a", enableAWSOIDCProvider: true}
+        """
+
+    /// The add-on, its cloud, and the fields of its spec.
+    private static let examples: [(name: String, cloud: String, fields: String)] = [
+        (
+            "calico", "aws",
+            "networking: {calico: {crossSubnet: true, mtu: 8981, cpuRequest: 1, allowIPForwarding: true}}, \(roles)"
+        ),
+        (
+            "calico", "local",
+            "networking: {calico: {version: v3.29.7, registry: a.example, typhaReplicas: 2, encapsulationMode: vxlan}}"
+        ),
+        (
+            "cilium", "local",
+            "networking: {cilium: {hubble: {enabled: true, metrics: [drop]}}}, kubeProxy: {enabled: false}"
+        ),
+        (
+            "cilium", "aws",
+            "networking: {cilium: {ipam: eni, version: v1.16.19, enableEncryption: true, encryptionType: wireguard}}"
+        ),
+        ("flannel", "local", "networking: {flannel: {iptablesResyncSeconds: 9}}"),
+        ("kindnet", "aws", "networking: {kindnet: {}}"),
+        ("kube-router", "gce", "networking: {kuberouter: {}}, kubeProxy: {enabled: false}"),
+        (
+            "amazon-vpc", "aws",
+            "networking: {amazonvpc: {env: [{name: WARM_IP_TARGET, value: 2}], imageName: 'a:1'}}, \(roles)"
+        ),
+        ("aws-cloud-controller", "aws", "cloudControllerManager: {logLevel: 4}"),
+        (
+            "aws-ebs-csi-driver", "aws",
+            "cloudConfig: {awsEBSCSIDriver: {enabled: true, volumeAttachLimit: 9, podAnnotations: {a: b}}}"
+        ),
+        ("aws-load-balancer-controller", "aws", "awsLoadBalancerController: {enabled: true, cpuLimit: 1}, \(roles)"),
+        ("pod-identity-webhook", "aws", "podIdentityWebhook: {enabled: true}, \(roles)"),
+        ("gce-cloud-controller", "gce", "cloudControllerManager: {cloudProvider: gce}"),
+        ("gce-pd-csi-driver", "gce", "cloudConfig: {gcpPDCSIDriver: {enabled: true}}"),
+        ("snapshot-controller", "aws", "snapshotController: {enabled: true, installDefaultClass: true}"),
+        ("metrics-server", "local", "metricsServer: {enabled: true}"),
+        (
+            "cert-manager", "aws",
+            "certManager: {enabled: true, featureGates: {A: true}, hostedZoneIDs: [Z1], image: 'a:1'}"
+        ),
+        ("cluster-autoscaler", "aws", "clusterAutoscaler: {enabled: true, expander: priority}"),
+        ("cluster-autoscaler", "gce", "clusterAutoscaler: {enabled: true}"),
+        ("external-dns", "aws", "externalDns: {provider: external-dns}, dnsZone: example.com"),
+        ("node-local-dns", "local", "kubeDNS: {nodeLocalDNS: {enabled: true}}, kubeProxy: {proxyMode: ipvs}"),
+        ("node-problem-detector", "local", "nodeProblemDetector: {enabled: true}"),
+    ]
+
+    private func addon(_ name: String, in cloud: String, _ fields: String) async throws -> Addon? {
+        let all = Catalogue.standard.addons(of: try SampleSpecs.resolved(fields, in: cloud), account: "123456789012") {
+            _ in false
+        }
+        let chosen = try #require(all.first { $0.name == name })
+        let contents = chosen.files.compactMap(AddonCorpus.path).compactMap(FileManager.default.contents).map {
+            [UInt8]($0)
+        }
+        guard contents.count == chosen.files.count else { return nil }
+        let objects = try await chosen.objects(
+            from: contents,
+            helm: Helm(environment: ["KOPSLITE_HELM": AddonCorpus.helm])
+        )
+        return try Addon(key: "catalogue.\(name)", json: AddonResolver.manifest(of: objects, from: name))
+    }
+
+    private static let authority = Result {
+        try KeysetGenerator.certificateAuthority(name: "kubernetes-ca", commonName: "kubernetes-ca", now: Date())
+    }
+
+    private func reconcile(_ addons: [Addon], on server: RealAPIServer) async throws -> [ObjectChange] {
+        var reconciler = AddonReconciler(
+            AddonSet(addons, owner: "cluster"),
+            in: server.client,
+            clock: ContinuousClock()
+        )
+        reconciler.secrets = SecretSource(secrets: [:], authority: try Self.authority.get(), dnsDomain: "cluster.local")
+        let outcomes = try await reconciler.reconcile()
+        #expect(outcomes.compactMap { outcome in outcome.failure.map { "\(outcome.name): \($0)" } } == [])
+        return outcomes.flatMap(\.changes)
+    }
+
+    @Test func everyEntryHasAnExample() {
+        #expect(Set(Self.examples.map(\.name)) == Set(Catalogue.standard.entries.map(\.name)))
+    }
+
+    @Test func eachIsAcceptedStaysAsItIsAndIsRemoved() async throws {
+        try await RealAPIServer.run { server in
+            for (name, cloud, fields) in Self.examples {
+                guard let addon = try await addon(name, in: cloud, fields) else {
+                    print("not applied, since its files are not at hand: \(name)")
+                    continue
+                }
+                let text = String(decoding: try JSONValue.array(addon.objects).encoded(), as: UTF8.self)
+                #expect(!text.contains(/"image" : "[^":]*(:master|:latest)?"|__PILLAR__(DNS|LOCAL)|<YOUR/), "\(name)")
+                _ = try await reconcile([addon], on: server)
+                let versions = try await server.versions(
+                    of: addon.references.filter { $0.kind != "APIService" } + [AddonInventory.reference]
+                )
+                #expect(try await reconcile([addon], on: server) == [], "\(name)")
+                let again = try await server.versions(
+                    of: addon.references.filter { $0.kind != "APIService" } + [AddonInventory.reference]
+                )
+                // The server itself goes on to write the status of a new definition.
+                #expect(
+                    again.filter { versions[$0.key] != $0.value && !$0.key.hasPrefix("CustomRes") } == [:],
+                    "\(name)"
+                )
+                _ = try await reconcile([], on: server)
+                let left = try await server.versions(of: addon.references).keys.sorted()
+                #expect(left == addon.references.filter(\.holdsData).map(\.description).sorted(), "\(name)")
+            }
+            try await flannelPrunesWhatItHasDropped(on: server)
+            try await theBuiltInOnesAreAccepted(on: server)
+        }
+    }
+
+    private func flannelPrunesWhatItHasDropped(on server: RealAPIServer) async throws {
+        let old = try #require(
+            await addon(
+                "flannel",
+                in: "local",
+                "networking: {flannel: {}}, addonOverrides: [{name: flannel, version: 0.18.1}]"
+            )
+        )
+        let new = try #require(await addon("flannel", in: "local", "networking: {flannel: {}}"))
+        _ = try await reconcile([old], on: server)
+        let deleted = try await reconcile([new], on: server).filter { $0.action == .delete }.map(\.object.description)
+        #expect(
+            deleted == [
+                "DaemonSet kube-system/kube-flannel-ds", "ConfigMap kube-system/kube-flannel-cfg",
+                "ServiceAccount kube-system/flannel",
+            ]
+        )
+        #expect(try await server.versions(of: new.references).count == new.objects.count)
+    }
+
+    private func theBuiltInOnesAreAccepted(on server: RealAPIServer) async throws {
+        let addons = try [
+            "", "kubeDNS: {provider: KubeDNS, upstreamNameservers: ['10.0.0.1:54']}, authorization: {alwaysAllow: {}}",
+        ].map {
+            try BuiltInAddonTests.addons(of: SampleSpecs.resolved($0))
+        }
+        _ = try await reconcile(addons[0], on: server)
+        let deleted = try await reconcile(addons[1], on: server).filter { $0.action == .delete }.map(
+            \.object.description
+        )
+        #expect(deleted == ["Deployment kube-system/coredns", "ConfigMap kube-system/coredns"])
+    }
+}
