@@ -32,7 +32,7 @@ package struct AddonChannel: Sendable {
     package init(_ documents: [JSONValue], at url: ManifestURL) throws {
         self.url = url
         guard documents.count == 1, documents[0]["kind"]?.string == "Addons" else {
-            let suffix = [".yaml", ".yml", ".json"].first(where: url.fileName.hasSuffix) ?? ""
+            let suffix = [".yaml", ".yml", ".json"].first(where: url.fileName.lowercased().hasSuffix) ?? ""
             (name, entries) = (
                 nil, [Entry(name: String(url.fileName.dropLast(suffix.count)), manifest: url, documents: documents)]
             )

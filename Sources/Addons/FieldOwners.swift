@@ -17,18 +17,27 @@ package struct FieldOwners {
 
     private let live: JSONValue
     private let entries: [(manager: String, fields: JSONValue)]
+ /// The fields that add-ons have applied; `nil` if there are none.
+ let applied: JSONValue?
 
     package init(of live: JSONValue) {
         self.live = live
-        entries = (live["metadata"]?["managedFields"]?.array ?? []).map {
-            ($0["manager"]?.string ?? "", $0["fieldsV1"] ?? [:])
-        }
+        let all = live["metadata"]?["managedFields"]?.array ?? []
+        entries = all.map { ($0["manager"]?.string ?? "", $0["fieldsV1"] ?? [:]) }
+        applied = all.first { $0["manager"]?.string == Self.manager && $0["operation"] == "Apply" }?["fieldsV1"]
     }
 
-    /// Whether an add-on has applied the object, or it has no fields that anybody could own.
-    var isApplied: Bool { entries.isEmpty || entries.contains { $0.manager == Self.manager } }
+    /// Whether an add-on has applied the object, or it has no fields but those of Kubernetes itself.
+    var isApplied: Bool { applied != nil || entries.allSatisfy { ["kube-apiserver", "kube-controller-manager"].contains($0.manager) } }
 
-    /// A manifest without the fields to which a controller has given another value, and a line about each of those.
+    /// Whether a person or another installer has created the object, and still has fields in it.
+var isShared: Bool {
+(live["metadata"]?["managedFields"]?.array ?? []).contains { entry in
+["kubectl-client-side-apply", "kubectl-create", "helm", "kubeadm"].contains(entry["manager"]?.string) && entry["time"] == live["metadata"]?["creationTimestamp"]
+}
+}
+
+/// A manifest without the fields to which a controller has given another value, and a line about each of those.
     ///
     /// An object that has never been applied is taken over whole.
     package func yielding(_ object: JSONValue) -> (object: JSONValue, fields: [String]) {

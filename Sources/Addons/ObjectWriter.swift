@@ -35,7 +35,7 @@ actor ObjectWriter: AddonTarget {
         let (object, yielded) = live.map { FieldOwners(of: $0).yielding(complete) } ?? (complete, [])
         let result: JSONValue
         do {
-            result = try await cluster.write(object, isDryRun: reconciler.isDryRun)
+            result = try await send(object, over: live)
         } catch let error as KubeError where error.code == 404 && reconciler.isDryRun && needsEarlierChange(reference) {
             result = object
         }
@@ -50,6 +50,14 @@ actor ObjectWriter: AddonTarget {
         let fields = ObjectChange.fields(from: live, to: result)
         if !fields.isEmpty { changes.append(ObjectChange(action: .modify, object: reference, fields: fields)) }
         return !fields.isEmpty
+    }
+
+    /// An apply that changes nothing may still give an object a new version, for example because of an empty list.
+    private func send(_ object: JSONValue, over live: JSONValue?) async throws -> JSONValue {
+        guard let live, !reconciler.isDryRun else { return try await cluster.write(object, isDryRun: reconciler.isDryRun) }
+        let tried = try await cluster.write(object, isDryRun: true)
+        let isSame = ObjectChange.fields(from: live, to: tried).isEmpty && FieldOwners(of: live).applied == FieldOwners(of: tried).applied
+        return isSame ? live : try await cluster.write(object, isDryRun: false)
     }
 
     /// Generators leave a status and an empty time of creation in manifests, which only the server sets.

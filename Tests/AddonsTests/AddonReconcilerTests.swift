@@ -22,7 +22,7 @@ struct AddonReconcilerTests {
         func write(_ object: JSONValue, isDryRun: Bool) throws -> JSONValue {
             var stored = object
             stored["metadata"]?["creationTimestamp"] = "2026-01-01T00:00:00Z"
-            try change(object.objectName, to: stored)
+            if !isDryRun { try change(object.objectName, to: stored) }
             return stored
         }
 

@@ -52,6 +52,7 @@ patches:
             - --v=${settings.logLevel}
             resources: {requests: {cpu: "${settings.cpuRequest}"}}
 needs:
+  controlPlaneLabels: {node.kubernetes.io/exclude-from-external-load-balancers: ""}
   serviceAccount: kube-system/cloud-controller-manager
   workload: {kind: DaemonSet, name: aws-cloud-controller-manager}
   permissions:

@@ -54,6 +54,7 @@ choices:
   ipipMode: [Always, CrossSubnet, Never]
   majorVersion: [v3]
   vxlanMode: [Always, CrossSubnet, Never]
+fixed: {encapsulationMode: "${settings.encapsulationMode}"}
 let:
   usual: {$if: settings.crossSubnet, $then: CrossSubnet, $else: Always}
   isVXLAN: {$if: settings.encapsulationMode == vxlan, $then: true}

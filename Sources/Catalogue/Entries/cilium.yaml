@@ -30,7 +30,7 @@ settings:
   cniExclusive:
   cpuRequest: 25m
   debug:
-  disableMasquerade:
+  disableMasquerade: false
   enableBPFMasquerade:
   enableEncryption:
   enableEndpointHealthChecking:
@@ -66,6 +66,9 @@ choices:
   identityAllocationMode: [crd]
   ipam: [kubernetes, eni]
   tunnel: [vxlan, geneve, disabled]
+fixed:
+  ipam: {$if: settings.ipam == eni, $then: eni, $else: kubernetes}
+  tunnel: {$if: settings.tunnel, $then: "${settings.tunnel}", $else: vxlan}
 let:
   isENI: {$if: settings.ipam == eni, $then: true}
   isNative: {$if: settings.ipam == eni || settings.tunnel == disabled, $then: true}
@@ -97,6 +100,7 @@ values:
   enableIPv4Masquerade: ${settings.disableMasquerade | not}
   encryption: {enabled: "${settings.enableEncryption}", type: "${settings.encryptionType}", nodeEncryption: "${settings.nodeEncryption}"}
   endpointHealthChecking: {enabled: "${settings.enableEndpointHealthChecking}"}
+  egressMasqueradeInterfaces: {$if: let.isENI && !settings.enableBPFMasquerade, $then: en+}
   eni: {enabled: "${let.isENI}"}
   extraConfig:
     $merge: ${settings.extraConfig}

@@ -28,6 +28,27 @@ objects:
       subnetwork-name = ${cloud.subnetwork}
       node-tags = ${cloud.nodeTag}
       multizone = true
+# The provider makes some calls under an account of its own, to which the manifest grants nothing.
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: Role
+  metadata: {name: "gce:cloud-provider", namespace: kube-system}
+  rules: [{apiGroups: [""], resources: [configmaps], verbs: [create, get, list, patch, update, watch]}]
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: RoleBinding
+  metadata: {name: "gce:cloud-provider", namespace: kube-system}
+  roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: "gce:cloud-provider"}
+  subjects: [{kind: ServiceAccount, name: cloud-provider, namespace: kube-system}]
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRole
+  metadata: {name: "gce:cloud-provider"}
+  rules:
+  - {apiGroups: [""], resources: [events], verbs: [create, patch, update]}
+  - {apiGroups: [""], resources: [services/status], verbs: [patch, update]}
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRoleBinding
+  metadata: {name: "gce:cloud-provider"}
+  roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "gce:cloud-provider"}
+  subjects: [{kind: ServiceAccount, name: cloud-provider, namespace: kube-system}]
 patches:
 - target: {kind: DaemonSet, name: cloud-controller-manager}
   patch:
@@ -50,6 +71,7 @@ patches:
             volumeMounts: [{mountPath: /etc/kubernetes/cloud.config, subPath: cloud.config}]
           volumes: [{name: cloudconfig, hostPath: null, configMap: {name: cloud-controller-manager}}]
 needs:
+  controlPlaneLabels: {node.kubernetes.io/exclude-from-external-load-balancers: ""}
   permissions:
   - compute.addresses.create
   - compute.addresses.createInternal

@@ -30,7 +30,10 @@ package struct AddonNeeds: Sendable, Equatable {
     package var mounts: [String: String] { texts("mounts") }
     package var files: [String: String] { texts("files") }
     package var kubeletFlags: [String: String] { texts("kubelet") }
-    /// What its pods send to those on other machines, such as `udp/8472`, or `ip/4` for a protocol of IP.
+    /// The labels that the nodes of control planes need.
+package var controlPlaneLabels: [String: String] { texts("controlPlaneLabels") }
+
+/// What its pods send to those on other machines, such as `udp/8472`, or `ip/4` for a protocol of IP.
     package var ports: [String] { needs.texts("ports") }
     /// Whether pods get their addresses from the machines' network.
     package var sharesMachineNetwork: Bool { needs.flag("machineNetwork") == true }

@@ -35,7 +35,8 @@ package struct YamlDocument {
 
     /// The Kubernetes objects in a text.
     static func manifest(_ text: String, file: String) throws -> [JSONValue] {
-        try all(in: text, file: file, isManifest: true).map(\.value)
+        // kubectl ends the last line too, which a block scalar keeps.
+        try all(in: text.utf8.last == 10 ? text : text + "\n", file: file, isManifest: true).map(\.value)
     }
 
     /// The documents as the parser has them, for a text that is to be changed and written again.

@@ -68,16 +68,17 @@ struct ChannelRun {
             )
         }
         var set = AddonSet([], owner: "channel \(found.name ?? url.description)")
-        for entry in found.entries(for: release) {
+        let suffix = "@\(set.owner.utf8.sha256.prefix(12))"
+for entry in found.entries(for: release) {
             var addon = try await reader.addon(entry)
-            addon.origin = .channel
+            (addon.origin, addon.keySuffix) = (.channel, suffix)
             set.addons.append(addon)
             if !entry.rolls.isEmpty {
                 note("warning: \(entry.name) has needsRollingUpdate; replace the nodes if it changes")
             }
         }
         for (name, warning) in found.omissions(for: release) {
-            set.released.insert(Addon.Origin.channel.key(of: name))
+            set.released.insert(Addon.Origin.channel.key(of: name) + suffix)
             note("warning: \(warning)")
         }
         try AddonSet.refuseConflicts(among: set.addons)
@@ -113,7 +114,7 @@ struct ChannelRun {
         for object in set.addons.flatMap(\.references) where ObjectHealth.path(of: object) != nil {
             while let problem = try await client.find(object).map(ObjectHealth.problem) ?? "does not exist" {
                 guard stopwatch.elapsed() < limit else {
-                    note("error: \(object) \(problem); see its events with kubectl describe")
+                    note("error: after \(limit.components.seconds) s, \(object) \(problem); see its events with kubectl describe")
                     return false
                 }
                 try await clock.sleep(for: .seconds(1))

@@ -85,6 +85,9 @@ struct AWSAddonTests {
         }
     }()
 
+    /// Files that name what AWS cannot have, and the reason for which their plans are refused.
+    private static let contradictions = ["existing_sg.yaml": "a new VPC has no security group", "privatedns1.yaml": "is not in the hosted zone", "privatedns2.yaml": "is not in the hosted zone"]
+
     /// Every fourteenth file, or all of them in a thorough run.
     @Test func whatIsAcceptedIsPlanned() async throws {
         let offsets = Set(Seeded.seeds(14, sample: 1).map { Int($0 % 14) })
@@ -100,13 +103,13 @@ struct AWSAddonTests {
                     guard await bench.run("create -f kops.yaml", input: text.yaml).code == 0 else { continue }
                     let result = await bench.run("update cluster")
                     #expect(
-                        result.code == 0 && result.output.contains("Will create"),
+                        Self.contradictions.first { file.name.hasSuffix($0.key) }.map { result.notes.contains($0.value) } ?? (result.code == 0 && result.output.contains("Will create")),
                         "\(file.name): \(result.notes.split(separator: "\n").filter { $0.hasPrefix("error") })"
                     )
                     if result.code == 0 { planned += 1 }
                 }
                 print("\(planned) of \(Self.files.count) files for AWS are planned on moto")
-                #expect(offsets.count < 14 || planned >= 42)
+                #expect(offsets.count < 14 || planned >= 39)
             }
         }
     }

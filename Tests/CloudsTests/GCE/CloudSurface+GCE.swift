@@ -23,16 +23,16 @@ extension CloudSurface {
         values: [
             "cloudConfig.gceServiceAccount": "default", "etcdClusters.[].etcdMembers.[].volumeSize": 30,
             "etcdClusters.[].etcdMembers.[].volumeType": "pd-balanced",
-            "gcpProvisioningModel": "SPOT", "image": "a/b", "rootVolumeType": "pd-ssd",
+            "gcpProvisioningModel": "SPOT", "image": "a/b", "cloudProvider": "aws", "rootVolumeType": "pd-ssd",
             "subnets.[].zone": "us-central1-a", "zones": ["us-central1-b"],
         ],
         needs: ["api.loadBalancer.": ["api.loadBalancer.class": "Network"]],
         // Groups name the one subnet, and zones of its region.
         fixed: ["cloudProvider", "subnets", "subnets.[].region"],
-        // The load balancer always spans the zones of the one subnet, and `maxSize` only limits a size that is found.
+        // The load balancer always spans the zones of the one subnet, `maxSize` only limits a size that is found, and a zone is looked up in the project.
         invisible: [
             "api.loadBalancer.class", "api.loadBalancer.crossZoneLoadBalancing", "api.loadBalancer.subnets.[].name",
-            "api.loadBalancer.useForInternalApi", "maxSize",
+            "api.loadBalancer.useForInternalApi", "dnsZone", "maxSize",
         ],
         resources: { cluster, userData in
             let (names, requests) = (GCENames(cluster.name), StoreContext(http: RepositoryHTTP(), environment: [:]))

@@ -92,7 +92,8 @@ struct FieldReferenceTests {
         ofGroup: Bool,
         in cloud: any CloudRules
     ) throws -> [SpecProblem] {
-        let base = CloudSurface.cluster(in: cloud)
+        var base = CloudSurface.cluster(in: cloud)
+if path.contains("addonOverrides") { base = AddonExamples(cloud: cloud).preparing(base, for: .init(path: path, values: [])) }
         let changed = SampleSpecs.setting(path, to: value, in: ofGroup ? CloudSurface.groups(in: cloud)[1] : base)
         let cluster = try Cluster(document: ofGroup ? base : changed)
         let found =

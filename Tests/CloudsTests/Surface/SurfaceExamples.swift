@@ -15,11 +15,10 @@ struct SurfaceExamples {
             "api.loadBalancer.class", "api.loadBalancer.useForInternalApi",
             "etcdClusters.[].enableEtcdTLS",
             "etcdClusters.[].enableTLSAuth", "etcdClusters.[].etcdMembers.[].instanceGroup", "etcdClusters.[].name",
-            "etcdClusters.[].provider", "iam.legacy", "kubeDNS.provider", "manager", "role",
+            "etcdClusters.[].provider", "iam.legacy",  "manager", "role",
             "rollingUpdate.drainAndTerminate", "topology.masters", "topology.nodes",
-            "nodeTerminationHandler.enableSQSTerminationDraining",
-        ]
-        return cloud.name == "aws" ? all : all.union(["subnets.[].cidr"]).union(CloudSurface.of(cloud).fixed)
+            ]
+        return cloud.name == "aws" ? all.union(AddonExamples.fixed) : all.union(AddonExamples.fixed).union(["subnets.[].cidr"]).union(CloudSurface.of(cloud).fixed)
     }
 
     /// Fields that are accepted although ``ClusterOutput`` shows no change.
@@ -31,7 +30,8 @@ struct SurfaceExamples {
         if cloud.name != "aws" { names.insert("iam.allowContainerRegistry") }
         // These steer commands that need servers, so the tests of those commands have to show their effect.
         names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
-        names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])
+        names.formUnion(AddonExamples.invisible)
+ names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])
         if let own = CloudSurface.all[cloud.name] { return names.union(own.invisible) }
         // A hosted zone is looked up in the account.
         if cloud.name == "aws" { return names.union(["dnsZone", "topology.bastion.bastionPublicName"]) }
@@ -47,6 +47,7 @@ struct SurfaceExamples {
 
     func values(of field: SurfaceTests.Field) -> [JSONValue] {
         if let value = CloudSurface.of(cloud).values[field.name] { return [value] }
+ if let values = AddonExamples(cloud: cloud).values(of: field) { return values }
         switch field.name {
         case "cloudProvider": return [.string(cloud.name == "metal" ? "local" : "metal")]
         case "image": return [.string(cloud.name == "aws" ? "ami-0123456789abcdef0" : "bookworm")]
@@ -66,7 +67,7 @@ struct SurfaceExamples {
         var needs = Self.needs.merging(CloudSurface.of(cloud).needs) { $1 }
         if cloud.name == "aws" { needs.merge(Self.needsOnAWS) { first, _ in first } }
         if cloud.name == "metal" { needs["cloudProvider"] = ["subnets.[].zone": "local-a"] }
-        var result = document
+        var result = AddonExamples(cloud: cloud).preparing(document, for: field)
         for (prefix, settings) in needs where field.name.hasPrefix(prefix) {
             for (name, value) in settings {
                 let path: [String] = ["spec"] + name.split(separator: ".").map { String($0) }
