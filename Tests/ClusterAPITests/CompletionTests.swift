@@ -184,7 +184,7 @@ struct ResolvedClusterTests {
         Case(
             path: ["spec", "networking"],
             value: [:],
-            line: "spec.networking: selects no pod network; use either kubenet: {} or cni: {}"
+            line: "spec.networking: selects no pod network; use one, such as kubenet: {} or cni: {}"
         ),
         Case(
             path: ["spec", "etcdClusters"],

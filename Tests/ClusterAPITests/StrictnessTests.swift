@@ -16,9 +16,9 @@ struct StrictnessTests {
     static let clusterCases = [
         Case(
             path: ["spec", "networking"],
-            value: ["calico": [:]],
+            value: ["weave": [:]],
             problem:
-                "spec.networking.calico: is not supported; supported: kubenet, or cni to install a pod network yourself"
+                "spec.networking.weave: is not supported; supported: kubenet, amazonvpc, calico, cilium, flannel, kindnet, kuberouter, or cni to install a pod network yourself"
         ),
         Case(
             path: ["spec", "kubernetesVerson"],

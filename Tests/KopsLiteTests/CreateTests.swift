@@ -101,7 +101,7 @@ struct CreateTests {
         "create cluster demo.example.com --kubernetes-version 1.19.1",
         "create cluster demo.example.com --kubernetes-version 1.25.0 --container-runtime docker",
         "create cluster demo.example.com --container-runtime rkt",
-        "create cluster demo.example.com --networking calico",
+        "create cluster demo.example.com --networking weave",
         "create cluster demo.example.com --networking token-ring",
         "create cluster demo.example.com --file-repository files.example.com",
         "create cluster demo.example.com --dry-run", "create cluster demo.example.com -o yaml",

@@ -67,9 +67,9 @@ struct FileTests {
     static let cases = [
         Case(
             replace: "    kubenet: {}",
-            by: "    calico: {}",
+            by: "    weave: {}",
             line:
-                "demo.yaml:10: Cluster demo.example.com: spec.networking.calico: is not supported; supported: kubenet, or cni to install a pod network yourself"
+                "demo.yaml:10: Cluster demo.example.com: spec.networking.weave: is not supported; supported: kubenet, amazonvpc, calico, cilium, flannel, kindnet, kuberouter, or cni to install a pod network yourself"
         ),
         Case(
             replace: "  cloudProvider: local",

@@ -64,7 +64,7 @@ struct AddonFiles {
             .transient,
             code: "addon-unavailable",
             "cannot read the add-on \(addon) (\(outages.isEmpty ? "the cluster is sealed" : outages.joined(separator: ", ")))",
-            hint: "try again, or copy \(file.url) to \(file.path) in the file repository or one of spec.assets.mirrors; kopslite get assets lists all files"
+            hint: "try again, or copy \(file.url) to \(file.path) in the file repository or one of spec.assets.mirrors"
         )
     }
 }

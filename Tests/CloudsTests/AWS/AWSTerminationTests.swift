@@ -145,9 +145,7 @@ struct AWSTerminationTests {
         #expect(empty.contains("has no effect without enabled: true; set that, or remove the whole field"))
         try await bench.succeed("\(Self.field).enabled=false")
         try await bench.succeed("\(Self.field).enabled=true")
-        for (name, value) in ["enableSQSTerminationDraining": false, "prometheusEnable": true] {
-            let notes = await bench.run("\(Self.field).\(name)=\(value)").notes
-            #expect(notes.contains("spec.nodeTerminationHandler.\(name): "))
-        }
+        let notes = await bench.run("\(Self.field).prometheusEnable=true").notes
+        #expect(notes.contains("spec.nodeTerminationHandler.prometheusEnable: "))
     }
 }

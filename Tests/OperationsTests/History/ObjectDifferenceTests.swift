@@ -13,7 +13,12 @@ import Testing
 
     @Test func filesAndKubernetesObjectsAreComparedOneByOne() throws {
         func addon(_ replicas: Int) -> JSONValue {
-            [["kind": "Deployment", "metadata": ["name": "dns"], "spec": ["replicas": .int(replicas)]]]
+            [
+                [
+                    "apiVersion": "apps/v1", "kind": "Deployment", "metadata": ["name": "dns"],
+                    "spec": ["replicas": .int(replicas)],
+                ]
+            ]
         }
         #expect(
             try difference("addons/a.json", addon(2), addon(3)).lines()
