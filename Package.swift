@@ -34,6 +34,8 @@ let clouds: KeyValuePairs<String, [String]> = [
     "Local": ["machine-image.sh", "package-lists.txt", "runc-wrapper.sh"],
     "Metal": [],
 ]
+/// Each has such a folder too, but only a provider, since its machines never call their cloud.
+let ticketClouds: [String] = []
 /// Each has a file in `Sources/Catalogue/Entries`.
 let catalogue = [
     "amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver", "aws-load-balancer-controller", "calico",
@@ -42,7 +44,7 @@ let catalogue = [
     "pod-identity-webhook", "snapshot-controller",
 ]
 let machines = clouds.map { Target.Dependency.byName(name: "\($0.key)Machine") }
-let providers = clouds.map { Target.Dependency.byName(name: "\($0.key)Provider") }
+let providers = (clouds.map(\.key) + ticketClouds).map { Target.Dependency.byName(name: "\($0)Provider") }
 
 func library(
     _ name: String,
@@ -75,6 +77,14 @@ func halves(of cloud: String, embedding files: [String]) -> [Target] {
             resources: files.map { .embedInCode($0) }
         ),
     ]
+}
+
+func provider(of cloud: String) -> Target {
+    library(
+        "\(cloud)Provider",
+        ["CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "HTTP", "ObjectStores", "StateStore", yams],
+        path: "Sources/Clouds/\(cloud)/Provider"
+    )
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
@@ -162,12 +172,12 @@ let package = Package(
         library(
             "Clouds",
             [
-                "Platform",
+                "Platform", "CloudClients", "HTTP",
                 "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "ObjectStores", "StateStore", crypto,
                 subprocess,
                 system,
             ],
-            exclude: clouds.map(\.key)
+            exclude: clouds.map(\.key) + ticketClouds
         ),
         library("Platforms", ["ClusterAPI", "NodeOS", "Platform", system] + machines),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
@@ -206,7 +216,7 @@ let package = Package(
             ] + providers,
             resources: [
                 .embedInCode("Update/user-data.sh"), .embedInCode("Update/install-nodeup.sh"),
-                .embedInCode("Enroll/join.sh"),
+                .embedInCode("Update/launch.sh"), .embedInCode("Update/read-nodeup.py"), .embedInCode("Enroll/join.sh"),
                 .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
             ]
         ),
@@ -283,7 +293,11 @@ let package = Package(
         ),
         tests("CloudObjects", ["Convergence", "Core"]),
         tests("Platforms", ["ClusterAPI", "Core", "Platform", system] + machines),
-        tests("Clouds", commands + ["CommandTesting"], exclude: ["GCE/server", "GCE/other-clients"]),
+        tests(
+            "Clouds",
+            commands + ["CommandTesting"],
+            exclude: (["GCE"] + ticketClouds).flatMap { ["\($0)/server", "\($0)/other-clients"] }
+        ),
         tests("Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
         tests("Operations", commands + ["CommandTesting"]),
         tests(
@@ -294,6 +308,6 @@ let package = Package(
             ]
         ),
         tests("KopsLite", commands + ["CommandTesting"], resources: [.copy("Golden")]),
-    ] + clouds.flatMap { halves(of: $0.key, embedding: $0.value) },
+    ] + clouds.flatMap { halves(of: $0.key, embedding: $0.value) } + ticketClouds.map(provider),
     swiftLanguageModes: [.v6]
 )

@@ -30,15 +30,15 @@ public struct Addon: Sendable, Equatable {
         package static func split(_ key: String) -> (origin: Self, name: String) {
             let origin = allCases.first { key.hasPrefix("\($0.rawValue).") }
             guard let origin else { return (.builtIn, key) }
-let name = key.dropFirst(origin.rawValue.count + 1)
-return (origin, String(origin == .channel ? name[..<(name.lastIndex(of: "@") ?? name.endIndex)] : name))
+            let name = key.dropFirst(origin.rawValue.count + 1)
+            return (origin, String(origin == .channel ? name[..<(name.lastIndex(of: "@") ?? name.endIndex)] : name))
         }
     }
 
     /// Tells the add-ons of different channels apart, whose names may be the same.
-package var keySuffix = ""
+    package var keySuffix = ""
 
-package var key: String { origin.key(of: name) + keySuffix }
+    package var key: String { origin.key(of: name) + keySuffix }
 
     /// The add-on with a key, from its JSON in a generation.
     package init(key: String, json: [UInt8]) throws {

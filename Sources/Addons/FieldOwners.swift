@@ -17,8 +17,8 @@ package struct FieldOwners {
 
     private let live: JSONValue
     private let entries: [(manager: String, fields: JSONValue)]
- /// The fields that add-ons have applied; `nil` if there are none.
- let applied: JSONValue?
+    /// The fields that add-ons have applied; `nil` if there are none.
+    let applied: JSONValue?
 
     package init(of live: JSONValue) {
         self.live = live
@@ -28,16 +28,19 @@ package struct FieldOwners {
     }
 
     /// Whether an add-on has applied the object, or it has no fields but those of Kubernetes itself.
-    var isApplied: Bool { applied != nil || entries.allSatisfy { ["kube-apiserver", "kube-controller-manager"].contains($0.manager) } }
+    var isApplied: Bool {
+        applied != nil || entries.allSatisfy { ["kube-apiserver", "kube-controller-manager"].contains($0.manager) }
+    }
 
     /// Whether a person or another installer has created the object, and still has fields in it.
-var isShared: Bool {
-(live["metadata"]?["managedFields"]?.array ?? []).contains { entry in
-["kubectl-client-side-apply", "kubectl-create", "helm", "kubeadm"].contains(entry["manager"]?.string) && entry["time"] == live["metadata"]?["creationTimestamp"]
-}
-}
+    var isShared: Bool {
+        (live["metadata"]?["managedFields"]?.array ?? []).contains { entry in
+            ["kubectl-client-side-apply", "kubectl-create", "helm", "kubeadm"].contains(entry["manager"]?.string)
+                && entry["time"] == live["metadata"]?["creationTimestamp"]
+        }
+    }
 
-/// A manifest without the fields to which a controller has given another value, and a line about each of those.
+    /// A manifest without the fields to which a controller has given another value, and a line about each of those.
     ///
     /// An object that has never been applied is taken over whole.
     package func yielding(_ object: JSONValue) -> (object: JSONValue, fields: [String]) {

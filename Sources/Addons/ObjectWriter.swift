@@ -54,9 +54,13 @@ actor ObjectWriter: AddonTarget {
 
     /// An apply that changes nothing may still give an object a new version, for example because of an empty list.
     private func send(_ object: JSONValue, over live: JSONValue?) async throws -> JSONValue {
-        guard let live, !reconciler.isDryRun else { return try await cluster.write(object, isDryRun: reconciler.isDryRun) }
+        guard let live, !reconciler.isDryRun else {
+            return try await cluster.write(object, isDryRun: reconciler.isDryRun)
+        }
         let tried = try await cluster.write(object, isDryRun: true)
-        let isSame = ObjectChange.fields(from: live, to: tried).isEmpty && FieldOwners(of: live).applied == FieldOwners(of: tried).applied
+        let isSame =
+            ObjectChange.fields(from: live, to: tried).isEmpty
+            && FieldOwners(of: live).applied == FieldOwners(of: tried).applied
         return isSame ? live : try await cluster.write(object, isDryRun: false)
     }
 

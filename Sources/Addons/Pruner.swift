@@ -37,7 +37,8 @@ struct Pruner {
                 continue
             }
             let isAsked = rules.contains { $0.group == reference.group && $0.kind == reference.kind }
-            found[try ObjectReference(live)] = (reference.holdsData || FieldOwners(of: live).isShared) && !isAsked ? .keep : .delete
+            found[try ObjectReference(live)] =
+                (reference.holdsData || FieldOwners(of: live).isShared) && !isAsked ? .keep : .delete
         }
         for rule in rules where !rule.selectors.isEmpty {
             for live in try await cluster.objects(matching: rule)

@@ -19,8 +19,8 @@ package struct CatalogueAddon: Sendable {
     /// All else that its objects are made from.
     package let recipe: JSONValue
     /// The settings that cannot be changed once it runs.
-package let fixed: [String: String]
-let refusals, warnings: [SpecProblem]
+    package let fixed: [String: String]
+    let refusals, warnings: [SpecProblem]
     private let override: AddonOverride?
     private let parse: ManifestParser
 
@@ -48,7 +48,7 @@ let refusals, warnings: [SpecProblem]
         let used = part("use")?.array?.compactMap(\.string)
         files = entry.files(of: release).filter { used?.contains($0.name) ?? true }
         needs = AddonNeeds(part("needs"))
-fixed = part("fixed")?.object?.compactMapValues(\.scalarText) ?? [:]
+        fixed = part("fixed")?.object?.compactMapValues(\.scalarText) ?? [:]
         (refusals, warnings, self.override, self.parse) = (remarks("refusals"), remarks("warnings"), override, parse)
         var recipe: JSONValue = ["files": .array(files.map { [.string($0.url), .string($0.sha256 ?? "")] })]
         for name in ["chart", "namespace", "objects", "replace", "values"] { recipe[name] = part(name) }

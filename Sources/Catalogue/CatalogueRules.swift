@@ -79,7 +79,8 @@ extension Catalogue: AddonRules {
                     "\"\(override.name)\" is used twice", "join the two"
                 ),
                 (
-                    "name", subject.cluster.spec.addons.isEmpty && override.managed != false && !known.contains(override.name),
+                    "name",
+                    subject.cluster.spec.addons.isEmpty && override.managed != false && !known.contains(override.name),
                     "there is no add-on \"\(override.name)\"",
                     near ?? "use one of \(known.joined(separator: ", "))"
                 ),

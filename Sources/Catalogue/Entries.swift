@@ -22,5 +22,6 @@ extension Catalogue {
         PackageResources.node_problem_detector_yaml,
         PackageResources.pod_identity_webhook_yaml,
         PackageResources.snapshot_controller_yaml,
+
     ]
 }

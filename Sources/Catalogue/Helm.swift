@@ -80,7 +80,9 @@ package struct Helm: Sendable {
             throw Failure(
                 .permanent,
                 code: "helm-missing",
-                "the add-on \(addon) is a chart, but " + (environment["KOPSLITE_HELM"].map { "KOPSLITE_HELM names \($0), which is no program" } ?? "the program helm is not installed"),
+                "the add-on \(addon) is a chart, but "
+                    + (environment["KOPSLITE_HELM"].map { "KOPSLITE_HELM names \($0), which is no program" }
+                        ?? "the program helm is not installed"),
                 hint:
                     "install helm 3 or later (https://helm.sh/docs/intro/install), and put it on PATH or name it in KOPSLITE_HELM"
             )

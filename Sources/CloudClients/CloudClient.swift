@@ -69,4 +69,32 @@ package struct CloudClient: Sendable {
             try await clock.sleep(for: Self.backoff.wait(after: round))
         }
     }
+
+    /// Makes calls that may be repeated until their object is no longer busy, for up to ten minutes.
+    @discardableResult
+    package func whileBusy<Value>(_ calls: () async throws -> Value) async throws -> Value {
+        let done = try await wait(upTo: .seconds(600)) { () -> Value? in
+            do { return try await calls() } catch let failure as Failure where failure.kind == .waiting { return nil }
+        }
+        return if let done { done } else { try await calls() }
+    }
+
+    /// Starts a series of calls over when one has an unknown outcome; the series has to begin by looking at what is there.
+    package func repeating(_ calls: () async throws -> Void) async throws {
+        for attempt in 1..<12 {
+            do { return try await calls() } catch let failure as Failure where failure.kind == .transient {
+                try await clock.sleep(for: Self.backoff.wait(after: attempt))
+            }
+        }
+        try await calls()
+    }
+
+    /// Waits for up to ten minutes until something has happened.
+    package func wait(until event: String, _ hasHappened: () async throws -> Bool) async throws {
+        guard try await wait(upTo: .seconds(600), for: { try await hasHappened() ? true : nil }) == nil else { return }
+        throw Failure.cloudRefused(
+            "ten minutes were not enough until \(event)",
+            hint: "look at it in the cloud, and try again"
+        )
+    }
 }

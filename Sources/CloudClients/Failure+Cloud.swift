@@ -49,3 +49,10 @@ package func unlessAbsent<Value>(_ calls: () async throws -> Value) async throws
         return nil
     }
 }
+
+/// The result of some calls; `nil` if they are about something that does not exist, or that the caller may not see.
+package func unlessHidden<Value>(_ calls: () async throws -> Value) async throws -> Value? {
+    do { return try await calls() } catch let failure as Failure where failure.isCloudAbsence || failure.isCloudDenial {
+        return nil
+    }
+}

@@ -24,6 +24,9 @@ public protocol CloudObject<Reader, Writer>: Sendable {
     ///
     /// A found object leaves out an attribute that refers to something that has been deleted.
     var attributes: [String: AttributeValue] { get }
+    /// The objects that have to exist first, although no attribute refers to them.
+    var prerequisites: [ObjectReference] { get }
+
     /// Whether a found object was created completely; if not, the plan creates what is missing.
     var isComplete: Bool { get }
 
@@ -49,6 +52,9 @@ extension CloudObject {
     public static var volatile: Set<String> { [] }
     /// The object keeps its identity.
     public static var isVersioned: Bool { false }
+    /// Only references decide the order.
+    public var prerequisites: [ObjectReference] { [] }
+
     /// Whatever is found is complete.
     public var isComplete: Bool { true }
     /// Allows every change.
@@ -68,7 +74,7 @@ extension CloudObject {
         .reference(ObjectReference(kind: kind, name: name))
     }
 
-    package var references: [ObjectReference] { attributes.values.flatMap(\.references) }
+    package var references: [ObjectReference] { attributes.values.flatMap(\.references) + prerequisites }
 
     /// This found object with the type of its declaration.
     func matching<Declared: CloudObject>(_ declared: Declared) -> Declared? { self as? Declared }

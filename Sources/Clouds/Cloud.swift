@@ -87,6 +87,8 @@ public struct DesiredCloud: Sendable, Equatable {
     package var nodeup: [UInt8]?
     /// What a cloud whose groups launch the machines needs instead of machines and volumes.
     package var launch: ClusterLaunch?
+    /// What a cloud needs besides the machines if they are launched with tickets.
+    package var tickets: TicketLaunch?
 
     /// Creates a value from its parts.
     public init(

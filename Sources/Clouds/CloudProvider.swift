@@ -11,6 +11,9 @@ package protocol CloudProvider: CloudRules {
     /// The cloud, without a request yet.
     func cloud(in context: CloudContext) -> any Cloud
 
+    /// Its own options of `create cluster`.
+    var options: [ProviderOption] { get }
+
     /// A Python program with which user-data reads nodeup from the state store; `nil` if the cloud delivers it.
     ///
     /// Its arguments are the store's URL, nodeup's folder, its size, and then these.
@@ -18,7 +21,23 @@ package protocol CloudProvider: CloudRules {
 }
 
 extension CloudProvider {
+    package var options: [ProviderOption] { [] }
     package func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])? { nil }
+}
+
+/// An option of `create cluster` that stands for a field of the spec.
+package struct ProviderOption: Sendable {
+    /// Without dashes in front.
+    package let name: String
+    package let field: String
+    /// The variable that has its default.
+    package let variable: String?
+    /// Whether it means `true` without a value.
+    package let isFlag: Bool
+
+    package init(_ name: String, field: String, variable: String? = nil, isFlag: Bool = false) {
+        (self.name, self.field, self.variable, self.isFlag) = (name, field, variable, isFlag)
+    }
 }
 
 /// A cloud on this host, which needs no state store and no network.
@@ -81,6 +100,12 @@ package struct CloudContext: Sendable {
     ) {
         (self.requests, self.store, self.shell, self.cache) = (requests, store, shell, cache)
         (self.spec, self.declared) = (spec, declared)
+    }
+
+    /// The settings of a cluster; none if its spec is lost.
+    package func settings(of cluster: String) async -> CloudSettings {
+        if let place { return place.settings }
+        return (try? await spec(cluster))?.cloudSettings ?? CloudSettings()
     }
 
     /// Where a cluster is.

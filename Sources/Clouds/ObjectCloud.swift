@@ -91,7 +91,10 @@ extension ObjectCloud {
         return []
     }
 
-    private var options: ConvergeOptions { ConvergeOptions(width: 8, clock: context.requests.clock) }
+    var options: ConvergeOptions { ConvergeOptions(width: 8, clock: context.requests.clock) }
+
+    /// The found objects of a cluster; throws if they are somebody else's.
+    func found(of clusterName: String) async throws -> Snapshot<Account> { try await look(at: clusterName).found }
 
     private func look(at clusterName: String) async throws -> ObjectSnapshot<Self> {
         let found = try await Snapshot(of: kinds, in: connect(to: clusterName))

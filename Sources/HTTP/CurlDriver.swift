@@ -12,7 +12,14 @@ final class CurlDriver: Sendable {
     }
 
     /// Initializes libcurl once per process (curl_global_init(3)).
-    private static let isReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
+    private static let isReady = {
+        // OPENSSL_INIT_NO_ATEXIT: otherwise OpenSSL frees its state at exit, while a driver's thread may still be closing connections.
+        typealias Initializer = @convention(c) (UInt64, UnsafeRawPointer?) -> Int32
+        if let symbol = dlsym(nil, "OPENSSL_init_crypto") {
+            _ = unsafeBitCast(symbol, to: Initializer.self)(0x0008_0000, nil)
+        }
+        return curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
+    }()
 
     private let shared = Mutex(Shared())
     /// Only used by ``run()`` on the thread, except for curl_multi_wakeup(3), which any thread may call.

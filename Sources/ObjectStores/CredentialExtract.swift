@@ -40,6 +40,21 @@ package enum CredentialExtract {
         return Array((lines.joined(separator: "\n") + "\n").utf8)
     }
 
+    /// Whether a machine's file has the key that an environment leads its operator to.
+    package static func isOwn(_ file: [UInt8], for store: String, in environment: [String: String]) -> Bool {
+        let shared = environment["AWS_SHARED_CREDENTIALS_FILE"] ?? "\(environment["HOME"] ?? "")/.aws/credentials"
+        let named = INIFile(at: environment["KOPSLITE_CREDENTIALS"] ?? "").sections
+        let sections = [
+            INIFile(at: shared).sections[environment["AWS_PROFILE"] ?? "default"], named["default"], named[store],
+        ]
+        let secrets =
+            [environment["AWS_SECRET_ACCESS_KEY"], environment["S3_SECRET_ACCESS_KEY"]]
+            + sections.map { $0?[keyNames[1]] ?? $0?["token"] }
+        return INIFile(String(decoding: file, as: UTF8.self)).sections.values.contains {
+            ($0[keyNames[1]] ?? $0["token"]).map(secrets.contains) == true
+        }
+    }
+
     /// The one key in a CSV file of AWS' console.
     private static func consoleKeys(in text: String) -> [String: String] {
         let rows = text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline).map { row in

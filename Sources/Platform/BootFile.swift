@@ -13,6 +13,8 @@ public struct BootFile: Codable, Sendable, Equatable {
     var platform: String?
     package var instance: String?
     package var address: String?
+    /// Where and what the machine is, if it has joined with a ticket of its cloud.
+    package var placement: MachinePlacement?
     /// Whether the machine may have been launched into a warm pool; `nil` means no.
     public var hasWarmPool: Bool?
     /// The proxy that the machine uses until it has read a generation; `nil` if there is none.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import Core
 import Foundation
@@ -67,6 +68,10 @@ extension SampleSpecs {
         for (name, value) in try YamlDocument.all(in: "{\(fields)}", file: "fields").first?.value.object ?? [:] {
             cluster["spec"]?[name] = value
         }
+        for option in (rules as? any CloudProvider)?.options ?? [] where option.variable != nil {
+            cluster = setting(option.field.split(separator: ".").map(String.init), to: "a", in: cluster)
+        }
+        if rules.facts.launchesWithTickets { groups = groups.map { setting(["spec", "image"], to: "a", in: $0) } }
         return try ResolvedCluster(
             Cluster(document: cluster),
             groups: groups.map { try InstanceGroup(document: $0) },

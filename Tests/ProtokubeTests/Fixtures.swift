@@ -134,7 +134,9 @@ actor FakeAPI: ControlPlaneAPI {
     func write(_ object: JSONValue, isDryRun: Bool) throws -> JSONValue {
         if refused.contains(object["metadata"]?["name"]?.string ?? "") { throw AddonError.permanent("refused") }
         // An object that exists is tried first.
-        if object.objectName != AddonInventory.reference.name, isDryRun || stored[object.objectName] == nil { applied.append(object) }
+        if object.objectName != AddonInventory.reference.name, isDryRun || stored[object.objectName] == nil {
+            applied.append(object)
+        }
         if !isDryRun { stored[object.objectName] = object }
         return object
     }

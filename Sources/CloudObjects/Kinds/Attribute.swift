@@ -61,6 +61,11 @@ package struct Attribute: Sendable {
         path = api.split(separator: ".").map(String.init)
     }
 
+    /// An attribute that has the same name in the API.
+    package init(_ name: String, _ shape: Shape = .text, _ change: Change = .inPlace) {
+        self.init(name, api: name, shape, change)
+    }
+
     /// The value in a cloud's answer, where whatever is absent counts as empty.
     func value(in document: JSONValue, ids: IDTable) -> AttributeValue {
         let found = path.reduce(JSONValue?.some(document)) { Int($1) == nil ? $0?[$1] : $0?[0] }

@@ -5,6 +5,12 @@ package import Core
 /// A cluster's part of a cloud, through which the calls for its objects go.
 package protocol CloudAccount: Sendable {
     var ids: IDTable { get }
+    /// Whether the cloud would create a second object of a name.
+    static var allowsNamesakes: Bool { get }
+}
+
+extension CloudAccount {
+    package static var allowsNamesakes: Bool { false }
 }
 
 /// A kind of object that is described once, by its schema, and otherwise only says which calls it takes.
@@ -35,7 +41,10 @@ package protocol CloudKind<Account>: Sendable {
 
 extension CloudKind {
     package static func read(_ resource: Resource, in account: Account) async throws -> Resource? {
-        try await list(in: account).first { $0.name == resource.name }
+        try await list(in: account).first { found in
+            guard Account.allowsNamesakes else { return found.name == resource.name }
+            return found.isOwn && (resource.id.isEmpty ? found.name == resource.name : found.id == resource.id)
+        }
     }
 
     package static func check(_ resource: Resource, against found: Resource) throws {}
@@ -107,6 +116,22 @@ package struct Resource: Sendable {
     package var isOwn = true
     /// What is sent to the cloud but never compared or shown.
     package var secret: String?
+    /// What else its kind has to know of it.
+    package var details: (any Sendable)?
+    /// As ``CloudObject/prerequisites``.
+    package var prerequisites: [ObjectReference] = []
+
+    package init(
+        kind: String,
+        name: String,
+        attributes: [String: AttributeValue] = [:],
+        id: String = "",
+        document: JSONValue = .null,
+        isOwn: Bool = true
+    ) {
+        (self.kind, self.name, self.attributes) = (kind, name, attributes)
+        (self.id, self.document, self.isOwn) = (id, document, isOwn)
+    }
 
     package var reference: ObjectReference { ObjectReference(kind: kind, name: name) }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// A cluster's objects as they were found, with one listing for each kind.
 package struct Snapshot<Account: CloudAccount>: Sendable {
@@ -10,11 +11,25 @@ package struct Snapshot<Account: CloudAccount>: Sendable {
     /// What else the listings have shown.
     package let others: [Resource]
     let kinds: [String: AnyKind<Account>]
+    /// The refusal of two own objects with one name, of which only a deletion is safe.
+    private var ambiguity: Failure?
 
     package init(of kinds: [AnyKind<Account>], in account: Account) async throws {
         var all = try await withThrowingTaskGroup(of: [Resource].self) { listings in
             for kind in kinds { listings.addTask { try await kind.list(account) } }
             return try await listings.reduce([], +).sorted { ($0.kind, $0.name, $0.id) < ($1.kind, $1.name, $1.id) }
+        }
+        for index in all.indices.dropFirst().reversed() where Account.allowsNamesakes && all[index].isOwn {
+            guard let twin = all[..<index].last(where: { $0.isOwn && $0.reference == all[index].reference }) else {
+                continue
+            }
+            ambiguity = Failure(
+                .permanent,
+                code: "cloud-name-taken",
+                "\(twin.reference) exists twice, as \(twin.id) and as \(all[index].id)",
+                hint: "delete the one that is not in use"
+            )
+            all[index].name += "-\(all[index].id)"
         }
         let byName = Dictionary(kinds.map { ($0.schema.kind, $0) }) { first, _ in first }
         for found in all where found.isOwn {
@@ -35,6 +50,7 @@ package struct Snapshot<Account: CloudAccount>: Sendable {
     ///
     /// What a spared object refers to is spared too.
     package func target(for declared: [Resource], sparing spared: [Resource]) throws -> Target {
+        if let ambiguity { throw ambiguity }
         let (wanted, existing) = (Set(declared.map(\.reference)), Set(own.map(\.reference)))
         if let taken = others.first(where: { wanted.contains($0.reference) && !existing.contains($0.reference) }) {
             throw taken.nameIsTaken
@@ -56,6 +72,11 @@ package struct Snapshot<Account: CloudAccount>: Sendable {
         let wanted = Set(declared.map(\.reference))
         let found = own.filter { isUntemplated($0) && wanted.contains($0.reference) }
         return try Target(declared: objects(declared.filter(isUntemplated)), found: objects(found))
+    }
+
+    /// The changes that delete some of the cluster's objects.
+    package func deletion(where isDeleted: (Resource) -> Bool) throws -> Target {
+        try Target(declared: [], found: objects(own.filter(isDeleted)))
     }
 
     /// The changes that delete all of the cluster's objects, stage by stage.

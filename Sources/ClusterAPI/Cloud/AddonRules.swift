@@ -31,9 +31,9 @@ package struct AddonNeeds: Sendable, Equatable {
     package var files: [String: String] { texts("files") }
     package var kubeletFlags: [String: String] { texts("kubelet") }
     /// The labels that the nodes of control planes need.
-package var controlPlaneLabels: [String: String] { texts("controlPlaneLabels") }
+    package var controlPlaneLabels: [String: String] { texts("controlPlaneLabels") }
 
-/// What its pods send to those on other machines, such as `udp/8472`, or `ip/4` for a protocol of IP.
+    /// What its pods send to those on other machines, such as `udp/8472`, or `ip/4` for a protocol of IP.
     package var ports: [String] { needs.texts("ports") }
     /// Whether pods get their addresses from the machines' network.
     package var sharesMachineNetwork: Bool { needs.flag("machineNetwork") == true }

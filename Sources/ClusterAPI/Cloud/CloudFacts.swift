@@ -67,4 +67,7 @@ public struct CloudFacts: Codable, Sendable, Equatable {
         self.keys = keys
         self.metadataAnswersPods = metadataAnswersPods
     }
+
+    /// Whether an update launches each machine with a ticket in its user-data.
+    package var launchesWithTickets: Bool { launch == .byName && keys == .joinDocument }
 }

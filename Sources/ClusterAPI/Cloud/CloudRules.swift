@@ -32,6 +32,8 @@ package protocol CloudRules: Sendable {
     /// Why the cloud's machines cannot use a state store; `nil` if they can.
     func problem(ofStore url: String) -> SpecProblem?
 
+    /// The settings of a cluster that its machines are launched with, and cannot change.
+    func launchSettings(of spec: ClusterSpec) -> [String: JSONValue]
     /// The public issuer of service account tokens; `nil` if there is none.
     func issuer(of cluster: Cluster) -> String?
     /// The queue in which the cloud announces that it takes machines away; `nil` if there is none.
@@ -51,6 +53,9 @@ extension CloudRules {
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] { [] }
     package func warnings(in check: ClusterCheck) -> [SpecProblem] { [] }
     package func problem(ofStore url: String) -> SpecProblem? { nil }
+    package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] {
+        spec.cloudSettings.part("cloudConfig")?.values ?? [:]
+    }
     package func issuer(of cluster: Cluster) -> String? { nil }
     package func noticeQueue(of cluster: Cluster) -> String? { nil }
     package func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue] { [:] }

@@ -59,3 +59,10 @@ extension ClusterCheck {
         return problems
     }
 }
+
+extension ResolvedCluster {
+    /// As ``Cluster/maintainedZone``; control planes that are launched with tickets cannot call their cloud, so an update keeps its zone.
+    package var maintainedZone: String? {
+        facts.launchesWithTickets && cluster.dnsServer == nil ? nil : cluster.maintainedZone
+    }
+}

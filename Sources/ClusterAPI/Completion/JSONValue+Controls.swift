@@ -4,7 +4,8 @@ import Core
 extension JSONValue {
     /// The fields that hold a file or a document, and so may hold anything.
     private static let contents: Set = [
-        "additionalPolicies", "annotations", "configOverride", "content", "inlinePolicy", "manifest", "patch", "publicKey", "values",
+        "additionalPolicies", "annotations", "configOverride", "content", "inlinePolicy", "manifest", "patch",
+        "publicKey", "values",
     ]
 
     /// A problem for each name and text of a document with a control character, which could end a line of a unit.

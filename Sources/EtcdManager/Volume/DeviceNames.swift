@@ -18,6 +18,9 @@ struct DeviceNames: Sendable {
     /// The length of serial numbers on both kinds of disk.
     private static let serialBytes = 20
 
+    /// The serial number of a SCSI disk, after a header of four bytes.
+    private static let scsiPage = "device/vpd_pg80"
+
     init(node: any NodeReader, sysfs: FilePath = "/sys/block") {
         self.node = node
         self.sysfs = sysfs
@@ -64,7 +67,7 @@ struct DeviceNames: Sendable {
         guard !wanted.isEmpty else { return [] }
         var names: [String] = []
         for name in try await node.list(sysfs).map(\.legible) where await !isHidden(name) {
-            for file in ["serial", "device/serial"] {
+            for file in ["serial", "device/serial", Self.scsiPage] {
                 guard let found = await text(name, file), wanted.contains(found) else { continue }
                 names.append(name)
                 break
@@ -87,7 +90,7 @@ struct DeviceNames: Sendable {
         let path = sysfs.appending(name).pushing(FilePath(file))
         // A disk that fails or has just been detached must not prevent finding another one.
         guard let bytes = try? await node.read(path) else { return nil }
-        return String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+        return String(decoding: bytes.dropFirst(file == Self.scsiPage ? 4 : 0).prefix { $0 != 0 }, as: UTF8.self)
             .split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }
 }

@@ -9,7 +9,8 @@ import StateStore
 struct CreateClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
-        abstract: "Create a cluster's spec, and with --yes the cluster itself."
+        abstract: "Create a cluster's spec, and with --yes the cluster itself.",
+        discussion: ProviderOptions.help
     )
 
     @Argument(help: "The cluster's DNS name, such as demo.example.com.")
@@ -35,12 +36,12 @@ struct CreateClusterCommand: ContextCommand {
     @OptionGroup var software: SoftwareOptions
     @Option(
         name: .customLong("network-cidr"),
-        help: "The network of the machines; required on bare metal, otherwise the first free one."
+        help: "The network of the machines; required on bare metal and vSphere, otherwise the first free one."
     )
     var networkCIDR: String?
     @Option(
         help:
-            "On bare metal: an unused address in that network, which several control planes share for clients outside."
+            "On bare metal and vSphere: an unused address in that network, which several control planes share for clients outside."
     )
     var apiAddress: String?
     @Option(

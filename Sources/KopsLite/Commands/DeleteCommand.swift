@@ -37,6 +37,7 @@ struct DeleteClusterCommand: ContextCommand {
 
     @Option(help: "With --region: the project, in a cloud that has them.")
     var project: String?
+    @Option(help: "With --external: the cloud of a cluster that no region tells, such as openstack.") var cloud: String?
     @Flag(help: "Delete a cluster whose keyring is lost; implied by --external.")
     var withoutKeyring = false
     @Flag(name: [.short, .long], help: "Delete the cluster.")
@@ -44,6 +45,7 @@ struct DeleteClusterCommand: ContextCommand {
 
     func validate() throws {
         if region != nil, !external { throw ValidationError("--region requires --external") }
+        if cloud != nil, !external { throw ValidationError("--cloud requires --external") }
         if project != nil, region == nil { throw ValidationError("--project requires --region") }
     }
 
@@ -97,6 +99,7 @@ struct DeleteClusterCommand: ContextCommand {
     ) async throws -> [any Cloud] {
         let (spec, known) = ((try? await repository.cluster(name))?.spec, KnownClouds.supported)
         func hasRegions(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.hasRegions == true }
+        func hasTickets(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.facts.launchesWithTickets == true }
         if let region, let spec, known.named(spec.cloudProvider)?.region(of: spec) != region {
             throw CommandFailure(
                 "the cluster \(name) in this state store is not in \(region)",
@@ -105,8 +108,20 @@ struct DeleteClusterCommand: ContextCommand {
         }
         if let declared = spec?.cloudProvider {
             // Whatever has its name in the cloud then belongs to a cluster in another store.
-            if hasRegions(declared), !external, try await repository.wasNeverUpdated(name) { return [] }
+            if hasRegions(declared) || hasTickets(declared), !external, try await repository.wasNeverUpdated(name) {
+                return []
+            }
             return [try context.world.cloud(named: declared, for: repository)]
+        }
+        let former = try? await repository.cloudName(of: name)
+        if let cloud = cloud ?? former, hasTickets(cloud) {
+            return [try context.world.cloud(named: cloud, for: repository)]
+        }
+        if let cloud, known.named(cloud) == nil {
+            throw CommandFailure(
+                "--cloud: \(known.refusal(of: cloud).message)",
+                remedy: known.refusal(of: cloud).remedy
+            )
         }
         if let region {
             guard let cloud = known.withRegion(region) else {
@@ -123,13 +138,15 @@ struct DeleteClusterCommand: ContextCommand {
             return [try context.world.cloud(named: cloud.name, at: place, for: repository)]
         }
         // Forgetting the cluster would leave its machines running, and costing money.
-        if hasRegions(try? await repository.cloudName(of: name)) {
+        if hasRegions(former ?? cloud) {
             throw CommandFailure(
                 "the spec of \(name), which names its region, is lost",
                 remedy: "add --external --region REGION"
             )
         }
-        return try known.all.filter { !$0.hasRegions }.map { try context.world.cloud(named: $0.name, for: repository) }
+        return try known.all.filter { !$0.hasRegions && !hasTickets($0.name) }.map {
+            try context.world.cloud(named: $0.name, for: repository)
+        }
     }
 
     private func preview(

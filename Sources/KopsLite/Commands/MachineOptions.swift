@@ -10,7 +10,7 @@ struct MachineOptions: ParsableArguments {
     var cloudLabels: [String] = []
     @Option(help: "In a public cloud: a file with the public key for SSH logins.")
     var sshPublicKey: String?
-    @Option(help: "In a public cloud: the size of the workers' own disks, in GiB; defaults to 128.")
+    @Option(help: "In a public cloud: the size of the workers' own disks, in GiB; defaults to 128 on AWS and GCE.")
     var nodeVolumeSize: Int?
     @Option(help: "The workers' image; defaults to --image.")
     var nodeImage: String?
@@ -21,7 +21,7 @@ struct MachineOptions: ParsableArguments {
     var controlPlaneImage: String?
     @Option(
         name: [.customLong("control-plane-volume-size"), .customLong("master-volume-size")],
-        help: "In a public cloud: the size of the control plane's own disks, in GiB; defaults to 64."
+        help: "In a public cloud: the size of the control plane's own disks, in GiB; defaults to 64 on AWS and GCE."
     )
     var controlPlaneVolumeSize: Int?
     @Option(help: "On AWS: the IDs of further security groups for workers, comma-separated.")

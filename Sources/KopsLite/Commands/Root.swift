@@ -37,7 +37,7 @@ struct Runner: Sendable {
     func run(_ typed: [String]) async -> Int32 {
         var context = self.context
         context.arguments = typed
-        let arguments = KopsSpelling.translate(typed)
+        let arguments = ProviderOptions.expanding(KopsSpelling.translate(typed), environment: context.world.environment)
         do {
             let unknown = Spelling.unknownCommand(in: arguments, of: Root.self as any ParsableCommand.Type) {
                 ([$0._commandName] + $0.configuration.aliases, $0.configuration.subcommands)

@@ -30,7 +30,7 @@ struct ToolboxPolicy: ContextCommand {
     var clusterName: String?
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
-    @Option(help: "control-plane or node.")
+    @Option(help: "control-plane, node, or join for the key in user-data.")
     var role: String
     @Option(help: "Restrict the access to that of one machine.")
     var machine: String?
@@ -38,7 +38,8 @@ struct ToolboxPolicy: ContextCommand {
     var format = Format.table
 
     func run(in context: CommandContext) async throws {
-        guard let role = InstanceRole(rawValue: role) else {
+        let onlyJoins = role == StoreAccess.joinRole
+        guard let role = onlyJoins ? .node : InstanceRole(rawValue: role) else {
             throw CommandFailure("there is no role \(role)", remedy: "use control-plane or node")
         }
         let repository = try state.repository(in: context)
@@ -54,7 +55,7 @@ struct ToolboxPolicy: ContextCommand {
             in: ClusterLayout(clusterName: cluster.name),
             group: known?.group,
             instance: machine,
-            joins: cluster.facts.keys == .joinDocument
+            joins: cluster.facts.launch == .enrolled
         )
         if cluster.facts.keys == .admission {
             access = BucketLocation.access(
@@ -63,6 +64,7 @@ struct ToolboxPolicy: ContextCommand {
                 at: repository.store.url
             )
         }
+        if onlyJoins { access = StoreAccess(toJoin: ClusterLayout(clusterName: cluster.name)) }
         guard format != .table else {
             let rows = access.rules.map { rule in
                 [

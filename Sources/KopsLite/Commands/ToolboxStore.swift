@@ -47,8 +47,8 @@ struct ToolboxStore: ParsableCommand {
         @Option(help: "The machine's cluster.")
         var cluster: String?
         @OptionGroup var place: DirectoryOption
-        @Option(help: "operator, who may do anything; or control-plane or node, with --cluster.")
-        var role: String
+        @Option(help: "operator, who may do anything; or control-plane, node or join, with --cluster.") var role: String
+        @Flag(help: "Let all machines of the role share the token.") var shared = false
         @Option(help: "The store's URL; the token is only sent there.")
         var url: String
         @Option(help: "A file with the certificate of the server or its CA, to trust instead of the system's CAs.")
@@ -62,13 +62,16 @@ struct ToolboxStore: ParsableCommand {
 
         private func holder() throws -> TokenHolder {
             if role == "operator", cluster == nil { return TokenHolder(name) }
-            guard let role = InstanceRole(rawValue: role), let cluster else {
+            let onlyJoins = role == StoreAccess.joinRole
+            guard let role = onlyJoins ? .node : InstanceRole(rawValue: role), let cluster else {
                 throw CommandFailure(
                     "--role \(role) cannot be granted \(cluster == nil ? "without" : "with") --cluster",
                     remedy: "use operator without it, or control-plane or node with it"
                 )
             }
-            return TokenHolder(name, machine: TokenHolder.Machine(cluster: cluster, role: role))
+            var machine = TokenHolder.Machine(cluster: cluster, role: role)
+            (machine.isShared, machine.onlyJoins) = (shared ? true : nil, onlyJoins ? true : nil)
+            return TokenHolder(name, machine: machine)
         }
     }
 

@@ -29,6 +29,12 @@ struct JoinCommand: AsyncParsableCommand {
         let (node, runner, boot) = (LiveNode(), SubprocessRunner(), document.boot)
         EgressProxy.current = boot.egressProxy
         let run = JoinRun(document: document, store: try store(of: document), node: node, runner: runner, now: Date())
+        let start = Command("systemctl", ["start", "--no-block", NodeupService.name])
+        if document.network != nil, !dryRun {
+            try await LaunchedJoin(run: run, clock: ContinuousClock(), show: Console.print).apply()
+            try await runner.run(start)
+            return Console.print("\(boot.instance) has its keys; `nodeup status` shows how it is doing.")
+        }
         try await run.check().require(ignoring: ignored.codes, show: Console.print)
         if dryRun { return Console.print("This machine can join \(boot.clusterName) as \(boot.instance).") }
         do {
@@ -38,7 +44,7 @@ struct JoinCommand: AsyncParsableCommand {
             try await run.apply()
         }
         // The service goes on if this session ends.
-        try await runner.run(Command("systemctl", ["start", "--no-block", NodeupService.name]))
+        try await runner.run(start)
         try await FirstRun(node: node, clock: ContinuousClock()).wait(show: Console.print)
         Console.print("\(boot.instance) has joined \(boot.clusterName).")
     }

@@ -47,7 +47,7 @@ struct JoinRun {
         do {
             // A trial, so that a full disk shows while the document is still good. It must not outlive an interruption,
             // since a machine with a baseline counts as joined.
-            try await baseline.note(tasks(machineKey: [], readerKey: []), on: node)
+            try await baseline.note(tasks(as: boot, keys: nil), on: node)
             try await baseline.write(on: node)
             try await node.remove(Baseline.path)
             keys = try await reachingStore { try await JoinTicket(of: document, in: store).redeem() }
@@ -57,14 +57,19 @@ struct JoinRun {
             throw error
         }
         try await baseline.write(on: node)
-        for task in try await tasks(machineKey: keys.machine.encoded(), readerKey: keys.reader.encoded()) {
+        for task in try await tasks(as: boot, keys: keys) {
             try await task.converge(on: node)
         }
     }
 
-    private func tasks(machineKey: [UInt8], readerKey: [UInt8]) async throws -> [any NodeTask] {
-        var secrets = [(MachineKey.path, machineKey), (ReaderKey.path, readerKey)]
-        if let credentials = document.credentials { secrets.append((BootConfig.credentialsPath, [UInt8](credentials))) }
+    /// The machine's files and nodeup.service; without keys, with empty files in their place.
+    func tasks(as boot: BootConfig, keys: IssuedKeys?) async throws -> [any NodeTask] {
+        var secrets = try [
+            (MachineKey.path, keys?.machine.encoded() ?? []), (ReaderKey.path, keys?.reader.encoded() ?? []),
+        ]
+        if let credentials = keys?.credentials ?? document.credentials {
+            secrets.append((BootConfig.credentialsPath, [UInt8](credentials)))
+        }
         if !document.volumes.isEmpty {
             secrets.append((VolumeAnnouncement.path, try encodeForStore(VolumeAnnouncement(volumes: document.volumes))))
         }
@@ -95,7 +100,7 @@ struct JoinRun {
         }
     }
 
-    private func reachingStore<Value>(_ body: () async throws -> Value) async throws -> Value {
+    func reachingStore<Value>(_ body: () async throws -> Value) async throws -> Value {
         do { return try await body() } catch { throw Failure(acquiringFrom: boot.store, error) }
     }
 }

@@ -11,6 +11,11 @@ extension WriteCondition {
         }
     }
 
+    /// The same, for a server that may want an ETag without its quotes.
+    func headers(isBare: Bool) -> [(name: String, value: String)] {
+        headers.map { ($0.name, isBare ? $0.value.filter { $0 != "\"" } : $0.value) }
+    }
+
     /// The error for a precondition that has failed.
     func conflict(at key: StoreKey, found: ObjectVersion?) -> StoreError {
         let expected: String = if case .version(let version) = self { version.text } else { "nothing" }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An element in the XML responses of AWS.
+/// An element in the XML responses of clouds.
 ///
 /// The only available parser is part of Foundation, which machines do not link. This one accepts elements and text, and
 /// rejects document types, custom entities and deep nesting.
@@ -8,12 +8,14 @@ package struct XMLElement: Equatable, Sendable {
     package var name: String
     package var text: String
     package var children: [XMLElement]
+    /// Its attributes as they are written.
+    package var attributes = ""
 
-    subscript(name: String) -> String? { children.first { $0.name == name }?.text }
+    package subscript(name: String) -> String? { children.first { $0.name == name }?.text }
 
-    func all(_ name: String) -> [XMLElement] { children.filter { $0.name == name } }
+    package func all(_ name: String) -> [XMLElement] { children.filter { $0.name == name } }
 
-    func first(_ name: String) -> XMLElement? {
+    package func first(_ name: String) -> XMLElement? {
         if self.name == name { return self }
         return children.lazy.compactMap { $0.first(name) }.first
     }
@@ -51,8 +53,10 @@ package struct XMLElement: Equatable, Sendable {
 
         private mutating func element(depth: Int) -> XMLElement? {
             guard depth < XMLElement.depthLimit, take("<"), let name = self.name() else { return nil }
+            let tag = rest
             guard let isEmpty = endOfTag() else { return nil }
             var element = XMLElement(name: name, text: "", children: [])
+            element.attributes = String(Substring(tag[..<rest.startIndex].dropLast(isEmpty ? 2 : 1)))
             if isEmpty { return element }
             while !starts("</") {
                 if starts("<") {

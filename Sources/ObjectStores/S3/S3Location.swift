@@ -12,6 +12,8 @@ struct S3Location: Sendable, Equatable {
         case virtual
     }
 
+    /// `s3`, or `do` for Spaces.
+    let scheme: String
     var bucket: String
     /// The prefix of all keys.
     var prefix: [String]
@@ -42,7 +44,7 @@ struct S3Location: Sendable, Equatable {
                 reason: "does not contain a valid bucket name: 3 to 63 characters of a-z, 0-9, dots and dashes"
             )
         }
-        bucket = parts.authority
+        (scheme, bucket) = (parts.scheme == "do" ? "do" : "s3", parts.authority)
         prefix = parts.path
         endpoint = try Self.endpoint(
             parts.query["endpoint"] ?? context.variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL", "S3_ENDPOINT"),
@@ -69,11 +71,11 @@ struct S3Location: Sendable, Equatable {
         query["kms-key"] = kmsKey
         query["acl"] = acl
         if requesterPays { query["requester"] = "yes" }
-        return StoreURL.canonical(scheme: "s3", authority: bucket, path: prefix, query: query)
+        return StoreURL.canonical(scheme: scheme, authority: bucket, path: prefix, query: query)
     }
 
     /// The URL for messages, without options.
-    var shown: String { StoreURL.canonical(scheme: "s3", authority: bucket, path: prefix, query: [:]) }
+    var shown: String { StoreURL.canonical(scheme: scheme, authority: bucket, path: prefix, query: [:]) }
 
     func key(_ key: StoreKey) -> String { (prefix + key.parts).joined(separator: "/") }
 

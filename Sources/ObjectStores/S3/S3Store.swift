@@ -3,6 +3,7 @@ import Core
 import FoundationEssentials
 import HTTP
 public import StateStore
+import Synchronization
 
 /// A store in an S3 bucket, or on a compatible service.
 ///
@@ -15,6 +16,8 @@ public struct S3Store: StateStore {
     let location: S3Location
     private let client: S3Client
     private let retries: Retries
+    /// Whether the server has turned out to want `If-Match` without quotes, as Ceph and Spaces do.
+    private let quirk = BareETags()
 
     /// Creates a store without accessing it.
     ///
@@ -91,10 +94,31 @@ public struct S3Store: StateStore {
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
         guard !key.parts.isEmpty else { throw StoreError.badKey("") }
+        let isBare = wantsBareETags
+        do { return try await put(bytes, to: key, when: condition, isBare: isBare) } catch StoreError.conflict(
+            _,
+            let expected,
+            let found
+        ) where !isBare && expected == found && found.hasPrefix("\"") {
+            // The object has the very version that was refused.
+            let version = try await put(bytes, to: key, when: condition, isBare: true)
+            quirk.isKnown.store(true, ordering: .relaxed)
+            return version
+        }
+    }
+
+    private var wantsBareETags: Bool { location.scheme == "do" || quirk.isKnown.load(ordering: .relaxed) }
+
+    private func put(
+        _ bytes: [UInt8],
+        to key: StoreKey,
+        when condition: WriteCondition,
+        isBare: Bool
+    ) async throws -> ObjectVersion {
         let call = S3Client.Call(
             "PUT",
             location.key(key),
-            headers: condition.headers + location.writeHeaders,
+            headers: condition.headers(isBare: isBare) + location.writeHeaders,
             body: bytes
         )
         return try await retries.run { mayHaveHappened in
@@ -127,7 +151,7 @@ public struct S3Store: StateStore {
                 throw condition.conflict(at: key, found: found.version)
             }
         }
-        let call = S3Client.Call("DELETE", location.key(key), headers: condition.headers)
+        let call = S3Client.Call("DELETE", location.key(key), headers: condition.headers(isBare: wantsBareETags))
         try await retries.run { _ in
             try await outcome(of: call, isConditional: condition != .always) { answer in
                 switch answer.response.status {
@@ -186,4 +210,8 @@ extension S3Location {
         if let acl { headers.append(("x-amz-acl", acl)) }
         return headers
     }
+}
+
+private final class BareETags: Sendable {
+    let isKnown = Atomic(false)
 }

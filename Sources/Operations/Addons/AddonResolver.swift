@@ -85,12 +85,15 @@ struct AddonResolver {
                 addon.version, addon.isPodNetwork ? true : nil, ["recipe": recipe.sha256]
             )
             for (name, value) in addon.fixed.sorted(by: <) {
-if let before = old.entry?.inputs?["fixed \(name)"], before != value {
-throw CommandFailure("\(addon.field.key(name)) cannot be changed from \(before), because running pods would lose their network", remedy: "set it back, or create another cluster")
-}
-entry.inputs?["fixed \(name)"] = value
-}
-if !addon.needs.kubeletFlags.isEmpty { entry.inputs?["kubelet"] = "" }
+                if let before = old.entry?.inputs?["fixed \(name)"], before != value {
+                    throw CommandFailure(
+                        "\(addon.field.key(name)) cannot be changed from \(before), because running pods would lose their network",
+                        remedy: "set it back, or create another cluster"
+                    )
+                }
+                entry.inputs?["fixed \(name)"] = value
+            }
+            if !addon.needs.kubeletFlags.isEmpty { entry.inputs?["kubelet"] = "" }
             do {
                 if let manifest = old.manifest, old.entry?.inputs == entry.inputs {
                     (result.published.manifests[key], entry.files) = (manifest, old.entry?.files)

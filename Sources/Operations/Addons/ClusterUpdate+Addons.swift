@@ -82,12 +82,19 @@ extension AssetLock.Entry {
                 for file in addon.files {
                     var entry = locked.first { $0.path == file.path && $0.sha256 == file.sha256 ?? $0.sha256 }
                     do {
-if entry == nil { entry = try await files.fetch(file, of: addon.name, locked: nil).entry }
-} catch let failure as Failure where failure.code == AddonReader.unavailable && addon.isStated {
-// The list is also what somebody needs to fill a mirror.
-guard let digest = file.sha256 else { throw failure }
-entry = Self(name: "addon:\(addon.name)", sha256: digest, size: nil, path: file.path, sources: [], roles: [])
-}
+                        if entry == nil { entry = try await files.fetch(file, of: addon.name, locked: nil).entry }
+                    } catch let failure as Failure where failure.code == AddonReader.unavailable && addon.isStated {
+                        // The list is also what somebody needs to fill a mirror.
+                        guard let digest = file.sha256 else { throw failure }
+                        entry = Self(
+                            name: "addon:\(addon.name)",
+                            sha256: digest,
+                            size: nil,
+                            path: file.path,
+                            sources: [],
+                            roles: []
+                        )
+                    }
                     entry?.sources = files.sources(of: file)
                     own += entry.map { [$0] } ?? []
                 }

@@ -39,13 +39,20 @@ struct CustomAddons {
         } catch let failure as Failure where failure.code == AddonReader.unavailable {
             let known = earlier.index.addons.filter { $0.value.inputs?["source"] == source }
             guard !known.isEmpty,
-                known.allSatisfy({ let name = Addon.Origin.split($0).name
-return $1.inputs?["override"] == digest(ofOverride: name) || spec.override(of: name)?.managed == false })
+                known.allSatisfy({
+                    let name = Addon.Origin.split($0).name
+                    return $1.inputs?["override"] == digest(ofOverride: name)
+                        || spec.override(of: name)?.managed == false
+                })
             else { throw failure }
             for (key, entry) in known {
-let name = Addon.Origin.split(key).name
-if spec.override(of: name)?.managed == false { try release(name, inputs: entry.inputs ?? [:], in: &result) } else { keep(key, in: &result) }
-}
+                let name = Addon.Origin.split(key).name
+                if spec.override(of: name)?.managed == false {
+                    try release(name, inputs: entry.inputs ?? [:], in: &result)
+                } else {
+                    keep(key, in: &result)
+                }
+            }
             return result.warnings.append("\(failure.chain); what was published from it stays as it is")
         }
         for (name, warning) in channel.omissions(for: kubernetes) {

@@ -152,6 +152,9 @@ package struct ClusterTemplate {
             size: isNode ? template.nodeCount : 1,
             subnets: subnets ?? (isNode ? all : Array(all.prefix(1)))
         )
+        if template.cloud.defaults.image == nil {
+            group.spec.image = (others.first { $0.spec.role == role } ?? others.first)?.spec.image
+        }
         let zones = Set(others.flatMap(\.spec.zones)).sorted()
         if template.cloud.has(.regionalSubnets) { group.spec.zones = isNode ? zones : Array(zones.prefix(1)) }
         return group

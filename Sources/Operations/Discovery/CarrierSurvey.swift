@@ -54,7 +54,7 @@ package struct CarrierSurvey {
         _ world: any World
     ) async -> [Row] {
         let listeners = reports.filter { $0.agent == "protokube" && $0.gossiped != nil }
-        guard !listeners.isEmpty || cluster.cluster.maintainedZone != nil,
+        guard !listeners.isEmpty || cluster.maintainedZone != nil,
             let signed = try? await PublishedEndpoints(of: cluster.name, in: repository).signed, !signed.isEmpty
         else { return [] }
         let addresses = signed.values.map(\.address)

@@ -46,7 +46,7 @@ package struct ClusterZone: Sendable {
         in repository: ClusterRepository,
         _ world: any World
     ) async throws {
-        guard let stated = resolved.cluster.maintainedZone else { return nil }
+        guard let stated = resolved.maintainedZone else { return nil }
         (cluster, cloud, self.repository, self.world) = (resolved.name, resolved.rules.name, repository, world)
         let hosting =
             resolved.cluster.dnsServer == nil ? try world.cloud(named: cloud, for: repository) as? any DNSHosting : nil

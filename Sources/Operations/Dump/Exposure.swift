@@ -112,6 +112,8 @@ enum Exposure {
         suspendProcesses systemReserved systemReservedCgroup taints target tenancy tlsCipherSuites tlsMinVersion
         topologyManagerPolicy type updatePolicy upstreamNameservers version volumeType zone zones
         allocationId bucket bucketPrefix privateIPv4Address sslCertificate sslPolicy
+        availabilityZoneHints clusterName dnsServers externalNetwork externalSubnet floatingNetwork floatingSubnet method
+        vSphereDatacenter vSphereDatastore vSphereFolder vSphereNetwork vSphereResourcePool vSphereServer
         """
     )
 

@@ -56,6 +56,7 @@ struct MachineLauncher: Sendable {
 
     func machines() async throws -> [CloudInventory.Machine] {
         if let autoscaling { return try await autoscaling.groups(of: name).machines }
+        if let cloud = cloud as? any TicketCloud { return try await cloud.machines(of: name) }
         return try await cloud.inventory(of: name).machines
     }
 
@@ -103,6 +104,7 @@ struct MachineLauncher: Sendable {
         renderer.generation = target.generation
         renderer.keys = try machines.reduce(into: [:]) { $0[$1.name] = try issuer.key(of: $1) }
         var desired = try DesiredCloud(cluster, machines: machines.map(renderer.machine), in: repository, world)
+        desired.tickets = TicketIssuer(renderer: renderer, repository: repository, world: world).launch
         desired.volumes.removeAll { !names.contains($0.machine) }
         return try await desired.withNodeup(of: lock, in: repository.store)
     }

@@ -149,7 +149,7 @@ extension Rollout {
     /// Runs nodeup as an operator would, in a unit of its own so that it outlives this process.
     private func apply(on machine: RolloutPlan.Machine) async {
         // These cannot be entered, and find the generation by their timer.
-        guard !launcher.target.isAutoscaled else { return }
+        guard !launcher.target.isInPublicCloud else { return }
         observer.progress("applying generation \(launcher.target.generation) on \(machine.name)")
         let command = ["systemd-run", "--no-block", "--collect", "--property=LimitCORE=0", "nodeup", "apply"]
         if await watch.execute(command, on: machine.name) { return }

@@ -114,7 +114,7 @@ struct RolloutPlanner {
 
     private func pace(_ group: inout RolloutPlan.Group, size: Int) {
         let (own, shared) = (group.spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
-        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? (target.isAutoscaled ? 1 : 0)
+        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? (target.isInPublicCloud ? 1 : 0)
         let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(size, roundingUp: false) ?? 0
         let drained = group.machines.indices.filter { group.machines[$0].cost >= .drain }
         let eligible = drained.count { target.isAutoscaled || group.machines[$0].twin != nil }
@@ -142,7 +142,7 @@ struct RolloutPlanner {
         (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
         let template = target.template(of: place, launchedFrom: found.template)
         var change = MachineChange(launchedFrom: found.template, instead: template) ?? change(of: found, report)
-        if target.isAutoscaled, change.cost < .replace, let reason = replacing(found, for: change) {
+        if target.isInPublicCloud, change.cost < .replace, let reason = replacing(found, for: change) {
             change = MachineChange(cost: .replace, reason: reason)
         }
         if change.cost < .replace, let reason = forcing(name) {
@@ -174,12 +174,13 @@ struct RolloutPlanner {
         return change
     }
 
-    /// Why an autoscaled machine, which can be neither entered nor started, has to be replaced after all.
+    /// Why a machine in a public cloud, which can be neither entered nor started, has to be replaced after all.
     private func replacing(_ machine: CloudInventory.Machine, for change: MachineChange) -> String? {
         if change.cost == .drain { return change.reason }
         if machine.isDetached { return "it has been detached from its group" }
         if machine.state != "running" { return "it is \(machine.state)" }
-        return target.hasSubnet(of: machine) ? nil : "its group has left its subnet in \(machine.zone)"
+        return !target.isAutoscaled || target.hasSubnet(of: machine)
+            ? nil : "its group has left its subnet in \(machine.zone)"
     }
 
     private func forcing(_ machine: String) -> String? {

@@ -18,6 +18,8 @@ struct RolloutTarget: Sendable {
     private let templatesByMachine: [String: [String: String]]
 
     var isAutoscaled: Bool { templates != nil }
+    /// Whether machines can be neither entered nor started, but easily replaced.
+    var isInPublicCloud: Bool { isAutoscaled || cluster.facts.launchesWithTickets }
 
     init(cluster: ResolvedCluster, generation: Int, objects: [String: [UInt8]], machines: [DesiredMachine]) throws {
         self.cluster = cluster
@@ -41,7 +43,7 @@ struct RolloutTarget: Sendable {
     func template(of place: ResolvedMachine, launchedFrom old: [String: String]) -> [String: String] {
         if let template = templates?[place.group] { return template }
         var template = templatesByMachine[place.name] ?? [:]
-        if (template[MachineRenderer.chosenImage] ?? old[MachineRenderer.chosenImage]) == nil {
+        if !isInPublicCloud, (template[MachineRenderer.chosenImage] ?? old[MachineRenderer.chosenImage]) == nil {
             template["image"] = nil
         }
         return template

@@ -9,6 +9,10 @@ package struct TokenHolder: Codable, Sendable {
     package struct Machine: Codable, Sendable {
         let cluster: String
         let role: InstanceRole
+        /// Whether all machines of the role share the token.
+        package var isShared: Bool?
+        /// Whether it is the token in user-data.
+        package var onlyJoins: Bool?
 
         package init(cluster: String, role: InstanceRole) { (self.cluster, self.role) = (cluster, role) }
     }
@@ -35,6 +39,11 @@ package struct TokenHolder: Codable, Sendable {
     func view(of store: any StateStore) -> any StateStore {
         guard let machine else { return store }
         let layout = ClusterLayout(clusterName: machine.cluster)
-        return RestrictedStore(store, to: StoreAccess(of: machine.role, in: layout, instance: name, joins: true))
+        if machine.onlyJoins == true { return RestrictedStore(store, to: StoreAccess(toJoin: layout)) }
+        let instance = machine.isShared == true ? nil : name
+        return RestrictedStore(
+            store,
+            to: StoreAccess(of: machine.role, in: layout, instance: instance, joins: instance != nil)
+        )
     }
 }

@@ -47,7 +47,7 @@ extension ClusterUpdate {
         if !removal.retained.isEmpty { try await apply(desired) }
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }
-        for machine in deleted where cluster.facts.keys == .joinDocument {
+        for machine in deleted where cluster.facts.launch == .enrolled {
             if let advice = TokenAdvice.revoking(machine, of: cluster.name, store: store.url) { progress(advice) }
         }
         let remains = MachineLeftovers(

@@ -25,7 +25,9 @@ extension ClusterUpdate {
         guard cluster.facts.launch != .byGroup else { return [] }
         let known = if let recorded = cluster.recordedAddresses { recorded } else { try await addresses.all() }
         let absent = cluster.absentTwins(beside: Set(launched.map(\.name)))
-        let added = launched.filter { known[$0.name] != $0.address }.map { Change("+", "\($0.name) \($0.address)") }
+        let added = launched.filter { known[$0.name] != $0.address && !$0.address.isEmpty }.map {
+            Change("+", "\($0.name) \($0.address)")
+        }
         let removed = known.filter { absent.contains($0.key) }.map { Change("-", "\($0.key) \($0.value)") }
         let changes = (added + removed).sorted { $0.description < $1.description }
         return changes.isEmpty ? [] : [PlanEntry(.modify, Self.addressesKind, changes: changes)]

@@ -110,6 +110,7 @@ public struct ClusterUpdate: Sendable {
         launching.generation = standing.place.number + (publishes ? 1 : 0)
         var wanted = desired.cloud
         wanted.launch = try await launching.launch(tokenKeys: tokenKeys(keyring), retiring: removal)
+        wanted.tickets = TicketIssuer(renderer: launching, repository: repository, world: world).launch
         if publishes || !missing.isEmpty { wanted.launch?.unknown.insert(.userData) }
         if own?.isRecovering != false { wanted.launch?.unknown.formUnion([.userData, .keys]) }
         if !missing.isEmpty { wanted.launch?.unknown.insert(.tokenKeys) }
@@ -172,6 +173,7 @@ public struct ClusterUpdate: Sendable {
         cloud.machines = try renderer.all()
         cloud.launch = try await renderer.launch(tokenKeys: checked.tokenKeys(keyring), retiring: plan.removal)
         cloud.launch?.isRerun = published == nil
+        cloud.tickets = TicketIssuer(renderer: renderer, repository: repository, world: world).launch
         try await applyCloud(cloud.withNodeup(of: plan.lock, in: store), plan, published, progress: progress)
         return head
     }

@@ -141,10 +141,12 @@ struct GenerationRenderer {
         return try cluster.groups.reduce(into: [:]) { marks, group in
             marks[group.metadata.name] = release.marks(
                 of: group.spec.role.role,
-                labels: labels(of: group), taints: try taints(of: group))
-for needs in cluster.addonNeeds where group.spec.role.role == .controlPlane {
-marks[group.metadata.name]?.labels.merge(needs.controlPlaneLabels) { declared, _ in declared }
-}
+                labels: labels(of: group),
+                taints: try taints(of: group)
+            )
+            for needs in cluster.addonNeeds where group.spec.role.role == .controlPlane {
+                marks[group.metadata.name]?.labels.merge(needs.controlPlaneLabels) { declared, _ in declared }
+            }
         }
     }
 

@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import Foundation
 import ObjectStores
+import StateStore
 
 /// Credentials for the store, for machines whose cloud provides none.
 ///
@@ -10,8 +11,12 @@ import ObjectStores
 /// role. The first of these that exists is used.
 struct MachineCredentials {
     let directory: String?
+    private let environment: [String: String]
 
-    init(environment: [String: String]) { directory = environment["KOPSLITE_MACHINE_CREDENTIALS"] }
+    init(environment: [String: String]) {
+        directory = environment["KOPSLITE_MACHINE_CREDENTIALS"]
+        self.environment = environment
+    }
 
     /// A machine's credentials; `nil` if no directory is set.
     ///
@@ -19,6 +24,22 @@ struct MachineCredentials {
     func bytes(for machine: ResolvedMachine, store: String) throws -> [UInt8]? {
         guard let path = try file(for: machine), let bytes = try PrivateFile(path).read() else { return nil }
         return try CredentialExtract.file(for: store, from: bytes, named: path)
+    }
+
+    /// The credentials for user-data; `nil` if there are none.
+    func bytesToJoin(store: String) throws -> [UInt8]? {
+        guard let path = directory.map({ "\($0)/\(StoreAccess.joinRole)" }), let bytes = try PrivateFile(path).read()
+        else { return nil }
+        return try CredentialExtract.file(for: store, from: bytes, named: path)
+    }
+
+    /// Throws if one of some machines' credentials is the operator's own, as far as the environment tells.
+    func refuseOperatorKey(among files: [[UInt8]], store: String) throws {
+        guard files.contains(where: { CredentialExtract.isOwn($0, for: store, in: environment) }) else { return }
+        throw CommandFailure(
+            "\(directory ?? "") has your own key for the state store, which must not reach a machine",
+            remedy: "give the machines narrower keys of their own"
+        )
     }
 
     /// The file with a machine's credentials.

@@ -9,9 +9,7 @@ extension MachineRenderer {
     /// What autoscaling groups need to launch the machines; `nil` in other clouds.
     func launch(tokenKeys: [JSONValue], retiring removal: MachineRemoval) throws -> ClusterLaunch? {
         guard cluster.facts.launch == .byGroup else { return nil }
-        guard let nodeup else {
-            throw Failure(.permanent, code: "asset-unknown", "the file repository has no nodeup", hint: "make release")
-        }
+        let nodeup = try requiredNodeup
         var userData: [String: String] = [:]
         for group in cluster.groups {
             let script = try UserData.template(

@@ -20,7 +20,7 @@ extension MachineRenderer {
         try cluster.groups.reduce(into: [:]) { $0[$1.metadata.name] = try template(of: $1) }
     }
 
-    private func template(of group: InstanceGroup) throws -> [String: String] {
+    func template(of group: InstanceGroup) throws -> [String: String] {
         let spec = cluster.cluster.spec
         var parts: [String: [String: JSONValue]] = [
             "additionalUserData": [:], "disk": [:], "machine type": [:],
@@ -29,7 +29,7 @@ extension MachineRenderer {
             "nodeup": ["sha256": .string(nodeup?.sha256 ?? "")],
             "reader key": ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
         ]
-        for (field, value) in spec.cloudSettings.part("cloudConfig")?.values ?? [:] { parts["setting"]?[field] = value }
+        for (field, value) in cluster.rules.launchSettings(of: spec) { parts["setting"]?[field] = value }
         if spec.hasIPv6(group) { parts["setting"]?["hasIPv6"] = .bool(true) }
         for (field, value) in group.document["spec"]?.object ?? [:] where !Self.harmless.contains(field) {
             parts[Self.part(with: field)]?[field] = value

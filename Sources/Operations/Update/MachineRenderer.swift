@@ -36,14 +36,27 @@ struct MachineRenderer {
         nodeup = lock.assets.first { $0.name == AssetInventory.agent }
     }
 
+    var requiredNodeup: AssetLock.Entry {
+        get throws {
+            guard let nodeup else {
+                throw Failure(
+                    .permanent,
+                    code: "asset-unknown",
+                    "the file repository has no nodeup",
+                    hint: "make release"
+                )
+            }
+            return nodeup
+        }
+    }
+
     func all() throws -> [DesiredMachine] {
         cluster.facts.launch == .byName ? try cluster.machines.map(machine) : []
     }
 
     func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
-        guard let nodeup else {
-            throw Failure(.permanent, code: "asset-unknown", "the file repository has no nodeup", hint: "make release")
-        }
+        if cluster.facts.launchesWithTickets { return try ticketed(machine) }
+        let nodeup = try requiredNodeup
         let template = try UserData.template(
             store: store,
             clusterName: cluster.name,
@@ -77,6 +90,28 @@ struct MachineRenderer {
             "zone": machine.zone,
         ]
         desired.template[Self.chosenImage] = group?.image == nil ? nil : "yes"
+        return desired
+    }
+
+    /// A machine with only the operator's part of its user-data; ``TicketIssuer`` makes the rest when it is launched.
+    private func ticketed(_ machine: ResolvedMachine) throws -> DesiredMachine {
+        let group = cluster.groups.first { $0.metadata.name == machine.group }
+        var desired = DesiredMachine(
+            name: machine.name,
+            instanceGroup: machine.group,
+            role: machine.role,
+            zone: machine.zone,
+            userData: UserData.combining("", with: group?.spec.additionalUserData ?? []),
+            labels: cluster.cloudLabels(of: machine.group)
+        )
+        (desired.image, desired.template) = (group?.spec.image, try group.map(template) ?? [:])
+        let volumes = DesiredVolumes(cluster: cluster).all.filter { $0.machine == machine.name }.map(\.name).sorted()
+        for (part, text) in [
+            "image": desired.image ?? "", "zone": machine.zone,
+            "disk": "\(desired.template["disk"] ?? "") \(volumes.joined(separator: " "))",
+        ] {
+            desired.template[part] = String(text.utf8.sha256.prefix(8))
+        }
         return desired
     }
 

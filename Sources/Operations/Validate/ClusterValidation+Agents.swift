@@ -58,8 +58,7 @@ extension ClusterValidation {
                     kind: "Machine",
                     name: node.row.name,
                     message:
-                        "\(agent) has not reported: [never-reported] its state is unknown; run kopslite toolbox exec"
-                        + " \(node.row.name) --name \(cluster.name) -- \(command)"
+                        "\(agent) has not reported: [never-reported] its state is unknown; run \(running(command, on: node.row.name))"
                 )
             }
         }

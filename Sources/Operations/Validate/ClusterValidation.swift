@@ -122,8 +122,7 @@ struct ClusterValidation {
                 let hasConverged = observation.board.report(of: "nodeup", on: name)?.phase == .converged
                 let restart =
                     hasConverged
-                    ? "; if this lasts for minutes, run kopslite toolbox exec \(name) --name \(cluster.name) --"
-                        + " systemctl restart kubelet.service" : ""
+                    ? "; if this lasts for minutes, run \(running("systemctl restart kubelet.service", on: name))" : ""
                 message = "has not yet joined cluster; \(says)\(restart)"
             } else {
                 return nil
@@ -148,10 +147,16 @@ struct ClusterValidation {
         }
     }
 
-    /// How to find out what is wrong on a machine; those on AWS cannot be entered.
+    /// How an operator runs a command on a machine.
+    func running(_ command: String, on machine: String) -> String {
+        cluster.facts.launchesWithTickets
+            ? "\(command) on it" : "kopslite toolbox exec \(machine) --name \(cluster.name) -- \(command)"
+    }
+
+    /// How to find out what is wrong on a machine; those in a public cloud cannot be entered.
     private func inspection(of machine: String) -> String {
         let advice = "; for kubelet's log, run journalctl -u kubelet on it; to see what is stopped or missing, run "
-        if cluster.facts.launch == .byGroup { return advice + "nodeup plan" }
+        if cluster.facts.launch == .byGroup || cluster.facts.launchesWithTickets { return advice + "nodeup plan" }
         return advice + "kopslite toolbox exec \(machine) --name \(cluster.name) -- nodeup plan"
     }
 

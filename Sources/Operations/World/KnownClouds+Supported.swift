@@ -3,7 +3,6 @@ import Catalogue
 package import Clouds
 public import ClusterAPI
 
-
 extension Providers {
     package static var all: [any CloudProvider] { [embedded] + others }
 

@@ -9,5 +9,7 @@ import MetalProvider
 package enum Providers {
     /// The cloud of a cluster for which no other is chosen; a ``World`` opens it itself.
     package static let embedded: any EmbeddedProvider = LocalProvider()
-    package static let others: [any CloudProvider] = [MetalProvider(), AWSProvider(), GCEProvider()]
+    package static let others: [any CloudProvider] = [
+        MetalProvider(), AWSProvider(), GCEProvider(),
+    ]
 }

@@ -35,11 +35,16 @@ extension World {
         context.target = request.cloudTarget ?? .direct
         if let feature = context.target.feature, !cluster.rules.has(feature) {
             throw CommandFailure(
-                "--target \(context.target.name) is only for \(KnownClouds.supported.titles(with: feature))",
+                "--target \(context.target.name) is only for \(KnownClouds.supported.titles(with: feature))"
+                    + (cluster.facts.launchesWithTickets
+                        ? "; on \(cluster.rules.title), its state would hold the tickets in the machines' user-data"
+                        : ""),
                 remedy: "remove it"
             )
         }
-        context.place = CloudPlace(of: cluster.cluster.spec, by: cluster.rules)
+        context.place =
+            CloudPlace(of: cluster.cluster.spec, by: cluster.rules)
+            ?? CloudPlace(region: "", settings: cluster.cluster.spec.cloudSettings)
         // A plan that is only for others to read takes no permission to write.
         (context.checksAccount, context.isPreview) = (!request.withholdsFreeText, request.isPreview)
         return try cloud(named: cluster.rules.name, in: context)

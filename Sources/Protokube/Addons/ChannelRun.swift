@@ -69,7 +69,7 @@ struct ChannelRun {
         }
         var set = AddonSet([], owner: "channel \(found.name ?? url.description)")
         let suffix = "@\(set.owner.utf8.sha256.prefix(12))"
-for entry in found.entries(for: release) {
+        for entry in found.entries(for: release) {
             var addon = try await reader.addon(entry)
             (addon.origin, addon.keySuffix) = (.channel, suffix)
             set.addons.append(addon)
@@ -114,7 +114,9 @@ for entry in found.entries(for: release) {
         for object in set.addons.flatMap(\.references) where ObjectHealth.path(of: object) != nil {
             while let problem = try await client.find(object).map(ObjectHealth.problem) ?? "does not exist" {
                 guard stopwatch.elapsed() < limit else {
-                    note("error: after \(limit.components.seconds) s, \(object) \(problem); see its events with kubectl describe")
+                    note(
+                        "error: after \(limit.components.seconds) s, \(object) \(problem); see its events with kubectl describe"
+                    )
                     return false
                 }
                 try await clock.sleep(for: .seconds(1))

@@ -24,9 +24,9 @@ struct KubeconfigReader {
         else { throw refusal("has no such context, or its cluster has no server", "name a context with --context") }
         let user: JSONValue = part("user", context?["user"]?.string) ?? [:]
         if let field = ["as", "as-groups", "as-uid", "auth-provider", "username"].first(where: { user[$0] != nil }) {
-throw refusal("has a user with \"\(field)\", which is not supported", "use a certificate, a token or exec")
-}
-let issued: JSONValue = try await credentials(from: user["exec"])
+            throw refusal("has a user with \"\(field)\", which is not supported", "use a certificate, a token or exec")
+        }
+        let issued: JSONValue = try await credentials(from: user["exec"])
         let authorities = try material("certificate-authority", of: cluster)
         var identity = TLSIdentity(
             authorities: authorities ?? "",

@@ -48,6 +48,9 @@ public struct StoreAccess: Sendable, Equatable {
         }
     }
 
+    /// What stands for that of a role in the names of the key in user-data.
+    package static let joinRole = "join"
+
     /// The rules; anything they do not allow is denied.
     public let rules: [Rule]
 
@@ -105,6 +108,18 @@ public struct StoreAccess: Sendable, Equatable {
             ]
         }
         self.rules = rules + [rule([.read], "agents", "**", for: "nodeup and protokube")]
+    }
+
+    /// The access of the key in user-data, with which a machine gets nodeup and redeems its ticket.
+    package init(toJoin layout: ClusterLayout) {
+        rules = [
+            Rule(
+                pattern: [layout.clusterName, "join", "**"],
+                verbs: [.read, .write],
+                purpose: "the machine's keys, once"
+            ),
+            Rule(pattern: [layout.clusterName, "agents", "**"], verbs: [.read], purpose: "nodeup"),
+        ]
     }
 
     /// Whether an operation on an object is allowed.

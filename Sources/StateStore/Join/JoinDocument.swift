@@ -4,7 +4,7 @@ import Core
 import Crypto
 public import FoundationEssentials
 
-/// What lets one bare-metal machine join its cluster, once and for a short time; see <doc:0007-join-documents>.
+/// What lets one machine join its cluster, once and for a short time; see <doc:0007-join-documents>.
 ///
 /// - Shape: JSON, `{"join": {…}, "signatures": […]}`.
 public struct JoinDocument: Codable, Sendable, Equatable, CustomStringConvertible, CustomReflectable {
@@ -23,8 +23,13 @@ public struct JoinDocument: Codable, Sendable, Equatable, CustomStringConvertibl
     public let credentials: Data?
     /// ISO 8601 in UTC.
     public let expires: String
+    /// The network in which a machine that a cloud has launched finds its own address; `nil` on bare metal.
+    package var network: String?
     /// Opens the machine's ``JoinTicket``; 32 bytes, in Base64.
     let ticketKey: Data
+
+    /// What the machine replaces with cloud-init's ID of its instance, in its provider ID.
+    package static let instanceID = "{instance-id}"
 
     /// Creates a document with a new key.
     public init(boot: BootConfig, role: InstanceRole, volumes: [AnnouncedVolume], credentials: Data?, expires: Date) {

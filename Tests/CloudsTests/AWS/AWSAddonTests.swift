@@ -86,7 +86,10 @@ struct AWSAddonTests {
     }()
 
     /// Files that name what AWS cannot have, and the reason for which their plans are refused.
-    private static let contradictions = ["existing_sg.yaml": "a new VPC has no security group", "privatedns1.yaml": "is not in the hosted zone", "privatedns2.yaml": "is not in the hosted zone"]
+    private static let contradictions = [
+        "existing_sg.yaml": "a new VPC has no security group", "privatedns1.yaml": "is not in the hosted zone",
+        "privatedns2.yaml": "is not in the hosted zone",
+    ]
 
     /// Every fourteenth file, or all of them in a thorough run.
     @Test func whatIsAcceptedIsPlanned() async throws {
@@ -103,7 +106,9 @@ struct AWSAddonTests {
                     guard await bench.run("create -f kops.yaml", input: text.yaml).code == 0 else { continue }
                     let result = await bench.run("update cluster")
                     #expect(
-                        Self.contradictions.first { file.name.hasSuffix($0.key) }.map { result.notes.contains($0.value) } ?? (result.code == 0 && result.output.contains("Will create")),
+                        Self.contradictions.first { file.name.hasSuffix($0.key) }.map {
+                            result.notes.contains($0.value)
+                        } ?? (result.code == 0 && result.output.contains("Will create")),
                         "\(file.name): \(result.notes.split(separator: "\n").filter { $0.hasPrefix("error") })"
                     )
                     if result.code == 0 { planned += 1 }

@@ -24,8 +24,10 @@ struct KopsFile {
         )
         .replacing(/(?m)^  image: \S+/, with: "  image: 136693071363/debian-13-amd64-*")
         .replacing(/machineType: \S+/, with: "machineType: t3.medium")
- // No VPC is larger than a /16.
- if text.contains("10.10.0.0/24") { self.text = self.text.replacing("10.0.0.0/12", with: "10.10.0.0/16").replacing("10.11.0.", with: "10.10.1.") }
+        // No VPC is larger than a /16.
+        if text.contains("10.10.0.0/24") {
+            self.text = self.text.replacing("10.0.0.0/12", with: "10.10.0.0/16").replacing("10.11.0.", with: "10.10.1.")
+        }
     }
 
     /// The file with what moto has, after all that it names has been created there.
@@ -41,7 +43,11 @@ struct KopsFile {
         )
         if spec["addons"] != nil {
             let manifest = "\(mirror)/own.yaml"
-            try "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}".write(to: #require(URL(string: manifest)), atomically: false, encoding: .utf8)
+            try "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}".write(
+                to: #require(URL(string: manifest)),
+                atomically: false,
+                encoding: .utf8
+            )
             documents[place]["spec"]?["addons"] = [["manifest": .string(manifest)]]
         }
         let ids = try await borrowed(by: spec).sorted { $0.key.count > $1.key.count }

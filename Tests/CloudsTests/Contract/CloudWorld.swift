@@ -22,7 +22,7 @@ final class CloudWire: HTTPClient {
 
     private let state = Mutex(State())
     private let curl = CurlClient()
-    private let identify: @Sendable (HTTPRequest) -> (call: String, isWrite: Bool)
+    let identify: @Sendable (HTTPRequest) -> (call: String, isWrite: Bool)
 
     /// `identify` tells the calls apart that each fail once.
     init(identify: @escaping @Sendable (HTTPRequest) -> (call: String, isWrite: Bool)) { self.identify = identify }
@@ -54,6 +54,17 @@ final class CloudWire: HTTPClient {
     }
 }
 
+/// A wire that a killed command cannot use any more.
+private struct MortalWire: HTTPClient {
+    let wire: CloudWire
+    let fleet: Fleet
+
+    func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+        try await fleet.admit(isChange: wire.identify(request).isWrite)
+        return try await wire.send(request)
+    }
+}
+
 /// A world with a cloud's server, and a bucket in memory.
 struct CloudWorld: World {
     /// A command that has failed.
@@ -68,13 +79,15 @@ struct CloudWorld: World {
     /// What leads to the server, and signs in there.
     var variables: [String: String]
     var kube = TestKube()
-    let clock: any Clock<Duration> = TestClock()
+    var clock: any Clock<Duration> = TestClock()
+    /// Simulated machines that take the place of ``kube``, and through which the command can be killed.
+    var fleet: Fleet?
     let shell: any RemoteShell = TestShell()
     let author = "test@host"
     let keyringDirectory: String? = nil
 
     var now: Date { Date() }
-    var http: any HTTPClient { wire }
+    var http: any HTTPClient { fleet.map { MortalWire(wire: wire, fleet: $0) } ?? wire }
     var environment: [String: String] {
         [
             "KOPS_STATE_STORE": store.url, "KOPS_CLUSTER_NAME": Self.cluster, "KOPSLITE_RELEASES": RepositoryHTTP.url,
@@ -82,10 +95,12 @@ struct CloudWorld: World {
         ].merging(variables) { $1 }
     }
 
-    func store(at url: String, credentialsFile: String?) -> any StateStore { store }
+    func store(at url: String, credentialsFile: String?) -> any StateStore {
+        fleet.map { FleetWorld.Store(base: store, fleet: $0) } ?? store
+    }
     func agent(named name: String) -> [UInt8]? { Array(name.utf8) }
     func cloud(named name: String) -> any Cloud { TestCloud() }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { kube }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet ?? kube }
 
     /// Runs a command, and returns its output; throws with all that it has printed if it fails.
     @discardableResult

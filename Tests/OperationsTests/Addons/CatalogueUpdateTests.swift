@@ -59,18 +59,22 @@ struct CatalogueUpdateTests {
     }
 
     @Test func aFixedSettingCannotBeChanged() async throws {
-let files = [Self.origin: Self.manifest]
-let first = try await resolve("metricsServer: {enabled: true, insecure: true}", files: files, after: nil)
-let failure = await #expect(throws: CommandFailure.self) { try await resolve("metricsServer: {enabled: true, insecure: false}", files: files, after: first) }
-#expect("\(failure as Any)".contains("spec.metricsServer.insecure cannot be changed from true"))
-}
+        let files = [Self.origin: Self.manifest]
+        let first = try await resolve("metricsServer: {enabled: true, insecure: true}", files: files, after: nil)
+        let failure = await #expect(throws: CommandFailure.self) {
+            try await resolve("metricsServer: {enabled: true, insecure: false}", files: files, after: first)
+        }
+        #expect("\(failure as Any)".contains("spec.metricsServer.insecure cannot be changed from true"))
+    }
 
-@Test func aPatchMayHaveSeveralLines() throws {
-let cluster = try SampleSpecs.resolved(#"addonOverrides: [{name: kube-dns, patches: [{target: {kind: ConfigMap}, patch: {data: {Corefile: "a\nb"}}}]}]"#)
-#expect(cluster.cluster.spec.addonOverrides.first?.patches.first?["patch"]?["data"]?["Corefile"] == "a\nb")
-}
+    @Test func aPatchMayHaveSeveralLines() throws {
+        let cluster = try SampleSpecs.resolved(
+            #"addonOverrides: [{name: kube-dns, patches: [{target: {kind: ConfigMap}, patch: {data: {Corefile: "a\nb"}}}]}]"#
+        )
+        #expect(cluster.cluster.spec.addonOverrides.first?.patches.first?["patch"]?["data"]?["Corefile"] == "a\nb")
+    }
 
-@Test(arguments: [true, false]) func aFileMustHaveItsPinnedOrLockedDigest(isPinned: Bool) async throws {
+    @Test(arguments: [true, false]) func aFileMustHaveItsPinnedOrLockedDigest(isPinned: Bool) async throws {
         let (pin, change) = (isPinned ? Self.manifest.utf8.sha256 : "", "metricsServer: {enabled: true, image: b}")
         let first = try await resolve("", files: [Self.origin: Self.manifest], after: nil, pin: pin)
         for (files, code) in [([Self.origin: Self.manifest + "\n"], "addon-digest"), ([:], "addon-unavailable")] {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-
+import CloudClients
 package import ClusterAPI
 package import Core
 package import FoundationEssentials

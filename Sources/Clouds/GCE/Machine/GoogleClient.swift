@@ -125,14 +125,6 @@ package struct GoogleClient: Sendable {
     }
 }
 
-extension JSONValue {
-    /// The text of a member; empty if there is none.
-    package func text(_ name: String) -> String { self[name]?.string ?? "" }
-
-    /// The elements of a member; none if there is no such list.
-    package func list(_ name: String) -> [JSONValue] { self[name]?.array ?? [] }
-}
-
 extension String {
     /// Of a resource's URL, the part from `projects/` on.
     package var resourcePath: String { firstRange(of: "projects/").map { String(self[$0.lowerBound...]) } ?? self }

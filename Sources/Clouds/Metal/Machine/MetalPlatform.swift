@@ -23,7 +23,7 @@ package struct MetalPlatform: MachinePlatform {
         return MachineIdentity(
             name: name,
             address: address,
-            placement: MachinePlacement(providerID: "metal:///\(name)")
+            placement: boot.placement ?? MachinePlacement(providerID: "metal:///\(name)")
         )
     }
 }

@@ -4,11 +4,11 @@ extension Schema {
     /// The types for clouds, container runtimes and add-ons.
     static let cloudTypes = """
         cloudConfig
-            object awsEBSCSIDriver: azure: gcpPDCSIDriver: openstack:
+            object awsEBSCSIDriver: azure: csiDriver: gcpPDCSIDriver: openstack:
             bool disableSecurityGroupIngress gceUseStartupScript manageStorageClasses multizone
             text elbSecurityGroup gceServiceAccount nlbSecurityGroupMode nodeInstancePrefix nodeTags
                 spotinstOrientation spotinstProduct vSphereCoreDNSServer vSphereDatacenter vSphereDatastore
-                vSpherePassword vSphereResourcePool vSphereServer vSphereUsername
+                vSphereFolder vSphereNetwork vSpherePassword vSphereResourcePool vSphereServer vSphereUsername
             texts nodeIPFamilies
         awsEBSCSIDriver
             bool enabled hostNetwork managed
@@ -18,6 +18,8 @@ extension Schema {
             text version
         azure
             text adminUser resourceGroupName routeTableName storageAccountID subscriptionId tenantId
+        csiDriver
+            bool enabled
         gcpPDCSIDriver
             text defaultStorageClassName version
             bool enabled

@@ -100,8 +100,12 @@ struct BundleCommand: ContextCommand {
         var declared = try await repository.existing(name)
         declared.spec.assets = AssetSource(fileRepository: found)
         declared.spec.assets?.sealed = true
-        if !declared.spec.addons.isEmpty { console.note("warning: the files of spec.addons are not in the bundle; copy them, and change their URLs in cluster.yaml") }
-let objects = [.cluster(declared)] + (try await repository.groups(of: name)).map(APIObject.instanceGroup)
+        if !declared.spec.addons.isEmpty {
+            console.note(
+                "warning: the files of spec.addons are not in the bundle; copy them, and change their URLs in cluster.yaml"
+            )
+        }
+        let objects = [.cluster(declared)] + (try await repository.groups(of: name)).map(APIObject.instanceGroup)
         let text = try YamlText.documents(objects.map(\.document))
         try await context.world.store(at: "file://\(directory)")
             .write(Array(text.utf8), to: StoreKey("cluster.yaml"), when: .always)

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+package import HTTP
+
+/// Calls an API that speaks JSON and has no idempotency keys, so that a `POST` is never repeated if it may have had an effect.
+package struct RESTClient: Sendable {
+    package let calls: CloudClient
+    private let clock: any Clock<Duration>
+    /// What to do about a certificate that is not trusted.
+    private let trustHint: String
+
+    package init(http: any HTTPClient, clock: any Clock<Duration>, trustHint: String) {
+        (calls, self.clock, self.trustHint) = (CloudClient(http: http, clock: clock, attempts: 6), clock, trustHint)
+    }
+
+    /// The response to a request, unless it is a server's error; a rate limit is waited out for up to ten minutes.
+    package func send(_ request: HTTPRequest, isRepeatable: Bool? = nil) async throws -> HTTPResponse {
+        var (request, waited) = (request, 0)
+        request.followsRedirects = false
+        let (call, isRepeatable) = (
+            "\(request.method) \(FetchError.shown(request.url))", isRepeatable ?? (request.method != "POST")
+        )
+        while true {
+            let response = try await calls.send {
+                request
+            } judging: { outcome in
+                let failure: Failure
+                switch outcome {
+                case .success(let response) where response.status < 500 || response.isFault: return .accept(response)
+                case .success(let response):
+                    failure = .cloudUnavailable("\(call) failed with status \(response.status)")
+                case .failure(let error) where error.isTransient: failure = .cloudUnavailable(error.message)
+                case .failure(let error):
+                    return .fail(
+                        .cloudRefused(
+                            error.message,
+                            hint: error.code.contains("tls") ? trustHint : "check the cloud's address"
+                        )
+                    )
+                }
+                return isRepeatable ? .retry(failure) : .fail(failure)
+            }
+            guard response.status == 429 else { return response }
+            let pause = min(max(response.header("retry-after").flatMap { Int($0) } ?? 10, 1), 60)
+            waited += pause
+            guard waited <= 600 else {
+                throw Failure.cloudRefused(
+                    "\(call) has exceeded the rate limit for ten minutes",
+                    hint: "try again later"
+                )
+            }
+            try await clock.sleep(for: .seconds(pause))
+        }
+    }
+}
+
+extension HTTPResponse {
+    package func header(_ name: String) -> String? { headers.last { $0.name == name }?.value }
+
+    /// The body; an empty object if it is not JSON.
+    package var document: JSONValue { (try? JSONValue(parsing: body)) ?? [:] }
+
+    /// SOAP gives every refusal the status 500.
+    fileprivate var isFault: Bool { status == 500 && body.contains("faultstring".utf8) }
+}
+
+extension JSONValue {
+    /// The text of a member; empty if there is none.
+    package func text(_ name: String) -> String { self[name]?.string ?? "" }
+
+    /// The elements of a member; none if there is no such list.
+    package func list(_ name: String) -> [JSONValue] { self[name]?.array ?? [] }
+
+    package func number(_ name: String) -> Int { if case .int(let number)? = self[name] { number } else { 0 } }
+}
+
+extension String {
+    /// This URL with some parameters.
+    package func querying(_ query: [String: String]) -> String {
+        let parameters = query.sorted { $0.key < $1.key }.map { "\($0.key)=\(PercentEncoding.encode($0.value))" }
+        return query.isEmpty ? self : "\(self)?\(parameters.joined(separator: "&"))"
+    }
+}
