@@ -4,12 +4,13 @@ package import Clouds
 import GCEProvider
 import LocalProvider
 import MetalProvider
+import OpenStackProvider
 
 /// The clouds that the CLI supports.
 package enum Providers {
     /// The cloud of a cluster for which no other is chosen; a ``World`` opens it itself.
     package static let embedded: any EmbeddedProvider = LocalProvider()
     package static let others: [any CloudProvider] = [
-        MetalProvider(), AWSProvider(), GCEProvider(),
+        MetalProvider(), AWSProvider(), GCEProvider(), OpenStackProvider(),
     ]
 }

@@ -1,0 +1,67 @@
+# Only its controller for load balancers runs, since kubelet labels its own node.
+name: openstack-cloud-controller
+field: cloudControllerManager
+clouds: [openstack]
+releases: [{version: v1.36.0, kubernetes: ">=1.29.0"}]
+source: https://raw.githubusercontent.com/kubernetes/cloud-provider-openstack/bae07f4939caf612e71c43a3a65eaa42cc2bfbae/manifests/controller-manager
+files:
+  cloud-controller-manager-role-bindings.yaml: 307401cce798d4300d1fd78b4060c3287dae87d498d0201161049f8bdb5c38be
+  cloud-controller-manager-roles.yaml: 7079e3546712fb05c9e3ce29e2663f92dfa1a33f1c6f2f73327fe0f25c2e4ab3
+  openstack-cloud-controller-manager-ds.yaml: aa37f8b719a327e7f8c74116eb3c86965c41ddc1a0a228a5d9fbc91d0b91c585
+settings:
+  cloudProvider:
+  clusterName:
+  image:
+  logLevel: 2
+choices:
+  cloudProvider: [openstack]
+objects:
+- apiVersion: v1
+  kind: Secret
+  metadata: {name: openstack-cloud-controller, namespace: kube-system, annotations: {kopslite.io/from-secrets: clouds.yaml=openstack-cloud-controller}}
+- apiVersion: v1
+  kind: ConfigMap
+  metadata: {name: openstack-cloud-controller, namespace: kube-system}
+  data:
+    cloud.conf:
+      $lines:
+      - "[Global]"
+      - use-clouds = true
+      - clouds-file = /etc/openstack/clouds.yaml
+      - cloud = openstack
+      - tls-insecure = ${spec.cloudConfig.openstack.insecureSkipVerify}
+      - "[LoadBalancer]"
+      - floating-network-id = ${spec.cloudConfig.openstack.loadbalancer.floatingNetworkID}
+      - floating-subnet = ${spec.cloudConfig.openstack.loadbalancer.floatingSubnet | json}
+      - subnet-id = ${spec.cloudConfig.openstack.loadbalancer.subnetID}
+      - lb-provider = ${spec.cloudConfig.openstack.loadbalancer.provider}
+      - lb-method = ${spec.cloudConfig.openstack.loadbalancer.method}
+      - flavor-id = ${spec.cloudConfig.openstack.loadbalancer.flavorID}
+      - create-monitor = true
+patches:
+- target: {kind: DaemonSet, name: openstack-cloud-controller-manager}
+  patch:
+    spec:
+      template:
+        spec:
+          containers:
+          - name: openstack-cloud-controller-manager
+            image: ${settings.image}
+            args:
+            - /bin/openstack-cloud-controller-manager
+            - --cloud-provider=openstack
+            - --cloud-config=/etc/config/cloud.conf
+            - --cluster-name=${settings.clusterName ?? cluster.name}
+            - --controllers=service
+            - --use-service-account-credentials=false
+            - --bind-address=127.0.0.1
+            - --v=${settings.logLevel}
+            volumeMounts:
+            - {mountPath: /etc/kubernetes/pki, $patch: delete}
+            - {mountPath: /etc/openstack, name: credentials, readOnly: true}
+          volumes:
+          - {name: k8s-certs, $patch: delete}
+          - {name: cloud-config-volume, secret: null, configMap: {name: openstack-cloud-controller}}
+          - {name: credentials, secret: {secretName: openstack-cloud-controller}}
+needs:
+  controlPlaneLabels: {node.kubernetes.io/exclude-from-external-load-balancers: ""}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+
+/// The API servers' load balancer in Octavia, with its listener, pool, monitor and members, none of which can be changed while another is.
+enum LoadBalancer: OpenStackKind {
+    static let name = "api"
+    static let service = OpenStackClient.Service.balancer
+    static let member = "loadbalancer"
+    static let schema = KindSchema(
+        "load-balancer",
+        terraform: nil,
+        [
+            Attribute("vip_subnet_id", .id, .replace), Attribute("failed", .flag, .replace),
+            Attribute("provider", .text, .refused("spec.cloudConfig.openstack.loadbalancer.provider")),
+            Attribute("flavor_id", .text, .refused("spec.cloudConfig.openstack.loadbalancer.flavorID")),
+            Attribute("listener.protocol_port", .number), Attribute("listener.allowed_cidrs", .texts),
+            Attribute("pool.lb_algorithm"),
+            Attribute("healthmonitor.delay", .number), Attribute("healthmonitor.timeout", .number),
+            Attribute("healthmonitor.max_retries", .number),
+            Attribute("members", .references),
+        ]
+    )
+
+    /// A project without Octavia, or without a role in it, has none.
+    static func list(in project: OpenStackProject) async throws -> [Resource] {
+        try await own(among: unlessHidden { try await documents(in: project) } ?? [], in: project)
+    }
+
+    static func completing(_ found: Resource, in project: OpenStackProject) async throws -> Resource {
+        func part(_ member: String, _ id: String?) async throws -> JSONValue? {
+            guard let id, !id.isEmpty else { return nil }
+            return try await unlessAbsent { try await project.client.call(service, "GET", "\(member)s/\(id)") }?[member]
+        }
+        var (balancer, document) = (found, found.document)
+        document["listener"] = try await part("listener", document["listeners"]?[0]?.text("id"))
+        document["pool"] = try await part("pool", document["listener"]?.text("default_pool_id"))
+        document["healthmonitor"] = try await part("healthmonitor", document["pool"]?.text("healthmonitor_id"))
+        if let pool = document["pool"]?.text("id") {
+            let members = try await unlessAbsent {
+                try await project.client.list("members", service, "pools/\(pool)/members")
+            }
+            document["members"] = .array((members ?? []).compactMap { $0["address"] })
+        }
+        document["failed"] = .bool(["ERROR", "PENDING_DELETE"].contains(document.text("provisioning_status")))
+        (balancer.document, balancer.aliases) = (
+            document, [document.text("vip_port_id"), document.text("vip_address")]
+        )
+        return balancer
+    }
+
+    static func create(_ resource: Resource, in project: OpenStackProject) async throws {
+        var document = JSONValue.object(
+            resource.document.object?.filter { ["vip_subnet_id", "provider", "flavor_id"].contains($0.key) } ?? [:]
+        )
+        document["name"] = "api.\(project.cluster)"
+        try await complete(post(document, as: resource, in: project).text("id"), as: resource, in: project)
+    }
+
+    static func update(
+        _ resource: Resource,
+        changing changed: Set<String>,
+        over found: Resource,
+        in project: OpenStackProject
+    ) async throws {
+        try await complete(found.id, as: resource, in: project)
+    }
+
+    static func delete(_ found: Resource, in project: OpenStackProject) async throws {
+        try await project.client.calls.whileBusy { try await remove(found, query: ["cascade": "true"], in: project) }
+    }
+
+    /// Makes one change after the other, each once the last is done.
+    private static func complete(_ id: String, as resource: Resource, in project: OpenStackProject) async throws {
+        try await project.client.calls.repeating {
+            for _ in 1...8 {
+                guard
+                    let (method, path, body) = try await nextChange(
+                        to: active(id, in: project),
+                        as: resource,
+                        in: project
+                    )
+                else { return }
+                try await project.client.call(service, method, path, body: body)
+            }
+        }
+    }
+
+    private static func active(_ id: String, in project: OpenStackProject) async throws -> JSONValue {
+        var balancer = JSONValue.null
+        try await project.client.calls.wait(until: "it is active") {
+            balancer = try await document(id, in: project) ?? .null
+            return !balancer.text("provisioning_status").hasPrefix("PENDING")
+        }
+        guard balancer["provisioning_status"] == "ACTIVE" else {
+            throw Failure.cloudRefused(
+                "Octavia has put it into the state \(balancer.text("provisioning_status"))",
+                hint: "run the update again, which replaces it"
+            )
+        }
+        return try await completing(found(name, id: id, balancer), in: project).document
+    }
+
+    private static func nextChange(
+        to found: JSONValue,
+        as resource: Resource,
+        in project: OpenStackProject
+    ) async throws -> (String, String, JSONValue)? {
+        let parts: [(member: String, fixed: [String: JSONValue?])] = [
+            ("listener", ["protocol": "TCP", "loadbalancer_id": found["id"]]),
+            ("pool", ["protocol": "TCP", "listener_id": found["listener"]?["id"]]),
+            ("healthmonitor", ["type": "TCP", "pool_id": found["pool"]?["id"]]),
+        ]
+        for (member, fixed) in parts {
+            // Not every provider knows of allowed_cidrs.
+            let changed = (resource.document[member]?.object ?? [:]).filter { name, value in
+                value.array.map {
+                    Set($0.compactMap(\.string)) != Set(found[member]?.list(name).compactMap(\.string) ?? [])
+                } ?? (found[member]?[name] != value)
+            }
+            guard let id = found[member]?.text("id") else {
+                let whole = changed.merging(fixed.compactMapValues(\.self)) { $1 }.merging([
+                    "name": "api.\(project.cluster)"
+                ]) { $1 }
+                return ("POST", "\(member)s", .object([member: .object(whole)]))
+            }
+            if !changed.isEmpty { return ("PUT", "\(member)s/\(id)", .object([member: .object(changed)])) }
+        }
+        var members: [JSONValue] = []
+        for port in resource.document.list("members").compactMap(\.string) {
+            guard let place = try await Port.document(port, in: project)?["fixed_ips"]?[0] else { continue }
+            members.append([
+                "address": .string(place.text("ip_address")), "subnet_id": .string(place.text("subnet_id")),
+                "protocol_port": .int(resource.document["listener"]?.number("protocol_port") ?? 0),
+            ])
+        }
+        guard members.map({ $0.text("address") }).sorted() != found.list("members").compactMap(\.string).sorted() else {
+            return nil
+        }
+        return ("PUT", "pools/\(found["pool"]?.text("id") ?? "")/members", ["members": .array(members)])
+    }
+}

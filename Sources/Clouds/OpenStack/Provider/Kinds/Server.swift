@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import FoundationEssentials
+import StateStore
+
+/// A machine in Nova.
+enum Server: OpenStackKind {
+    static let service = OpenStackClient.Service.compute
+    static let member = "server"
+    static let schema = LaunchedMachine.schema([Attribute("metadata", .map), Attribute("port", .id, .replace)])
+
+    /// Nova does not tell a server's ports.
+    private static let portKey = "kopslite.port"
+
+    static func list(in project: OpenStackProject) async throws -> [Resource] {
+        async let volumes = Volume.list(in: project)
+        let servers = try await own(among: documents(in: project), in: project)
+        let own = try await volumes.map(\.id)
+        return servers.map { describing($0, withVolumes: own, in: project) }
+    }
+
+    static func read(_ resource: Resource, in project: OpenStackProject) async throws -> Resource? {
+        let documents =
+            resource.id.isEmpty
+            ? try await documents(in: project) : [try await document(resource.id, in: project)].compactMap(\.self)
+        guard
+            let server = try await own(among: documents, in: project).first(where: {
+                !resource.id.isEmpty || $0.name == resource.name
+            })
+        else { return nil }
+        let attached = server.document.list("os-extended-volumes:volumes_attached").map { $0.text("id") }
+        return describing(server, withVolumes: attached.filter { project.ids.object(withID: $0) != nil }, in: project)
+    }
+
+    private static func describing(
+        _ found: Resource,
+        withVolumes own: [String],
+        in project: OpenStackProject
+    ) -> Resource {
+        var (server, document) = (found, found.document)
+        var machine = LaunchedMachine(
+            found.name,
+            mark: OwnerMark(document.text("description"), of: project.cluster)?.rest ?? ""
+        )
+        let addresses = (document["addresses"]?.object ?? [:]).sorted { $0.key < $1.key }.flatMap {
+            $0.value.array ?? []
+        }.filter { $0["version"] == 4 }
+        machine.address = addresses.first { $0["OS-EXT-IPS:type"] != "floating" }?.text("addr")
+        machine.publicAddress = addresses.first { $0["OS-EXT-IPS:type"] == "floating" }?.text("addr")
+        machine.state =
+            switch document.text("status") {
+            case _ where document["OS-EXT-STS:task_state"] == "deleting": .failed
+            // One that has run may still do so, after a failed migration for example.
+            case "ERROR": document.text("OS-SRV-USG:launched_at").isEmpty ? .failed : .stopped
+            case "BUILD": .launching
+            case "SHUTOFF", "PAUSED", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "RESCUE": .stopped
+            default: .running
+            }
+        (machine.zone, machine.created) = (
+            document.text("OS-EXT-AZ:availability_zone"), try? Date(document.text("created"), strategy: .iso8601)
+        )
+        machine.volumes = document.list("os-extended-volumes:volumes_attached").map { $0.text("id") }.filter(
+            own.contains
+        )
+        document["port"] = document["metadata"]?[portKey]
+        document["metadata"]?[portKey] = nil
+        server.document = document
+        return machine.describing(server)
+    }
+
+    static func create(_ resource: Resource, in project: OpenStackProject) async throws {
+        let body = try await request(for: resource, in: project)
+        try await createOnce(resource, in: project, with: project.client.calls) {
+            try await project.client.call(.compute, "POST", path, body: body)
+        }
+        try await finish(resource, in: project)
+    }
+
+    static func update(
+        _ resource: Resource,
+        changing changed: Set<String>,
+        over found: Resource,
+        in project: OpenStackProject
+    ) async throws {
+        if changed.contains("metadata") {
+            try await project.client.call(
+                .compute,
+                "PUT",
+                "\(path)/\(found.id)/metadata",
+                body: ["metadata": metadata(of: resource)]
+            )
+        }
+        try await finish(resource, in: project)
+    }
+
+    private static func finish(_ resource: Resource, in project: OpenStackProject) async throws {
+        let server = try await awaitLaunch(of: resource, in: project, with: project.client.calls) {
+            $0.document["fault"]?["message"]?.string ?? "Nova gives no reason"
+        }
+        for volume in resource.attributes["volumes"]?.referenced ?? [] {
+            try await project.client.calls.repeating {
+                try await Volume.attach(project.id(of: volume), to: server.id, in: project)
+            }
+        }
+    }
+
+    private static func metadata(of resource: Resource) -> JSONValue {
+        var metadata = resource.document["metadata"] ?? [:]
+        metadata[portKey] = resource.document["port"]
+        return metadata
+    }
+
+    private static func request(for resource: Resource, in project: OpenStackProject) async throws -> JSONValue {
+        let order = try resource.order()
+        let (machine, flavor, image) = try await (order.machine, project.flavor(of: order), project.image(of: order))
+        let placement = MachinePlacement(
+            providerID: "openstack:///\(JoinDocument.instanceID)",
+            region: project.region,
+            zone: machine.zone,
+            instanceType: flavor.text("name").asLabelValue
+        )
+        let userData = try await order.userData(at: placement) {
+            $0.serial = try project.id(of: Volume.reference($0.name))
+        }
+        var server: JSONValue = [
+            "name": "\(machine.name)-\(project.dashed)",
+            "description": .string(
+                OwnerMark(project.cluster, machine.name, rest: LaunchedMachine.mark(of: machine)).description
+            ),
+            "flavorRef": .string(flavor.text("id")), "availability_zone": .string(machine.zone),
+            "metadata": metadata(of: resource),
+            "networks": [["port": .string(resource.document.text("port"))]],
+            "user_data": .string(Data(userData.utf8).base64EncodedString()),
+            "config_drive": .bool(order.cluster.cluster.spec.openStack.part("metadata")?.flag("configDrive") == true),
+        ]
+        server["key_name"] = order.cluster.sshCredential.map { .string(KeyPair.name(of: $0, in: project.cluster)) }
+        // A flavor without a disk can only boot from a volume.
+        if let size = order.group.spec.rootVolumeSize
+            ?? (flavor.number("disk") == 0 ? max(40, image.number("min_disk")) : nil)
+        {
+            server["block_device_mapping_v2"] = [
+                [
+                    "uuid": .string(image.text("id")), "source_type": "image", "destination_type": "volume",
+                    "boot_index": 0, "volume_size": .int(size), "delete_on_termination": true,
+                ]
+            ]
+        } else {
+            server["imageRef"] = image["id"]
+        }
+        return [
+            "server": server,
+            "os:scheduler_hints": ["group": .string(try project.id(of: ServerGroup.reference(machine.instanceGroup)))],
+        ]
+    }
+}
+
+extension String {
+    /// `nil` unless it can be the value of a Node's label.
+    fileprivate var asLabelValue: String? {
+        wholeMatch(of: /[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?/) == nil ? nil : self
+    }
+}

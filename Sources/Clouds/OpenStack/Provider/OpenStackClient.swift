@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import Core
+import HTTP
+import ObjectStores
+
+/// Calls the services in the catalogue of one project and region.
+struct OpenStackClient: Sendable {
+    enum Service: String, Sendable {
+        case compute, network, image, dns
+        case volume = "block-storage"
+        case balancer = "load-balancer"
+    }
+
+    struct Session: Sendable {
+        let token, project, region: String
+        let endpoints: [String: String]
+    }
+
+    private let profile: Profile
+    private let trust: TLSIdentity?
+    private let rest: RESTClient
+    private let sessions: Memo<Session>
+
+    var calls: CloudClient { rest.calls }
+
+    init(_ context: StoreContext, sessions: Memo<Session>, skippingVerification: Bool) throws {
+        profile = try Profile(environment: context.environment)
+        (trust, self.sessions) = (try profile.trust(skippingVerification: skippingVerification), sessions)
+        rest = RESTClient(
+            http: context.http,
+            clock: context.clock,
+            trustHint: "name the certificate of its CA in OS_CACERT, or as cacert in clouds.yaml"
+        )
+    }
+
+    func session() async throws -> Session { try await sessions.value { try await login() } }
+
+    /// Makes a call; the path comes after the API's version.
+    @discardableResult
+    func call(_ service: Service, _ method: String, _ path: String, body: JSONValue? = nil) async throws -> JSONValue {
+        var response = try await send(service, method, path, body)
+        if response.status == 401 {
+            await sessions.forget()
+            response = try await send(service, method, path, body)
+        }
+        guard response.status / 100 == 2 else {
+            throw Self.failure(of: "\(method) \(path.prefix { $0 != "?" })", response)
+        }
+        return response.document
+    }
+
+    /// The members of a list, from all pages.
+    func list(
+        _ member: String,
+        _ service: Service,
+        _ path: String,
+        query: [String: String] = [:]
+    ) async throws -> [JSONValue] {
+        try await calls.list { next in
+            let page = try await call(service, "GET", next ?? path.querying(query))
+            let link =
+                page.list("\(member)_links").first { $0["rel"] == "next" }?["href"] ?? page["links"]?["next"]
+                ?? page["next"]
+            // Behind a proxy, a link may name the wrong host.
+            return (
+                page.list(member),
+                page.list(member).isEmpty ? "" : link?.string.map { path + $0.drop { $0 != "?" } } ?? ""
+            )
+        }
+    }
+
+    private func send(
+        _ service: Service,
+        _ method: String,
+        _ path: String,
+        _ body: JSONValue?
+    ) async throws -> HTTPResponse {
+        let session = try await session()
+        var headers = [
+            ("X-Auth-Token", session.token), ("Accept", "application/json"), ("Content-Type", "application/json"),
+        ]
+        // Rocky's, which has descriptions of servers and today's form of server groups.
+        if service == .compute { headers.append(("OpenStack-API-Version", "compute 2.64")) }
+        // The first that lets an attached volume grow.
+        if service == .volume { headers.append(("OpenStack-API-Version", "volume 3.42")) }
+        let url = "\(try Self.endpoint(of: service, in: session))/\(path)"
+        return try await rest.send(
+            HTTPRequest(
+                method: method,
+                url: url,
+                headers: headers,
+                body: body?.encoded(pretty: false) ?? [],
+                identity: trust
+            )
+        )
+    }
+
+    private func login() async throws -> Session {
+        let request = HTTPRequest(
+            method: "POST",
+            url: "\(profile.url)/auth/tokens",
+            headers: [("Content-Type", "application/json")],
+            body: try profile.login.encoded(pretty: false),
+            identity: trust
+        )
+        let response = try await rest.send(request, isRepeatable: true)
+        guard let token = response.header("x-subject-token"), let answer = response.document["token"],
+            let project = answer["project"]?["id"]?.string
+        else {
+            throw Failure.cloudRefused(
+                "\(FetchError.shown(profile.url)) gives no token for a project: \(Self.reason(in: response))",
+                hint: "check the credentials, which may have expired, with openstack token issue"
+            )
+        }
+        let offers = answer.list("catalog").flatMap { service in
+            service.list("endpoints").filter { $0.text("interface") == profile.interface }.map {
+                (type: service.text("type"), region: $0["region_id"]?.string ?? $0.text("region"), url: $0.text("url"))
+            }
+        }
+        let regions = Set(offers.filter { $0.type == "compute" }.map(\.region)).sorted()
+        guard let region = profile.region ?? (regions.count == 1 ? regions[0] : nil), regions.contains(region) else {
+            throw Failure.cloudRefused(
+                "the cloud's regions are \(regions.joined(separator: ", "))",
+                hint: "name one of them in OS_REGION_NAME"
+            )
+        }
+        return Session(
+            token: token,
+            project: project,
+            region: region,
+            endpoints: Dictionary(offers.filter { $0.region == region }.map { ($0.type, $0.url) }) { first, _ in first }
+        )
+    }
+
+    private static func endpoint(of service: Service, in session: Session) throws -> String {
+        guard
+            let listed = (service == .volume ? session.endpoints["volumev3"] : nil)
+                ?? session.endpoints[service.rawValue]
+        else {
+            throw Failure.cloudNotFound(
+                "the region \(session.region) has no \(service.rawValue) service",
+                hint: "remove what needs it from the spec"
+            )
+        }
+        let base = listed.replacing(/\/+$/, with: "")
+        let versions: [Service: String] = [.network: "/v2.0", .image: "/v2", .dns: "/v2", .balancer: "/v2/lbaas"]
+        return versions[service].map { base.replacing(/\/v2(\.0)?$/, with: "") + $0 } ?? base
+    }
+
+    private static func failure(of call: String, _ response: HTTPResponse) -> Failure {
+        let message = "\(call) failed: \(reason(in: response))"
+        if response.status != 404, message.lowercased().contains("quota") || response.status == 413 {
+            return .cloudQuota(message)
+        }
+        return switch response.status {
+        case 401, 403: .cloudDenied(message, hint: "give the credentials a role in the project that allows this")
+        case 404: .cloudNotFound(message)
+        case 409: .cloudInUse(message)
+        case 500...: .cloudUnavailable(message)
+        default: .cloudRefused(message)
+        }
+    }
+
+    /// Each service wraps its message in another way.
+    private static func reason(in response: HTTPResponse) -> String {
+        let parts = [response.document] + (response.document.object ?? [:]).values
+        return parts.lazy.compactMap { $0["message"]?.string ?? $0["faultstring"]?.string }.first
+            ?? "status \(response.status)"
+    }
+}

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+
+/// The objects that a cluster needs in OpenStack, with the names that kops gives them.
+struct OpenStackModel {
+    /// The IDs of what the cluster borrows.
+    struct Borrowed {
+        /// `nil` in a cloud without an external network.
+        var network: String?
+        var gatewaySubnet: String?
+        var balancerNetwork: String?
+        var balancerSubnet: String?
+        var dnsZone: String?
+    }
+
+    let model: LaunchModel
+    let borrowed: Borrowed
+    let store: String
+
+    private var spec: ClusterSpec { model.spec }
+    private var name: String { model.cluster.name }
+    private var dashed: String { name.replacing(".", with: "-") }
+    private var settings: CloudSettings { spec.openStack }
+
+    var objects: [Resource] {
+        let (shared, ports) = (network + groups + keys, model.orders.flatMap(addresses))
+        let servers = model.machines(after: shared) { order in
+            let own = [
+                "KubernetesCluster": name, "k8s": name, "KopsInstanceGroup": order.machine.instanceGroup,
+                "KopsRole": order.machine.role == .node ? "Node" : "ControlPlane",
+            ]
+            return [
+                "port": Port.reference(order.machine.name),
+                "metadata": .texts(byKey: order.machine.labels.merging(own) { $1 }),
+            ]
+        }
+        // What the load balancer and the name refer to has to be declared, although it stays as it is.
+        let staying = model.controlPlanes.filter { plane in !model.orders.contains { $0.machine.name == plane.name } }
+            .flatMap { [model.found(Port.self, $0.name), model.found(FloatingIP.self, $0.name)] }.compactMap {
+                $0.map { Resource(kind: $0.kind, name: $0.name) }
+            }
+        let front = ports + staying + balancer(among: ports + staying)
+        return shared + InstanceRole.allCases.map(firewall) + volumes + servers + front + record(among: front)
+    }
+
+    private var network: [Resource] {
+        var network = Network.declared(name, ["name": .text(name), "admin_state_up": .flag(true)])
+        network.details = hints(in: "network").merging([
+            "description": .string(OwnerMark(name, name, store: store).description)
+        ]) { $1 }
+        let servers =
+            settings.part("router")?.text("dnsServers")?.split { $0 == "," || $0 == " " }.map(String.init) ?? []
+        let subnets = spec.subnets.map { stated in
+            var subnet = Subnet.declared(
+                stated.name,
+                [
+                    "name": .text("\(stated.name).\(name)"), "network_id": Network.reference(name),
+                    "cidr": .text(stated.cidr?.description ?? ""),
+                    "enable_dhcp": .flag(true), "dns_nameservers": .texts(servers),
+                ]
+            )
+            subnet.details = ["ip_version": 4] as [String: JSONValue]
+            return subnet
+        }
+        guard let external = borrowed.network else { return [network] + subnets }
+        // Other people's subnets may use the router too.
+        let guests =
+            model.found(Router.self, dashed)?.attributes["subnets"]?.referenced.filter(\.references.isEmpty) ?? []
+        var router = Router.declared(
+            dashed,
+            [
+                "name": .text(dashed), "external_gateway_info": .text(external),
+                "subnets": .references(subnets.map { .reference($0.reference) } + guests),
+            ]
+        )
+        var details = hints(in: "router")
+        details["external_gateway_info"] = borrowed.gatewaySubnet.map {
+            ["network_id": .string(external), "external_fixed_ips": [["subnet_id": .string($0)]]]
+        }
+        router.details = details
+        return [network, router] + subnets
+    }
+
+    private func hints(in part: String) -> [String: JSONValue] {
+        settings.part(part)?.values["availabilityZoneHints"].map { ["availability_zone_hints": $0] } ?? [:]
+    }
+
+    private func firewall(of role: InstanceRole) -> Resource {
+        var rules = model.firewall(of: role)
+        // Calico's tunnel.
+        rules +=
+            model.cluster.network.podNetworkName == "calico"
+            ? [FirewallRule("4", from: model.cluster.networkCIDR.description)] : []
+        return SecurityGroup.declared(
+            role.rawValue,
+            [
+                "name": .text("\(role == .node ? "nodes" : "masters").\(name)"),
+                "rules": .texts(rules.map(SecurityGroup.text)),
+            ]
+        )
+    }
+
+    private var groups: [Resource] {
+        model.cluster.groups.map {
+            ServerGroup.declared(
+                $0.metadata.name,
+                ["policy": .text($0.metadata.annotations[ServerGroup.annotation] ?? "soft-anti-affinity")]
+            )
+        }
+    }
+
+    private var keys: [Resource] {
+        guard let key = model.cluster.sshCredential else { return [] }
+        var pair = KeyPair.declared(KeyPair.name(of: key, in: name), [:])
+        pair.details = key.line
+        return [pair]
+    }
+
+    private var volumes: [Resource] {
+        let storage = settings.part("blockStorage")
+        return model.volumes.map { volume in
+            let member = spec.etcdClusters.flatMap { etcd in
+                etcd.etcdMembers.filter { "\($0.name).etcd-\(etcd.name)" == volume.name }
+            }.first
+            let zone =
+                storage?.text("override-volume-az") ?? (storage?.flag("ignore-volume-az") == true ? nil : volume.zone)
+            let attributes: [String: AttributeValue?] = [
+                "name": .text("\(volume.name).\(name)"), "size": .number(volume.size),
+                "metadata": .texts(byKey: spec.cloudLabels.merging(volume.labels) { $1 }),
+                "availability_zone": zone.map(AttributeValue.text),
+                "volume_type": member?.cloudSettings.text("volumeType").map(AttributeValue.text),
+            ]
+            return Volume.declared(volume.name, attributes.compactMapValues(\.self))
+        }
+    }
+
+    /// A machine's port, and its floating address if it is to have one.
+    private func addresses(of order: MachineOrder) -> [Resource] {
+        let (machine, old) = (order.machine.name, model.found(Port.self, order.machine.name))
+        // Controllers and people may add groups of their own.
+        let added = old?.attributes["security_groups"]?.referenced.filter(\.references.isEmpty) ?? []
+        var port = Port.declared(
+            machine,
+            [
+                "name": .text("port-\(machine)-\(dashed)"), "network_id": Network.reference(name),
+                "security_groups": .references([SecurityGroup.reference(order.machine.role.rawValue)] + added),
+            ]
+        )
+        if old == nil || model.isNew(machine) { port.attributes["subnet_id"] = Subnet.reference(order.subnet.name) }
+        let isPublic =
+            order.subnet.type != .private && order.group.spec.cloudSettings.flag("associatePublicIp") != false
+        guard isPublic, let external = borrowed.network else { return [port] }
+        return [port, floatingIP(machine, of: port, in: external)]
+    }
+
+    private func floatingIP(_ name: String, of holder: Resource, in network: String) -> Resource {
+        FloatingIP.declared(
+            name,
+            [
+                "floating_network_id": .text(network), "port_id": .reference(holder.reference),
+                "router_id": Router.reference(dashed),
+            ]
+        )
+    }
+
+    private func balancer(among ports: [Resource]) -> [Resource] {
+        guard let stated = spec.api?.loadBalancer else { return [] }
+        let (own, monitor, planes) = (
+            settings.part("loadbalancer"), settings.part("monitor"), model.controlPlanes.map(\.name)
+        )
+        let sources =
+            spec.kubernetesApiAccess.contains("0.0.0.0/0")
+            ? [] : spec.kubernetesApiAccess.compactMap { IPv4CIDR($0) } + [model.cluster.networkCIDR]
+        let attributes: [String: AttributeValue?] = [
+            "vip_subnet_id": Subnet.reference((spec.subnets.first { $0.type != .private } ?? spec.subnets[0]).name),
+            "provider": own?.text("provider").flatMap { $0 == "octavia" ? nil : .text($0) },
+            "flavor_id": own?.text("flavorID").map(AttributeValue.text),
+            "failed": model.found(LoadBalancer.self, LoadBalancer.name)?["failed"] == "true" ? .flag(false) : nil,
+            "listener.protocol_port": .number(model.cluster.network.apiPort),
+            "listener.allowed_cidrs": .texts(own?.text("provider") == "ovn" ? [] : sources.map(\.description)),
+            "pool.lb_algorithm": .text(
+                own?.text("method") ?? (own?.text("provider") == "ovn" ? "SOURCE_IP_PORT" : "ROUND_ROBIN")
+            ),
+            "healthmonitor.delay": .number(monitor?.seconds("delay") ?? 10),
+            "healthmonitor.timeout": .number(monitor?.seconds("timeout") ?? 5),
+            "healthmonitor.max_retries": .number(monitor?.number("maxRetries") ?? 3),
+            "members": .references(
+                ports.filter { $0.kind == Port.schema.kind && planes.contains($0.name) }.map {
+                    .reference($0.reference)
+                }
+            ),
+        ]
+        let balancer = LoadBalancer.declared(LoadBalancer.name, attributes.compactMapValues(\.self))
+        guard stated.scope == .public, let external = borrowed.balancerNetwork else { return [balancer] }
+        var address = floatingIP(LoadBalancer.name, of: balancer, in: external)
+        address.details = borrowed.balancerSubnet.map { ["subnet_id": JSONValue.string($0)] }
+        return [balancer, address]
+    }
+
+    /// The name leads to the load balancer or else to the control planes, each by its floating address if it has one.
+    private func record(among objects: [Resource]) -> [Resource] {
+        guard let publicName = model.publicName else { return [] }
+        let holders = spec.api?.loadBalancer == nil ? model.controlPlanes.map(\.name) : [LoadBalancer.name]
+        let targets = holders.compactMap { holder in objects.last { $0.name == holder } }
+        var record = RecordSet.declared(
+            publicName,
+            [
+                "zone_name": .text("\(spec.dnsZone ?? "")."), "ttl": .number(60),
+                "records": .references(targets.map { .reference($0.reference) }),
+            ]
+        )
+        record.details = borrowed.dnsZone
+        return [record]
+    }
+}

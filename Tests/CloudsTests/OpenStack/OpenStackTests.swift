@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import Clouds
+import ClusterAPI
+import Core
+import Foundation
+import HTTP
+import ObjectStores
+import StateStore
+import Testing
+
+@testable import CloudObjects
+@testable import CommandTesting
+@testable import OpenStackProvider
+@testable import Operations
+
+extension TicketJudge {
+    static let openStack = TicketJudge(
+        testDescription: "openstack",
+        server: { python("Tests/servers/openstack") },
+        variables: {
+            [
+                "OS_AUTH_URL": "\($0)/identity", "OS_USERNAME": "demo", "OS_PASSWORD": "secret",
+                "OS_PROJECT_NAME": "demo", "OS_USER_DOMAIN_NAME": "Default", "OS_PROJECT_DOMAIN_NAME": "Default",
+            ]
+        },
+        options: "--cloud openstack --image debian-12",
+        everything:
+            "--api-loadbalancer-type public --os-octavia --dns-zone example.com --ssh-public-key key --admin-access 192.0.2.0/24 --ssh-access ::/0 --cloud-labels a=b --os-dns-servers 192.0.2.53",
+        hardships: ["pageSize": 4, "rateLimitEvery": 23],
+        identify: byPath,
+        userData: {
+            ($0["user_data"]?.string).flatMap { Data(base64Encoded: $0) }.map { String(decoding: $0, as: UTF8.self) }
+        },
+        destroy: { bench, path in
+            try await bench.project().client.call(.compute, "DELETE", path)
+            try await bench.fake("settle", [:])
+        },
+        addOthers: { bench in
+            let client = try await bench.project().client
+            let network = try await client.call(
+                .network,
+                "POST",
+                "networks",
+                body: ["network": ["name": "theirs", "description": "kopslite demo.example.org a"]]
+            )
+            try await client.call(
+                .network,
+                "POST",
+                "security-groups",
+                body: ["security_group": ["name": "nodes.demo.example.com"]]
+            )
+            return network["network"]?.text("id") ?? ""
+        },
+        drifts: { bench in
+            let project = try await bench.project()
+            @Sendable func first(_ kind: (some CloudKind<OpenStackProject>).Type) async throws -> Resource {
+                let own = try await kind.list(in: project).first(where: \.isOwn)
+                guard let own else { throw Failure.cloudNotFound("no \(kind)") }
+                return own
+            }
+            func put(_ kind: (some OpenStackKind).Type, _ members: JSONValue) -> Drift {
+                Drift(name: "\(kind.member) \(members.object?.keys.sorted() ?? [])") {
+                    try await project.client.call(
+                        kind.service,
+                        "PUT",
+                        "\(kind.path)/\(first(kind).id)",
+                        body: .object([kind.member: members])
+                    )
+                }
+            }
+            func call(
+                _ name: String,
+                _ service: OpenStackClient.Service,
+                _ method: String,
+                _ body: JSONValue? = nil,
+                _ path: @escaping @Sendable () async throws -> String
+            ) -> Drift {
+                Drift(name: name) {
+                    try await project.client.call(service, method, path(), body: body)
+                    try await project.client.calls.wait(until: "it is active") {
+                        try await first(LoadBalancer.self).document["provisioning_status"] == "ACTIVE"
+                    }
+                }
+            }
+            return [
+                put(Network.self, ["name": "other", "admin_state_up": false]),
+                put(Subnet.self, ["dns_nameservers": [], "enable_dhcp": false]),
+                put(Port.self, ["security_groups": []]),
+                put(Volume.self, ["name": "other", "metadata": [:]]), put(FloatingIP.self, ["port_id": .null]),
+                put(Router.self, ["name": "other"]),
+                call("a rule", .network, "DELETE") {
+                    "security-group-rules/\(try await first(SecurityGroup.self).document.list("security_group_rules").first { $0["direction"] == "ingress" }?.text("id") ?? "")"
+                },
+                call("a server's metadata", .compute, "POST", ["metadata": ["a": "other"]]) {
+                    "servers/\(try await first(Server.self).id)/metadata"
+                },
+                call("the members", .balancer, "PUT", ["members": []]) {
+                    "pools/\(try await first(LoadBalancer.self).document["pool"]?.text("id") ?? "")/members"
+                },
+                call("the monitor", .balancer, "DELETE") {
+                    "healthmonitors/\(try await first(LoadBalancer.self).document["healthmonitor"]?.text("id") ?? "")"
+                },
+                call("the name", .dns, "PUT", ["records": ["192.0.2.1"]]) {
+                    let set = try await first(RecordSet.self)
+                    return "zones/\(set.document.text("zone_id"))/recordsets/\(set.id)"
+                },
+            ]
+        }
+    )
+}
+
+extension TicketBench {
+    fileprivate func project() async throws -> OpenStackProject {
+        try await #require(try cloud() as? OpenStackCloud).connect(to: CloudWorld.cluster)
+    }
+}
+
+struct OpenStackTests {
+    @Test func whatDoesNotExistIsNamed() async throws {
+        try await TicketBench.run(.openStack) { bench in
+            for (options, words) in [
+                ("--node-size m9", "spec.machineType: there is no flavor m9"),
+                ("--node-image arch", "spec.image: there is no image arch"),
+                ("--etcd-storage-type slow", "volumeType: there is no slow"), ("--zones far", "there is no zone far"),
+                ("--os-ext-net=other", "router.externalNetwork: there are 0"),
+                ("--dns-zone demo.example.com", "spec.dnsZone: Designate has no zone"),
+            ] {
+                let said = try await bench.refusal(options)
+                #expect(said.contains(words))
+            }
+        }
+    }
+
+    @Test func aRerunConvergesAfterAQuotaAndAnError() async throws {
+        try await TicketBench.run(.openStack) { bench in
+            try await bench.world.run(
+                "create cluster \(bench.options) --zones nova,zone-b --topology private --node-volume-size 30"
+            )
+            try await bench.fake("settings", ["quotas": ["instances": 1]])
+            #expect(await bench.world.refusal(of: "update cluster --yes").contains("Quota exceeded"))
+            try await bench.fake("settings", ["quotas": ["instances": 9], "failServers": 1, "expireTokens": true])
+            #expect(await bench.world.refusal(of: "update cluster --yes").contains("its launch has failed"))
+            try await bench.converge()
+            let client = try await bench.project().client
+            try await client.call(
+                .network,
+                "POST",
+                "security-groups",
+                body: ["security_group": ["name": "copy", "description": "kopslite demo.example.com node"]]
+            )
+            #expect(await bench.world.refusal(of: "update cluster").contains("security-group/node exists twice"))
+            try await bench.world.run("delete cluster --yes")
+            #expect(try await bench.objects() == [])
+        }
+    }
+
+    @Test func credentialsComeFromAFileOrFromVariables() async throws {
+        try await TicketBench.run(.openStack) { plain in
+            var bench = plain
+            try await bench.declare()
+            let text =
+                "\u{FEFF}clouds:\r\n  a: &a {region_name: RegionOne}\r\n  b:\r\n    <<: *a\r\n    auth: {auth_url: '\(bench.endpoint)/identity/v3/', application_credential_id: app, application_credential_secret: app-secret}\r\n"
+            try text.write(toFile: "\(bench.folder)/clouds.yaml", atomically: false, encoding: .utf8)
+            bench.world.variables["OS_PASSWORD"] = "mistyped"
+            let refusal = await bench.world.refusal(of: "update cluster")
+            #expect(refusal.contains("gives no token") && !refusal.contains("mistyped"))
+            bench.world.variables.merge(["OS_CLOUD": "b", "OS_CLIENT_CONFIG_FILE": "\(bench.folder)/clouds.yaml"]) {
+                $1
+            }
+            #expect(try await !bench.plan().isEmpty)
+            bench.world.variables["OS_CLOUD"] = "c"
+            #expect(await bench.world.refusal(of: "update cluster").contains("clouds.yaml has no cloud c"))
+        }
+    }
+
+    @Test func swiftIsRefusedWithTheReason() {
+        let error = #expect(throws: StoreError.self) { try openStore("swift://state") }
+        #expect("\(error as Any)".contains("only if it is unchanged"))
+    }
+}
+
+/// The same contract on the real services, with what openstacksdk reads back; `make soak` starts them.
+@Suite(
+    .serialized,
+    .enabled(if: ProcessInfo.processInfo.environment["REAL_OPENSTACK"] != nil, "needs Tests/servers/openstack-real")
+)
+struct RealOpenStackTests {
+    private func check(_ law: (CloudContract<TicketBench>) async throws -> Void) async throws {
+        try await TicketBench.run(
+            .openStack,
+            at: "",
+            with: ProcessInfo.processInfo.environment.filter { $0.key.hasPrefix("OS_") }
+        ) { plain in
+            var bench = plain
+            (bench.lister, bench.world.clock) = (
+                TicketJudge.python("Tests/CloudsTests/OpenStack/other-clients") + ["--json"], ContinuousClock()
+            )
+            bench.options += " --node-count 1 \(bench.judge.everything)"
+            try await bench.declare()
+            try await law(CloudContract(judge: bench))
+        }
+    }
+
+    @Test func life() async throws { try await check { try await $0.checkLife() } }
+    @Test func faults() async throws { try await check { try await $0.checkFaults() } }
+}
