@@ -35,13 +35,14 @@ let clouds: KeyValuePairs<String, [String]> = [
     "Metal": [],
 ]
 /// Each has such a folder too, but only a provider, since its machines never call their cloud.
-let ticketClouds = ["OpenStack"]
+let ticketClouds = ["DigitalOcean", "OpenStack"]
 /// Each has a file in `Sources/Catalogue/Entries`.
 let catalogue = [
     "amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver", "aws-load-balancer-controller", "calico",
     "cert-manager", "cilium", "cluster-autoscaler", "external-dns", "flannel", "gce-cloud-controller",
     "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-local-dns", "node-problem-detector",
-    "pod-identity-webhook", "snapshot-controller", "openstack-cinder-csi-driver",
+    "pod-identity-webhook", "snapshot-controller",
+    "digitalocean-cloud-controller", "digitalocean-csi-driver", "openstack-cinder-csi-driver",
     "openstack-cloud-controller",
 ]
 let machines = clouds.map { Target.Dependency.byName(name: "\($0.key)Machine") }

@@ -22,6 +22,8 @@ extension Catalogue {
         PackageResources.node_problem_detector_yaml,
         PackageResources.pod_identity_webhook_yaml,
         PackageResources.snapshot_controller_yaml,
+        PackageResources.digitalocean_cloud_controller_yaml,
+        PackageResources.digitalocean_csi_driver_yaml,
         PackageResources.openstack_cinder_csi_driver_yaml,
         PackageResources.openstack_cloud_controller_yaml,
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSProvider
 package import Clouds
+import DigitalOceanProvider
 import GCEProvider
 import LocalProvider
 import MetalProvider
@@ -11,6 +12,6 @@ package enum Providers {
     /// The cloud of a cluster for which no other is chosen; a ``World`` opens it itself.
     package static let embedded: any EmbeddedProvider = LocalProvider()
     package static let others: [any CloudProvider] = [
-        MetalProvider(), AWSProvider(), GCEProvider(), OpenStackProvider(),
+        MetalProvider(), AWSProvider(), GCEProvider(), OpenStackProvider(), DigitalOceanProvider(),
     ]
 }

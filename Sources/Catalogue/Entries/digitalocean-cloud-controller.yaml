@@ -1,0 +1,38 @@
+# Only its controller for load balancers runs, since kubelet labels its own node.
+name: digitalocean-cloud-controller
+field: cloudControllerManager
+clouds: [digitalocean]
+releases: [{version: v0.1.45, kubernetes: ">=1.27.0"}]
+source: https://raw.githubusercontent.com/digitalocean/digitalocean-cloud-controller-manager/1f0e05c99d89bc109d02807df788e7431b1e0dd2/releases
+files:
+  v0.1.45.yml: e3746a9973b0c2e1798f2d03843565b3c92048a4a9990d81afe7953222e89d30
+settings:
+  cloudProvider:
+  image:
+  logLevel: 2
+choices:
+  cloudProvider: [digitalocean]
+objects:
+- apiVersion: v1
+  kind: Secret
+  metadata: {name: digitalocean-cloud-controller, namespace: kube-system, annotations: {kopslite.io/from-secrets: "access-token=digitalocean-cloud-controller,vpc=digitalocean-vpc"}}
+patches:
+- target: {kind: Deployment, name: digitalocean-cloud-controller-manager}
+  patch:
+    spec:
+      # It elects no leader, and a successor could not start beside the pod that has its port.
+      strategy: {type: Recreate}
+      template:
+        spec:
+          nodeSelector: {node-role.kubernetes.io/control-plane: ""}
+          tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+          containers:
+          - name: digitalocean-cloud-controller-manager
+            image: ${settings.image}
+            args: [--controllers=service, "--v=${settings.logLevel}"]
+            env:
+            - {name: DO_ACCESS_TOKEN, valueFrom: {secretKeyRef: {name: digitalocean-cloud-controller}}}
+            # Otherwise load balancers go into the region's default VPC. Add-ons are published before the cluster's has an ID.
+            - {name: DO_CLUSTER_VPC_ID, valueFrom: {secretKeyRef: {name: digitalocean-cloud-controller, key: vpc}}}
+needs:
+  controlPlaneLabels: {node.kubernetes.io/exclude-from-external-load-balancers: ""}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import HTTP
+import ObjectStores
+
+/// One cluster's part of an account, and the calls to it.
+struct DigitalOceanAccount: CloudAccount {
+    static let allowsNamesakes = true
+
+    let ids = IDTable()
+    let cluster: String
+    /// The ID of the team.
+    var team: String?
+    var region: String?
+    private let token, endpoint: String
+    private let rest: RESTClient
+    private let sizes = Memo<[JSONValue]>()
+
+    var calls: CloudClient { rest.calls }
+
+    /// The variables are those of kops, doctl and Terraform.
+    init(_ context: StoreContext, cluster: String) throws {
+        guard
+            let token = context.variable("DIGITALOCEAN_ACCESS_TOKEN", "DIGITALOCEAN_TOKEN")?.filter({ !$0.isWhitespace }
+            )
+        else {
+            throw Failure.cloudDenied(
+                "there are no credentials for DigitalOcean",
+                hint: "put an API token into DIGITALOCEAN_ACCESS_TOKEN"
+            )
+        }
+        (self.token, self.cluster) = (token, cluster)
+        endpoint = (context.variable("DIGITALOCEAN_API_URL") ?? "https://api.digitalocean.com").replacing(
+            /\/+$/,
+            with: ""
+        )
+        rest = RESTClient(
+            http: context.http,
+            clock: context.clock,
+            trustHint: "add the certificate of its CA to this machine's trusted ones"
+        )
+    }
+
+    var names: DigitalOceanNames { DigitalOceanNames(cluster: cluster) }
+
+    /// Makes a call; the path comes after the API's version.
+    @discardableResult
+    func call(_ method: String, _ path: String, body: JSONValue? = nil) async throws -> JSONValue {
+        let headers = [("Authorization", "Bearer \(token)"), ("Content-Type", "application/json")]
+        let response = try await rest.send(
+            HTTPRequest(
+                method: method,
+                url: "\(endpoint)/v2/\(path)",
+                headers: headers,
+                body: body?.encoded(pretty: false) ?? []
+            )
+        )
+        guard response.status / 100 != 2 else { return response.document }
+        let reason = response.document["message"]?.string ?? "status \(response.status)"
+        let message = "\(method) \(path.prefix { $0 != "?" }) failed: \(reason)"
+        throw switch response.status {
+        case 404: Failure.cloudNotFound(message)
+        case 409: Failure.cloudInUse(message)
+        case _ where reason.contains("pending event") || reason.contains("members"): Failure.cloudInUse(message)
+        case _ where reason.contains("limit"): Failure.cloudQuota(message)
+        case 401, 403:
+            Failure.cloudDenied(message, hint: "check that the token has not expired, and has the scope for this call")
+        default: Failure.cloudRefused(message)
+        }
+    }
+
+    /// The members of a list, from all pages.
+    func list(_ member: String, _ path: String, query: [String: String] = [:]) async throws -> [JSONValue] {
+        try await calls.list { next in
+            let page = try await call("GET", next ?? path.querying(query.merging(["per_page": "200"]) { $1 }))
+            return (
+                page.list(member), page["links"]?["pages"]?["next"]?.string.map { path + $0.drop { $0 != "?" } } ?? ""
+            )
+        }
+    }
+
+    /// Throws unless a machine's size and image can be had in its region.
+    func verify(_ order: MachineOrder) async throws {
+        let (size, image, region) = (
+            order.group.spec.machineType ?? "", order.group.spec.image ?? "", order.machine.zone
+        )
+        let offered = try await sizes.value { try await list("sizes", "sizes") }.filter {
+            $0["available"] == true && $0.list("regions").contains(.string(region))
+        }
+        guard !offered.isEmpty else {
+            throw Failure.cloudRefused(
+                "spec.subnets[0].zone: there is no region \(region)",
+                hint: "see them with doctl compute region list"
+            )
+        }
+        guard offered.contains(where: { $0.text("slug") == size }) else {
+            throw order.refusal(
+                of: "machineType",
+                "\(region) has no size \(size)",
+                hint: "see them with doctl compute size list"
+            )
+        }
+        guard try await unlessAbsent({ try await call("GET", "images/\(PercentEncoding.encode(image))") }) != nil else {
+            throw order.refusal(
+                of: "image",
+                "there is no image \(image)",
+                hint: "use a slug or an ID that doctl compute image list --public shows"
+            )
+        }
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+
+/// The objects that a cluster needs on DigitalOcean.
+struct DigitalOceanModel {
+    let model: LaunchModel
+    let store: String
+
+    private var spec: ClusterSpec { model.spec }
+    private var names: DigitalOceanNames { DigitalOceanNames(cluster: model.cluster.name) }
+    private var region: String { spec.subnets[0].zone }
+    private var vpcName: String { "vpc-\(names.dashed)" }
+
+    var objects: [Resource] {
+        // No droplet runs without its firewall.
+        let first = InstanceRole.allCases.map(firewall) + keys
+        let droplets = model.machines(after: first) {
+            [
+                "vpc_uuid": VPC.reference(vpcName),
+                "tags": .references(names.tags(of: $0.machine.role).map(Tag.reference)),
+            ]
+        }
+        // A droplet's own tag is created with it.
+        let own = model.orders.map(\.machine.name).filter { !model.isNew($0) }.compactMap {
+            model.found(Droplet.self, $0)?["own_tag"]
+        }
+        let all = Set(InstanceRole.allCases.flatMap(names.tags) + own.filter { !$0.isEmpty })
+        return [vpc] + all.sorted().map { Tag.declared($0, [:]) } + first + volumes + droplets + balancer + record
+    }
+
+    private var vpc: Resource {
+        var vpc = VPC.declared(
+            vpcName,
+            ["name": .text(vpcName), "region": .text(region), "ip_range": .text(model.cluster.networkCIDR.description)]
+        )
+        vpc.details = ["description": JSONValue.string(OwnerMark(names.cluster, "vpc", store: store).description)]
+        return vpc
+    }
+
+    private func firewall(of role: InstanceRole) -> Resource {
+        Firewall.declared(
+            names.firewall(of: role),
+            [
+                "tags": .references([Tag.reference(names.tag(of: role))]), "outbound_rules": .texts(Firewall.outbound),
+                "inbound_rules": .texts(
+                    model.firewall(of: role).map { Firewall.text(of: $0, behind: names.tag(of: role)) }
+                ),
+            ]
+        )
+    }
+
+    /// A key that the account has already is only borrowed.
+    private var keys: [Resource] {
+        guard let key = model.cluster.sshCredential, model.found(SSHKey.self, key.fingerprint)?.isOwn != false else {
+            return []
+        }
+        var declared = SSHKey.declared(key.fingerprint, [:])
+        declared.details =
+            ["name": "kubernetes.\(names.cluster)-\(key.fingerprint)", "public_key": .string(key.line)]
+            as [String: JSONValue]
+        return [declared]
+    }
+
+    private var volumes: [Resource] {
+        model.volumes.map { stated in
+            var volume = Volume.declared(
+                stated.name,
+                ["size_gigabytes": .number(stated.size), "region": .text(region)]
+            )
+            volume.details =
+                [
+                    "name": .string(names.volume(stated.name)),
+                    "description": .string(OwnerMark(names.cluster, stated.name).description),
+                ] as [String: JSONValue]
+            return volume
+        }
+    }
+
+    private var balancer: [Resource] {
+        guard let stated = spec.api?.loadBalancer else { return [] }
+        let (name, port) = ("api-\(names.dashed)", AttributeValue.number(model.cluster.network.apiPort))
+        let sources =
+            spec.kubernetesApiAccess.contains("0.0.0.0/0")
+            ? [] : spec.kubernetesApiAccess.filter { IPv4CIDR($0) != nil } + [model.cluster.networkCIDR.description]
+        var balancer = LoadBalancer.declared(
+            name,
+            [
+                "vpc_uuid": VPC.reference(vpcName),
+                "network": .text(stated.scope == .internal ? "INTERNAL" : "EXTERNAL"),
+                "tag": Tag.reference(names.tag(of: .controlPlane)),
+                "status": .text("active"), "firewall.allow": .texts(sources.map { "cidr:\($0)" }),
+                "forwarding_rules": .blocks([
+                    [
+                        "entry_protocol": .text("tcp"), "entry_port": port, "target_protocol": .text("tcp"),
+                        "target_port": port,
+                    ]
+                ]),
+                "health_check.protocol": .text("tcp"), "health_check.port": port,
+                "health_check.check_interval_seconds": .number(5), "health_check.healthy_threshold": .number(2),
+            ]
+        )
+        if model.found(LoadBalancer.self, name)?["failed"] == "true" { balancer.attributes["failed"] = .flag(false) }
+        balancer.details = ["name": .string(name), "region": .string(region)] as [String: JSONValue]
+        return [balancer]
+    }
+
+    private var record: [Resource] {
+        guard let name = model.publicName else { return [] }
+        let targets =
+            balancer.first.map { [AttributeValue.reference($0.reference)] }
+            ?? model.controlPlanes.map { Droplet.reference($0.name) }
+        return [DomainRecord.declared(name, ["domain": .text(spec.dnsZone ?? ""), "addresses": .references(targets)])]
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Clouds
+package import ClusterAPI
+package import Core
+
+/// DigitalOcean, where an update launches the machines.
+package struct DigitalOceanProvider: TicketProvider {
+    private static let image = "ubuntu-24-04-x64"
+
+    package let name = "digitalocean"
+    package let title = "DigitalOcean"
+    package let facts = CloudFacts(
+        launch: .byName,
+        apiAddress: .perMachine,
+        podRouting: .tunnel,
+        keys: .joinDocument,
+        metadataAnswersPods: true
+    )
+    /// No two VPCs of an account may overlap, and DigitalOcean uses much of 10.0.0.0/8 itself.
+    package let defaults = CloudDefaults(
+        zones: ["nyc1"],
+        networkCIDR: IPv4CIDR("172.16.0.0/20"),
+        etcdVolumeSize: 20,
+        image: image,
+        imageOfNewGroups: image
+    )
+    package let support = FieldSupport(
+        features: [.machineTypes, .firewall, .sshKey, .loadBalancer, .dnsZone, .balancerNames],
+        cluster: ["cloudConfig": .fields(["csiDriver": .any, "manageStorageClasses": .any])],
+        remedy: "remove it, it has no effect on DigitalOcean yet"
+    )
+
+    package init() {}
+
+    package func hasZone(_ zone: String) -> Bool { region(ofZone: zone) != nil }
+
+    /// A region is its own only zone.
+    package func region(ofZone zone: String) -> String? { zone.wholeMatch(of: /[a-z]{3}[0-9]/) == nil ? nil : zone }
+
+    package func complete(_ spec: inout InstanceGroupSpec) {
+        spec.image = spec.image ?? Self.image
+        spec.machineType = spec.machineType ?? "s-2vcpu-4gb"
+    }
+
+    package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] { [:] }
+
+    package func problems(in check: ClusterCheck) -> [SpecProblem] {
+        let (spec, top) = (check.full, SpecPath("spec"))
+        var problems = commonProblems(in: check) + refusal(ofLabels: spec.cloudLabels)
+        if let other = spec.subnets.firstIndex(where: { $0.zone != spec.subnets[0].zone }) {
+            problems.append(
+                SpecProblem(
+                    top.key("subnets").index(other).key("zone"),
+                    "a cluster on DigitalOcean is in one region",
+                    remedy: "use \(spec.subnets[0].zone)"
+                )
+            )
+        }
+        if !(16...28).contains(spec.networkCIDR?.prefix ?? 20) {
+            problems.append(
+                SpecProblem(top.key("networkCIDR"), "cannot be a VPC", remedy: "use a prefix length from 16 to 28")
+            )
+        }
+        if let calico = spec.networking?.addonSettings.part("calico"), calico.text("encapsulationMode") != "vxlan" {
+            problems.append(
+                SpecProblem(
+                    top.key("networking").key("calico").key("encapsulationMode"),
+                    "DigitalOcean's firewalls drop IP-in-IP",
+                    remedy: "set it to vxlan"
+                )
+            )
+        }
+        return problems
+    }
+
+    package func problems(in check: GroupCheck) -> [SpecProblem] {
+        let disk = SpecProblem(
+            SpecPath("spec", "rootVolumeSize"),
+            "is not supported",
+            remedy: "remove it, and choose a machineType with a disk of that size"
+        )
+        return refusal(ofLabels: check.group.spec.cloudLabels) + (check.group.spec.rootVolumeSize == nil ? [] : [disk])
+    }
+
+    package func cloud(in context: CloudContext) -> any Cloud { DigitalOceanCloud(context: context) }
+}

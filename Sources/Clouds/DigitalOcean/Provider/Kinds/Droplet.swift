@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudClients
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import FoundationEssentials
+import StateStore
+
+/// A machine, which is known by its tag.
+enum Droplet: CloudKind {
+    static let schema = LaunchedMachine.schema([
+        Attribute("vpc_uuid", .id, .replace), Attribute("tags", .references), Attribute("own_tag", .id),
+    ])
+
+    static func list(in account: DigitalOceanAccount) async throws -> [Resource] {
+        async let volumes = Volume.list(in: account).map(\.id)
+        return try await droplets(withTag: account.names.tag, volumes: volumes, in: account)
+    }
+
+    static func read(_ resource: Resource, in account: DigitalOceanAccount) async throws -> Resource? {
+        try await droplets(withTag: account.names.tag, volumes: nil, in: account).first {
+            resource.id.isEmpty ? $0.name == resource.name : $0.id == resource.id
+        }
+    }
+
+    /// Without `volumes`, the cluster's own are those that have been seen before.
+    private static func droplets(
+        withTag tag: String,
+        volumes: [String]?,
+        in account: DigitalOceanAccount
+    ) async throws -> [Resource] {
+        var all: [Resource] = []
+        for var document in try await account.list("droplets", "droplets", query: ["tag_name": tag]) {
+            let (id, tags) = ("\(document.number("id"))", document.list("tags").compactMap(\.string))
+            // One that has lost its own tag still has its name and its role.
+            let role = InstanceRole.allCases.first { tags.contains(account.names.tag(of: $0)) }
+            let named = role.map { (name: String(document.text("name").prefix { $0 != "." }), mark: "\($0.rawValue):") }
+            guard let (name, mark) = tags.compactMap(account.names.machine).first ?? named else { continue }
+            var machine = LaunchedMachine(name, mark: mark)
+            (machine.address, machine.publicAddress) = (
+                address("private", of: document), address("public", of: document)
+            )
+            machine.state = ["active": .running, "new": .launching][document.text("status")] ?? .stopped
+            // One whose creation has failed stays new.
+            if machine.state == .launching,
+                try await unlessAbsent({ try await account.list("actions", "droplets/\(id)/actions") })?.contains(
+                    where: { $0["status"] == "errored" }) == true
+            {
+                machine.state = .failed
+            }
+            (machine.zone, machine.created) = (
+                document["region"]?.text("slug") ?? "", try? Date(document.text("created_at"), strategy: .iso8601)
+            )
+            machine.volumes = document.list("volume_ids").compactMap(\.string).filter {
+                volumes?.contains($0) ?? (account.ids.object(withID: $0) != nil)
+            }
+            document["tags"] = .array(
+                tags.filter(account.names.tags(of: mark.hasPrefix("node") ? .node : .controlPlane).contains).map(
+                    JSONValue.string
+                )
+            )
+            document["own_tag"] = tags.first { account.names.machine(in: $0) != nil }.map(JSONValue.string)
+            var droplet = found(name, id: id, document)
+            droplet.aliases = [machine.publicAddress].compactMap(\.self)
+            all.append(machine.describing(droplet))
+        }
+        return all
+    }
+
+    private static func address(_ type: String, of droplet: JSONValue) -> String? {
+        droplet["networks"]?.list("v4").first { $0.text("type") == type }?.text("ip_address")
+    }
+
+    static func publicAddress(of id: String, in account: DigitalOceanAccount) async throws -> String {
+        address("public", of: try await account.call("GET", "droplets/\(id)")["droplet"] ?? .null) ?? ""
+    }
+
+    static func create(_ resource: Resource, in account: DigitalOceanAccount) async throws {
+        let order = try resource.order()
+        let (size, image, region) = (
+            order.group.spec.machineType ?? "", order.group.spec.image ?? "", order.machine.zone
+        )
+        let placement = MachinePlacement(
+            providerID: "digitalocean://\(JoinDocument.instanceID)",
+            region: region,
+            instanceType: size
+        )
+        let userData = try await order.userData(at: placement) {
+            $0.device = "/dev/disk/by-id/scsi-0DO_Volume_\(account.names.volume($0.name))"
+        }
+        let body: JSONValue = [
+            "name": "\(resource.name).\(account.cluster)", "region": .string(region), "size": .string(size),
+            "image": Int(image).map(JSONValue.int) ?? .string(image),
+            "vpc_uuid": .string(resource.document.text("vpc_uuid")),
+            "tags": .array(resource.document.list("tags") + [.string(account.names.tag(of: order.machine))]),
+            "user_data": .string(userData),
+            "ssh_keys": .array(order.cluster.sshCredential.map { [.string($0.fingerprint)] } ?? []),
+        ]
+        try await createOnce(resource, in: account, with: account.calls) {
+            try await account.call("POST", "droplets", body: body)
+        }
+        try await finish(resource, in: account)
+    }
+
+    static func update(
+        _ resource: Resource,
+        changing changed: Set<String>,
+        over found: Resource,
+        in account: DigitalOceanAccount
+    ) async throws {
+        for tag in resource.document.list("tags") where !found.document.list("tags").contains(tag) {
+            try await account.call(
+                "POST",
+                "tags/\(tag.string ?? "")/resources",
+                body: ["resources": [["resource_id": .string(found.id), "resource_type": "droplet"]]]
+            )
+        }
+        try await finish(resource, in: account)
+    }
+
+    private static func finish(_ resource: Resource, in account: DigitalOceanAccount) async throws {
+        let droplet = try await awaitLaunch(of: resource, in: account, with: account.calls) { _ in
+            "its action create has ended as errored"
+        }
+        for volume in resource.attributes["volumes"]?.referenced ?? [] {
+            try await account.calls.repeating {
+                try await Volume.attach(account.id(of: volume), to: droplet.document.number("id"), in: account)
+            }
+        }
+    }
+
+    static func delete(_ found: Resource, in account: DigitalOceanAccount) async throws {
+        try await account.calls.whileBusy {
+            try await unlessAbsent { try await account.call("DELETE", "droplets/\(found.id)") }
+        }
+        try await account.calls.wait(until: "it is gone") { try await read(found, in: account) == nil }
+    }
+}

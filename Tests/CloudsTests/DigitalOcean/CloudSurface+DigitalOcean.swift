@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+
+@testable import CloudObjects
+@testable import CommandTesting
+@testable import DigitalOceanProvider
+@testable import Operations
+
+extension CloudSurface {
+    static let digitalOcean = CloudSurface(
+        values: ["subnets.[].zone": "fra1", "zones": ["nyc1"]],
+        needs: ["api.loadBalancer.": ["api.loadBalancer.class": "Network"]],
+        fixed: ["cloudProvider", "networking.calico", "networking.calico.encapsulationMode"],
+        // All subnets are the one VPC.
+        invisible: ticketsInvisible.union(["subnets", "subnets.[].name", "zones"]),
+        resources: { cluster, _ in try lines(of: cluster) { DigitalOceanModel(model: $0, store: "").objects } }
+    )
+}
