@@ -35,7 +35,7 @@ let clouds: KeyValuePairs<String, [String]> = [
     "Metal": [],
 ]
 /// Each has such a folder too, but only a provider, since its machines never call their cloud.
-let ticketClouds = ["DigitalOcean", "OpenStack"]
+let ticketClouds = ["DigitalOcean", "OpenStack", "VSphere"]
 /// Each has a file in `Sources/Catalogue/Entries`.
 let catalogue = [
     "amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver", "aws-load-balancer-controller", "calico",
@@ -43,7 +43,7 @@ let catalogue = [
     "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-local-dns", "node-problem-detector",
     "pod-identity-webhook", "snapshot-controller",
     "digitalocean-cloud-controller", "digitalocean-csi-driver", "openstack-cinder-csi-driver",
-    "openstack-cloud-controller",
+    "openstack-cloud-controller", "vsphere-cloud-controller", "vsphere-csi-driver",
 ]
 let machines = clouds.map { Target.Dependency.byName(name: "\($0.key)Machine") }
 let providers = (clouds.map(\.key) + ticketClouds).map { Target.Dependency.byName(name: "\($0)Provider") }

@@ -26,6 +26,8 @@ extension Catalogue {
         PackageResources.digitalocean_csi_driver_yaml,
         PackageResources.openstack_cinder_csi_driver_yaml,
         PackageResources.openstack_cloud_controller_yaml,
+        PackageResources.vsphere_cloud_controller_yaml,
+        PackageResources.vsphere_csi_driver_yaml,
 
     ]
 }

@@ -6,12 +6,13 @@ import GCEProvider
 import LocalProvider
 import MetalProvider
 import OpenStackProvider
+import VSphereProvider
 
 /// The clouds that the CLI supports.
 package enum Providers {
     /// The cloud of a cluster for which no other is chosen; a ``World`` opens it itself.
     package static let embedded: any EmbeddedProvider = LocalProvider()
     package static let others: [any CloudProvider] = [
-        MetalProvider(), AWSProvider(), GCEProvider(), OpenStackProvider(), DigitalOceanProvider(),
+        MetalProvider(), AWSProvider(), GCEProvider(), OpenStackProvider(), DigitalOceanProvider(), VSphereProvider(),
     ]
 }
