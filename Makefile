@@ -20,7 +20,7 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 PREFIX ?= /usr/local
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
-SOAK := soak-api soak-swift soak-rules soak-packages soak-e2e soak-docker soak-long
+SOAK := soak-api soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long
 
 .PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak $(SOAK) \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
@@ -72,6 +72,7 @@ test-scripts: test-build test-servers
 test-servers: prerequisites
 	@packaging/test-servers > /dev/null
 	@packaging/test-helm
+	@packaging/test-vcsim > /dev/null
 
 unit: test-servers test-build
 	Tests/swift-test --skip '$(COMPONENT)'
@@ -101,6 +102,11 @@ soak-swift soak-packages soak-e2e soak-docker: export TEST_THOROUGH = 1
 soak-e2e soak-docker soak-long: export KOPSLITE_BUILD = release
 
 soak-swift: swift-tests
+
+# The contract of clouds on the real services of OpenStack, and the laws of stores on Ceph.
+soak-servers: test-build test-servers
+	@REAL_OPENSTACK=1 Tests/servers/openstack-real Tests/swift-test --filter RealOpenStackTests
+	@REAL_CEPH=1 Tests/servers/radosgw Tests/swift-test --filter RealCephTests
 
 soak-rules: rules
 

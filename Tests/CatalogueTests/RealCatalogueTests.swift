@@ -54,6 +54,15 @@ struct RealCatalogueTests {
         ("gce-cloud-controller", "gce", "cloudControllerManager: {cloudProvider: gce}"),
         ("gce-pd-csi-driver", "gce", "cloudConfig: {gcpPDCSIDriver: {enabled: true}}"),
         ("snapshot-controller", "aws", "snapshotController: {enabled: true, installDefaultClass: true}"),
+        (
+            "openstack-cloud-controller", "openstack",
+            "cloudControllerManager: {logLevel: 3}, cloudConfig: {openstack: {loadbalancer: {provider: ovn}}}"
+        ),
+        ("openstack-cinder-csi-driver", "openstack", "cloudConfig: {csiDriver: {enabled: true}}"),
+        ("digitalocean-cloud-controller", "digitalocean", "cloudControllerManager: {logLevel: 3}"),
+        ("digitalocean-csi-driver", "digitalocean", "cloudConfig: {csiDriver: {enabled: true}}"),
+        ("vsphere-cloud-controller", "vsphere", "cloudControllerManager: {logLevel: 3}"),
+        ("vsphere-csi-driver", "vsphere", "cloudConfig: {csiDriver: {enabled: true}}"),
         ("metrics-server", "local", "metricsServer: {enabled: true}"),
         (
             "cert-manager", "aws",
@@ -92,7 +101,12 @@ struct RealCatalogueTests {
             in: server.client,
             clock: ContinuousClock()
         )
-        reconciler.secrets = SecretSource(secrets: [:], authority: try Self.authority.get(), dnsDomain: "cluster.local")
+        let sealed = addons.flatMap(\.objects).flatMap { SecretSource.sealedSecrets(of: $0).values }
+        reconciler.secrets = SecretSource(
+            secrets: Dictionary(sealed.map { ($0, [65]) }) { $1 },
+            authority: try Self.authority.get(),
+            dnsDomain: "cluster.local"
+        )
         let outcomes = try await reconciler.reconcile()
         #expect(outcomes.compactMap { outcome in outcome.failure.map { "\(outcome.name): \($0)" } } == [])
         return outcomes.flatMap(\.changes)

@@ -88,11 +88,17 @@ struct RealChannelTests {
             "an object may move to another add-on"
         )
         let namesake = Scene.map.replacing("name: a", with: "name: c")
-#expect(try await scene.run(["one": namesake], channel: "other") == "one:\n  + ConfigMap c\n0")
-#expect(try await scene.run([:], channel: "other") == "one:\n  - ConfigMap default/c\n0")
-try await scene.server.client.create(YamlDocument.manifest(namesake, file: "")[0], in: "/api/v1/namespaces/default/configmaps?fieldManager=kubectl-create")
-_ = try await scene.run(["one": namesake.replacing("of: one", with: "of: other")], channel: "other")
-#expect(try await scene.run([:], channel: "other").contains("= ConfigMap default/c"), "what a person has created stays")
+        #expect(try await scene.run(["one": namesake], channel: "other") == "one:\n  + ConfigMap c\n0")
+        #expect(try await scene.run([:], channel: "other") == "one:\n  - ConfigMap default/c\n0")
+        try await scene.server.client.create(
+            YamlDocument.manifest(namesake, file: "")[0],
+            in: "/api/v1/namespaces/default/configmaps?fieldManager=kubectl-create"
+        )
+        _ = try await scene.run(["one": namesake.replacing("of: one", with: "of: other")], channel: "other")
+        #expect(
+            try await scene.run([:], channel: "other").contains("= ConfigMap default/c"),
+            "what a person has created stays"
+        )
         #expect(
             try await scene.run(["one": Scene.map], fields: "kubernetesVersion: <1.20.0").contains(
                 "neither applied nor deleted"
@@ -173,7 +179,7 @@ _ = try await scene.run(["one": namesake.replacing("of: one", with: "of: other")
         }
         for text in [odd] + texts {
             let (ours, theirs) = try (YAMLReader.documents(in: text, file: "f"), YamlDocument.manifest(text, file: "f"))
- #expect(ours == theirs)
+            #expect(ours == theirs)
         }
         let bomb = (1...12).reduce("a0: &a0 [x]\n") {
             $0 + "a\($1): &a\($1) [\(String(repeating: "*a\($1 - 1), ", count: 9))]\n"

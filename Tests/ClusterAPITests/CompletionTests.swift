@@ -136,7 +136,7 @@ struct ResolvedClusterTests {
             path: ["spec", "cloudProvider"],
             value: "azure",
             line:
-                "spec.cloudProvider: the cloud azure is not supported by this version; supported: local, metal, aws, gce"
+                "spec.cloudProvider: the cloud azure is not supported by this version; supported: local, metal, aws, gce, openstack, digitalocean, vsphere"
         ),
         Case(
             path: ["spec", "cloudProvider"],

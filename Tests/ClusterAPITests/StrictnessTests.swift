@@ -67,7 +67,7 @@ struct StrictnessTests {
         Case(
             path: ["spec", "subnets"],
             value: [["name": "a", "zone": "local-a", "type": "Private"]],
-            problem: "spec.subnets[0].type: is only supported on AWS and GCE; remove it"
+            problem: "spec.subnets[0].type: is only supported on AWS, GCE and OpenStack; remove it"
         ),
         Case(path: ["spec", "subnets"], value: [:], problem: "spec.subnets: must be a list, found a map"),
         Case(path: ["spec", "subnets"], value: [["zone": "local-a"]], problem: "spec.subnets[0].name: is missing"),

@@ -12,24 +12,37 @@ struct AddonExamples {
 
     /// These are refused in some clouds for what they would do there.
     static let fixed: Set<String> = {
-        let kindnet = Catalogue.standard.entries.filter { $0.name == "kindnet" }.flatMap(\.defaults.keys).map { "networking.kindnet.\($0)" }
-        return Set(kindnet + ["networking.kindnet", "networking.calico.crossSubnet", "networking.calico.ipipMode", "networking.calico.vxlanMode", "networking.cilium.ipam"])
+        let kindnet = Catalogue.standard.entries.filter { $0.name == "kindnet" }.flatMap(\.defaults.keys).map {
+            "networking.kindnet.\($0)"
+        }
+        return Set(
+            kindnet + [
+                "networking.kindnet", "networking.calico.crossSubnet", "networking.calico.ipipMode",
+                "networking.calico.vxlanMode", "networking.cilium.ipam",
+            ]
+        )
     }()
 
     /// Those with a single value, those that only get a warning, and those that only say which add-on is meant.
     static let invisible: Set<String> = [
         "addonOverrides.[].name", "cloudControllerManager.cloudProvider", "etcdClusters.[].manager.image",
-        "etcdClusters.[].manager.logLevel", "externalDns.disable", "externalDns.provider", "networking.calico.majorVersion",
-        "networking.cilium.enableRemoteNodeIdentity", "networking.cilium.etcdManaged", "networking.cilium.identityAllocationMode",
+        "etcdClusters.[].manager.logLevel", "externalDns.disable", "externalDns.provider",
+        "networking.calico.majorVersion",
+        "networking.cilium.enableRemoteNodeIdentity", "networking.cilium.etcdManaged",
+        "networking.cilium.identityAllocationMode",
         "networking.flannel.backend", "nodeTerminationHandler.enableSQSTerminationDraining",
     ]
 
     private static let values: [String: JSONValue] = [
         "addonOverrides.[].name": "kube-proxy", "addonOverrides.[].version": "1.16.19",
-        "addonOverrides.[].patches": [["target": ["kind": "Service"], "patch": [:]]], "addonOverrides.[].values": ["a": "b"],
-        "iam.serviceAccountExternalPermissions.[].aws.inlinePolicy": #"[{"Effect": "Allow", "Action": "*", "Resource": "*"}]"#,
+        "addonOverrides.[].patches": [["target": ["kind": "Service"], "patch": [:]]],
+        "addonOverrides.[].values": ["a": "b"],
+        "iam.serviceAccountExternalPermissions.[].aws.inlinePolicy":
+            #"[{"Effect": "Allow", "Action": "*", "Resource": "*"}]"#,
         "iam.serviceAccountExternalPermissions.[].aws.policyARNs": ["arn:aws:iam::123456789012:policy/b"],
-        "kubeDNS.provider": "KubeDNS", "kubeDNS.memoryRequest": "80Mi", "networking.calico.ipipMode": "CrossSubnet", "networking.calico.vxlanMode": "CrossSubnet", "networking.cilium.tunnel": "geneve", "networking.calico.version": "v3.29.7",
+        "kubeDNS.provider": "KubeDNS", "kubeDNS.memoryRequest": "80Mi", "networking.calico.ipipMode": "CrossSubnet",
+        "networking.calico.vxlanMode": "CrossSubnet", "networking.cilium.tunnel": "geneve",
+        "networking.calico.version": "v3.29.7",
     ]
 
     /// By the start of a field's name.
@@ -48,14 +61,18 @@ struct AddonExamples {
 
     private func entry(of field: SurfaceTests.Field) -> CatalogueEntry? {
         Catalogue.standard.entries.first { entry in
-            let isRefused = entry.field == "clusterAutoscaler" && cloud.facts.launch != .byGroup || entry.name == "kindnet" && cloud.facts.launch == .byGroup && cloud.name != "aws"
+            let isRefused =
+                entry.field == "clusterAutoscaler" && cloud.facts.launch != .byGroup
+                || entry.name == "kindnet" && cloud.facts.podRouting == .tunnel && cloud.name != "aws"
             return field.name.hasPrefix(entry.field + ".") && entry.suits(cloud: cloud.name) && !isRefused
         }
     }
 
     func values(of field: SurfaceTests.Field) -> [JSONValue]? {
         if let value = Self.values[field.name] { return [value] }
-        return entry(of: field).flatMap { $0.document["choices"]?[String(field.name.dropFirst($0.field.count + 1))]?.array }
+        return entry(of: field).flatMap {
+            $0.document["choices"]?[String(field.name.dropFirst($0.field.count + 1))]?.array
+        }
     }
 
     /// The document with the field's add-on switched on.
@@ -64,11 +81,19 @@ struct AddonExamples {
         if let entry = entry(of: field) {
             steps.insert([entry.field: entry.defaults["enabled"] == nil ? [:] : ["enabled": true]], at: 0)
         }
-        if cloud.name == "aws", ["iam.serviceAccount", "iam.useServiceAccount", "podIdentityWebhook"].contains(where: field.name.hasPrefix) {
-            let account: JSONValue = ["name": "a", "namespace": "b", "aws": ["policyARNs": ["arn:aws:iam::123456789012:policy/a"]]]
+        if cloud.name == "digitalocean", field.name.hasPrefix("networking.calico.") {
+            steps.append(["networking.calico.encapsulationMode": "vxlan"])
+        }
+        if cloud.name == "aws",
+            ["iam.serviceAccount", "iam.useServiceAccount", "podIdentityWebhook"].contains(where: field.name.hasPrefix)
+        {
+            let account: JSONValue = [
+                "name": "a", "namespace": "b", "aws": ["policyARNs": ["arn:aws:iam::123456789012:policy/a"]],
+            ]
             steps += [Self.issuer, ["iam.serviceAccountExternalPermissions": [account]]]
         }
-        guard !steps.isEmpty || ["cloudConfig.manageStorageClasses", "networking.kuberouter"].contains(field.name) else { return document }
+        guard !steps.isEmpty || ["cloudConfig.manageStorageClasses", "networking.kuberouter"].contains(field.name)
+        else { return document }
         return (steps + [["kubernetesVersion": "1.34.3"]]).reduce(document) { CloudSurface.setting($1, in: $0) }
     }
 }

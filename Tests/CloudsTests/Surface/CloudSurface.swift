@@ -7,7 +7,9 @@ import Core
 /// What ``SurfaceTests`` has to know of a cloud besides the common examples.
 struct CloudSurface: Sendable {
     /// By the names of the clouds.
-    static let all: [String: CloudSurface] = ["gce": .gce]
+    static let all: [String: CloudSurface] = [
+        "gce": .gce, "openstack": .openStack, "digitalocean": .digitalOcean, "vsphere": .vSphere,
+    ]
 
     /// The values that make the sample cluster, and each of its groups, valid; by the names of their fields.
     var cluster: [String: JSONValue] = [:]

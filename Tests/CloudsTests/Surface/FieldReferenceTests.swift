@@ -93,7 +93,9 @@ struct FieldReferenceTests {
         in cloud: any CloudRules
     ) throws -> [SpecProblem] {
         var base = CloudSurface.cluster(in: cloud)
-if path.contains("addonOverrides") { base = AddonExamples(cloud: cloud).preparing(base, for: .init(path: path, values: [])) }
+        if path.contains("addonOverrides") {
+            base = AddonExamples(cloud: cloud).preparing(base, for: .init(path: path, values: []))
+        }
         let changed = SampleSpecs.setting(path, to: value, in: ofGroup ? CloudSurface.groups(in: cloud)[1] : base)
         let cluster = try Cluster(document: ofGroup ? base : changed)
         let found =

@@ -15,10 +15,12 @@ struct SurfaceExamples {
             "api.loadBalancer.class", "api.loadBalancer.useForInternalApi",
             "etcdClusters.[].enableEtcdTLS",
             "etcdClusters.[].enableTLSAuth", "etcdClusters.[].etcdMembers.[].instanceGroup", "etcdClusters.[].name",
-            "etcdClusters.[].provider", "iam.legacy",  "manager", "role",
+            "etcdClusters.[].provider", "iam.legacy", "manager", "role",
             "rollingUpdate.drainAndTerminate", "topology.masters", "topology.nodes",
-            ]
-        return cloud.name == "aws" ? all.union(AddonExamples.fixed) : all.union(AddonExamples.fixed).union(["subnets.[].cidr"]).union(CloudSurface.of(cloud).fixed)
+        ]
+        return cloud.name == "aws"
+            ? all.union(AddonExamples.fixed)
+            : all.union(AddonExamples.fixed).union(["subnets.[].cidr"]).union(CloudSurface.of(cloud).fixed)
     }
 
     /// Fields that are accepted although ``ClusterOutput`` shows no change.
@@ -31,7 +33,7 @@ struct SurfaceExamples {
         // These steer commands that need servers, so the tests of those commands have to show their effect.
         names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
         names.formUnion(AddonExamples.invisible)
- names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])
+        names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])
         if let own = CloudSurface.all[cloud.name] { return names.union(own.invisible) }
         // A hosted zone is looked up in the account.
         if cloud.name == "aws" { return names.union(["dnsZone", "topology.bastion.bastionPublicName"]) }
@@ -42,12 +44,16 @@ struct SurfaceExamples {
     }
 
     var otherZone: JSONValue {
-        .string(cloud.name == "aws" ? "us-east-1b" : cloud.defaults.zones.dropFirst().first ?? "")
+        .string(
+            cloud.name == "aws"
+                ? "us-east-1b"
+                : cloud.defaults.zones.dropFirst().first ?? (cloud.hasZone("b") ? "b" : cloud.defaults.zones[0])
+        )
     }
 
     func values(of field: SurfaceTests.Field) -> [JSONValue] {
         if let value = CloudSurface.of(cloud).values[field.name] { return [value] }
- if let values = AddonExamples(cloud: cloud).values(of: field) { return values }
+        if let values = AddonExamples(cloud: cloud).values(of: field) { return values }
         switch field.name {
         case "cloudProvider": return [.string(cloud.name == "metal" ? "local" : "metal")]
         case "image": return [.string(cloud.name == "aws" ? "ami-0123456789abcdef0" : "bookworm")]

@@ -59,8 +59,11 @@ struct SurfaceTests {
             ["name": "b", "zone": SurfaceExamples(cloud: cloud).otherZone],
         ]
         let (base, groups) = (CloudSurface.cluster(in: cloud), CloudSurface.groups(in: cloud))
-        var cluster = cloud.has(.regionalSubnets) ? base : SampleSpecs.setting(["spec", "subnets"], to: subnets, in: base)
- if cloud.support.group["autoscale"] != nil { cluster["spec"]?["clusterAutoscaler"] = ["enabled": true, "expander": "priority"] }
+        var cluster =
+            cloud.has(.regionalSubnets) ? base : SampleSpecs.setting(["spec", "subnets"], to: subnets, in: base)
+        if cloud.support.group["autoscale"] != nil {
+            cluster["spec"]?["clusterAutoscaler"] = ["enabled": true, "expander": "priority"]
+        }
         let controlPlane = SampleSpecs.setting(["spec", "subnets"], to: ["a"], in: groups[0])
         try check(Self.fields(of: "instanceGroup", below: ["spec"]), of: groups[1], in: cloud) {
             try ClusterOutput(cluster, [controlPlane, $0]).lines()
@@ -152,7 +155,9 @@ struct SurfaceTests {
     static func fields(of type: String, below path: [String], _ seen: [String] = []) -> [Field] {
         (Schema.kops.types[type] ?? [:]).sorted { $0.key < $1.key }.flatMap { name, field -> [Field] in
             let path = path + [name]
-            if let values = examples[name], !(name == "subnets" && field.kind == .list), !(name == "containerRuntime" && field.kind == .texts) {
+            if let values = examples[name], !(name == "subnets" && field.kind == .list),
+                !(name == "containerRuntime" && field.kind == .texts)
+            {
                 return [Field(path: path, values: values)]
             }
             switch field.kind {

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import StateStore
+
+@testable import CloudObjects
+@testable import CommandTesting
+@testable import Operations
+
+extension CloudSurface {
+    /// A load balancer is of one class and spans all zones, `maxSize` only limits `minSize`, and user-data is made at a launch.
+    static let ticketsInvisible: Set<String> = [
+        "api.loadBalancer.class", "api.loadBalancer.crossZoneLoadBalancing", "api.loadBalancer.useForInternalApi",
+        "cloudConfig.manageStorageClasses", "compressUserData", "maxSize",
+    ]
+
+    /// What such a cloud would create, with what each machine would be launched from.
+    static func lines(of cluster: ResolvedCluster, _ objects: (LaunchModel) -> [Resource]) throws -> [String] {
+        let bench = Bench()
+        let nodeup = AssetLock.Entry(
+            name: AssetInventory.agent,
+            sha256: "",
+            size: nil,
+            path: "",
+            sources: [],
+            roles: []
+        )
+        let renderer = MachineRenderer(cluster, AssetLock(assets: [nodeup]), nil, in: bench.repository, bench)
+        var desired = try DesiredCloud(cluster, machines: renderer.all(), in: bench.repository, bench)
+        desired.tickets = TicketIssuer(renderer: renderer, repository: bench.repository, world: bench).launch
+        return try desired.machines.map(LaunchedMachine.mark)
+            + objects(LaunchModel(desired, beside: [])).map { resource in
+                let details = try (resource.details as? [String: JSONValue]).map { try JSONValue.object($0).encoded() }
+                return "\(resource.reference) \(AttributeValue.map(resource.attributes)) \(details?.sha256 ?? "")"
+            }
+    }
+}
