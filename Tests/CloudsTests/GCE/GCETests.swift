@@ -20,6 +20,22 @@ import Testing
 
 /// The everyday commands on GCE.
 struct GCETests {
+    @Test(.enabled(if: AddonCorpus.folder != nil, "KOPS_CORPUS names no folder"))
+    func theDefaultAddonsGetTheirRights() async throws {
+        try await GCEBench.run { bench in
+            try await AddonCorpus.withRepository { mirror in
+                try await bench.create("--set spec.assets.mirrors[0]=\(mirror)")
+                #expect(
+                    try await bench.all("roles").values.contains {
+                        $0.list("includedPermissions").contains("compute.disks.create")
+                    }
+                )
+                try await bench.world.run("delete cluster --yes")
+                #expect(try await bench.objects().keys.sorted() == [])
+            }
+        }
+    }
+
     @Test("a zone and a project are enough, and each plan says what it changes") func plans() async throws {
         try await GCEBench.run { bench in
             try await bench.world.run("create cluster \(GCEBench.place)")

@@ -34,6 +34,12 @@ enum WorkerAccountBinding: AccountPolicyBinding {
     static let schema: KindSchema = describing(
         "worker-account-binding",
         terraform: "google_service_account_iam_member",
-        [Attribute("service_account_id", api: "holder", .reference(Attribute.Link(export: "name")))]
+        [
+            Attribute(
+                "service_account_id",
+                api: "holder",
+                .reference(Attribute.Link(export: "name", id: { $0.resourceName }))
+            )
+        ]
     )
 }
