@@ -15,23 +15,23 @@ enum Droplet: CloudKind {
 
     static func list(in account: DigitalOceanAccount) async throws -> [Resource] {
         async let volumes = Volume.list(in: account).map(\.id)
-        return try await droplets(withTag: account.names.tag, volumes: volumes, in: account)
+        return try await droplets(volumes: volumes, in: account)
     }
 
     static func read(_ resource: Resource, in account: DigitalOceanAccount) async throws -> Resource? {
-        try await droplets(withTag: account.names.tag, volumes: nil, in: account).first {
+        try await droplets(volumes: nil, in: account).first {
             resource.id.isEmpty ? $0.name == resource.name : $0.id == resource.id
         }
     }
 
     /// Without `volumes`, the cluster's own are those that have been seen before.
     private static func droplets(
-        withTag tag: String,
+
         volumes: [String]?,
         in account: DigitalOceanAccount
     ) async throws -> [Resource] {
         var all: [Resource] = []
-        for var document in try await account.list("droplets", "droplets", query: ["tag_name": tag]) {
+        for var document in try await account.list("droplets", "droplets", query: ["tag_name": account.names.tag]) {
             let (id, tags) = ("\(document.number("id"))", document.list("tags").compactMap(\.string))
             // One that has lost its own tag still has its name and its role.
             let role = InstanceRole.allCases.first { tags.contains(account.names.tag(of: $0)) }
