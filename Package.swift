@@ -196,7 +196,7 @@ let package = Package(
             ]
         ),
         library("Assets", ["ClusterAPI", "Core", "HTTP", "NodeBuilders"]),
-        library("KubeAPI", ["Core", "HTTP"]),
+        library("KubeAPI", ["ClusterAPI", "Core", "HTTP", "NodeOS", system]),
         library("Eviction", ["Core", "KubeAPI"]),
         library("Addons", ["ClusterAPI", "Core", "HTTP", "KubeAPI", "PKI"]),
         library("AddonManager", ["Addons", "KubeAPI"]),

@@ -25,7 +25,8 @@ struct RealAPIServer: Sendable {
                     await server.standardOutput.strings().first { _ in true },
                     "run make assets first"
                 )
-                let reader = KubeconfigReader(path: FilePath(line.filter { !$0.isNewline }), http: CurlClient())
+                let path = FilePath(line.filter { !$0.isNewline })
+                let reader = KubeconfigReader(path: path, http: CurlClient(), parse: YAMLReader.documents)
                 result = .success(try await body(RealAPIServer(client: reader.client(context: nil))))
             } catch {
                 result = .failure(error)

@@ -3,6 +3,7 @@ import ArgumentParser
 import Core
 import Glibc
 import HTTP
+import KubeAPI
 
 /// `addons` applies a channel to any cluster.
 struct AddonsCommand: AsyncParsableCommand {
@@ -26,9 +27,11 @@ struct ChannelOptions: ParsableArguments {
         let http = CurlClient()
         let code: Int32
         do {
-            let client = try await KubeconfigReader(path: .init(absolute: kubeconfig), http: http).client(
-                context: context
-            )
+            let client = try await KubeconfigReader(
+                path: .init(absolute: kubeconfig),
+                http: http,
+                parse: YAMLReader.documents
+            ).client(context: context)
             code = try await body(
                 ChannelRun(channel: channel, client: client, http: http, output: { print($0) }, note: Self.note)
             )

@@ -1,27 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
+package import Core
 import FoundationEssentials
-import HTTP
-import KubeAPI
+package import HTTP
 import NodeOS
-import SystemPackage
+package import SystemPackage
 
 /// Makes a client from one of kubectl's configuration files.
-struct KubeconfigReader {
-    let path: FilePath
-    let http: any HTTPClient
+package struct KubeconfigReader {
+    private let path: FilePath
+    private let http: any HTTPClient
+    private let parse: (_ text: String, _ file: String) throws -> [JSONValue]
+
+    /// `parse` returns the documents of a YAML text; the CLI and the agents each have a parser of their own.
+    package init(
+        path: FilePath,
+        http: any HTTPClient,
+        parse: @escaping (_ text: String, _ file: String) throws -> [JSONValue]
+    ) {
+        (self.path, self.http, self.parse) = (path, http, parse)
+    }
 
     /// A client for a context, or for the current one.
-    func client(context wanted: String?) async throws -> KubeClient {
-        let document = try YAMLReader.documents(in: text(at: path.string), file: path.string).first ?? [:]
+    package func client(context wanted: String?) async throws -> KubeClient {
+        let document = try parse(text(at: path.string), path.string).first ?? [:]
         func part(_ kind: String, _ name: String?) -> JSONValue? {
             document["\(kind)s"]?.array?.first { $0["name"]?.string == name }?[kind]
         }
         let context = part("context", wanted ?? document["current-context"]?.string)
         guard let cluster = part("cluster", context?["cluster"]?.string), let server = cluster["server"]?.string,
             var url = URLComponents(string: server), let host = url.host
-        else { throw refusal("has no such context, or its cluster has no server", "name a context with --context") }
+        else {
+            throw refusal(
+                "has no such context, or its cluster has no server",
+                "choose one of those that kubectl config get-contexts lists"
+            )
+        }
         let user: JSONValue = part("user", context?["user"]?.string) ?? [:]
         if let field = ["as", "as-groups", "as-uid", "auth-provider", "username"].first(where: { user[$0] != nil }) {
             throw refusal("has a user with \"\(field)\", which is not supported", "use a certificate, a token or exec")
