@@ -70,7 +70,7 @@ final class Transfer {
         try check(ccurl_set_protocols(easy, request.url.lowercased().hasPrefix("https:") ? 0 : 1), "protocols")
         try check(ccurl_set_pointer(easy, CURLOPT_ERRORBUFFER, errorText.baseAddress), "error buffer")
         try check(ccurl_set_long(easy, CURLOPT_NOSIGNAL, 1), "signals")
-        try check(ccurl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS)), "HTTP version")
+        try configureVersion(request)
         try check(ccurl_set_long(easy, CURLOPT_TCP_KEEPALIVE, 1), "keep-alive")
         try check(ccurl_set_long(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1), "proxy headers")
         try configureMethod(request)
@@ -80,6 +80,16 @@ final class Transfer {
         try configureAddress(request.address)
         try configureProxy(request)
         try configureAnswer()
+    }
+
+    /// Only HTTP/1.1 can switch protocols; what the server sends after that is the body, until it closes the connection.
+    private func configureVersion(_ request: HTTPRequest) throws(FetchError) {
+        let upgrades = request.headers.contains { $0.name.lowercased() == "upgrade" }
+        let version = upgrades ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS
+        try check(ccurl_set_long(easy, CURLOPT_HTTP_VERSION, Int(version)), "HTTP version")
+        guard upgrades else { return }
+        try check(ccurl_set_long(easy, CURLOPT_FRESH_CONNECT, 1), "connection")
+        try check(ccurl_set_long(easy, CURLOPT_FORBID_REUSE, 1), "connection")
     }
 
     private func configureMethod(_ request: HTTPRequest) throws(FetchError) {

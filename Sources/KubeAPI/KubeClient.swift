@@ -175,9 +175,10 @@ public struct KubeClient: Sendable {
         _ method: String,
         _ path: String,
         _ body: [UInt8] = [],
-        type: String? = nil
+        type: String? = nil,
+        headers: [(name: String, value: String)] = [(name: "Accept", value: "application/json")]
     ) async throws -> HTTPResponse {
-        var headers = [(name: "Accept", value: "application/json")]
+        var headers = headers
         if let type { headers.append((name: "Content-Type", value: type)) }
         return try await http.send(
             HTTPRequest(
@@ -192,7 +193,7 @@ public struct KubeClient: Sendable {
         )
     }
 
-    private static func check(_ response: HTTPResponse, _ method: String, _ path: String) throws(KubeError) {
+    static func check(_ response: HTTPResponse, _ method: String, _ path: String) throws(KubeError) {
         guard (200..<300).contains(response.status) else { throw KubeError(response, method: method, path: path) }
     }
 
