@@ -220,6 +220,7 @@ let package = Package(
                 .embedInCode("Update/user-data.sh"), .embedInCode("Update/install-nodeup.sh"),
                 .embedInCode("Update/launch.sh"), .embedInCode("Update/read-nodeup.py"), .embedInCode("Enroll/join.sh"),
                 .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
+                .embedInCode("Validate/Traffic/probe.sh"),
             ]
         ),
         program(

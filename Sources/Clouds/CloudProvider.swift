@@ -18,11 +18,15 @@ package protocol CloudProvider: CloudRules {
     ///
     /// Its arguments are the store's URL, nodeup's folder, its size, and then these.
     func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])?
+
+    /// How a pod finds out whether the metadata service gives it anything; `nil` if the cloud has no such service.
+    var metadataProbe: MetadataProbe? { get }
 }
 
 extension CloudProvider {
     package var options: [ProviderOption] { [] }
     package func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])? { nil }
+    package var metadataProbe: MetadataProbe? { facts.metadataAnswersPods ? .filtered : nil }
 }
 
 /// An option of `create cluster` that stands for a field of the spec.

@@ -18,7 +18,7 @@ struct ValidateClusterCommand: ContextCommand {
         abstract: "Check that a cluster's machines, nodes, agents and system pods work.",
         discussion: """
             With --wait, also waits until every machine has applied the last update. Exit status: 0 if the cluster is \
-            ready, 2 if it is not.
+            ready, 2 if it is not, 1 if --deep could not check everything.
             """
     )
 
@@ -36,6 +36,7 @@ struct ValidateClusterCommand: ContextCommand {
     var maxUnreadyNodes = 0
     @Flag(help: "Also download and verify every generation and backup in the state store.")
     var wholeStore = false
+    @OptionGroup var deep: DeepOptions
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
@@ -53,7 +54,7 @@ struct ValidateClusterCommand: ContextCommand {
             context.console.line("Validating cluster \(cluster.name)")
             context.console.line()
         }
-        let report = try await ValidationReport.validating(
+        var report = try await ValidationReport.validating(
             cluster,
             in: repository,
             world: context.world,
@@ -64,8 +65,19 @@ struct ValidateClusterCommand: ContextCommand {
             checksWholeStore: wholeStore,
             note: context.console.note
         )
+        if let options = deep.traffic {
+            report.checks = try await Interruption.cancelling {
+                await TrafficCheck.all(
+                    of: cluster,
+                    in: repository,
+                    world: context.world,
+                    options: options,
+                    note: context.console.note
+                )
+            }
+        }
         try report.print(for: cluster, format: output, to: context.console)
         // The problems have been printed already.
-        guard report.isValid else { throw CommandFailure(reasons: [], exitCode: 2) }
+        guard report.isValid else { throw CommandFailure(reasons: [], exitCode: report.hasFailed ? 2 : 1) }
     }
 }

@@ -44,11 +44,19 @@ extension ValidationReport {
             console.output(Self.table(leftovers))
             console.line()
         }
+        if !checks.isEmpty {
+            console.line("TRAFFIC")
+            let rows = checks.map { [$0.kind.rawValue, $0.status.rawValue, $0.message] }
+            console.output(Table(["CHECK", "STATUS", "MESSAGE"], rows: rows, isSorted: false).text)
+            console.line()
+        }
         guard !isValid else { return console.line("Your cluster \(cluster.name) is ready") }
-        console.line("VALIDATION ERRORS")
-        console.output(Self.table(problems))
-        console.line()
-        console.line("Validation Failed")
+        if !problems.isEmpty {
+            console.line("VALIDATION ERRORS")
+            console.output(Self.table(problems))
+            console.line()
+        }
+        console.line(hasFailed ? "Validation Failed" : "Validation Incomplete: could not check everything")
     }
 
     private static func table(_ problems: [Problem]) -> String {
@@ -65,12 +73,27 @@ extension ValidationReport {
         let backups = backups.map { row in
             JSONValue.object(["name": .string(row.etcdCluster), "backups": .string(row.text)])
         }
-        return [
-            "failures": .array(problems.map(\.value)), "warnings": .array(warnings.map(\.value)),
+        // Scripts take a cluster without failures for ready.
+        let open = checks.filter { $0.status == .failed || $0.status == .unchecked }.map { check -> JSONValue in
+            [
+                "type": check.status == .failed ? "Traffic" : "Unchecked", "name": .string(check.kind.rawValue),
+                "message": .string(check.message),
+            ]
+        }
+        var value: JSONValue = [
+            "failures": .array(problems.map(\.value) + open), "warnings": .array(warnings.map(\.value)),
             "nodes": .array(nodes),
             "etcd": .array(backups),
             "leftovers": .array(leftovers.map(\.value)),
         ]
+        if !checks.isEmpty { value["checks"] = .array(checks.map(\.value)) }
+        return value
+    }
+}
+
+extension TrafficCheck {
+    fileprivate var value: JSONValue {
+        ["name": .string(kind.rawValue), "status": .string(status.rawValue), "message": .string(message)]
     }
 }
 

@@ -44,9 +44,13 @@ public struct ValidationReport: Sendable, Equatable {
     package var backups: [BackupRow] = []
     /// What deleted machines have left behind.
     public var leftovers: [Problem] = []
+    /// The results of `--deep`.
+    package var checks: [TrafficCheck] = []
 
     /// Whether the cluster is ready.
-    public var isValid: Bool { problems.isEmpty }
+    public var isValid: Bool { !hasFailed && !checks.contains { $0.status == .unchecked } }
+    /// Whether something is known to be wrong.
+    package var hasFailed: Bool { !problems.isEmpty || checks.contains { $0.status == .failed } }
     /// Whether the problems may disappear by themselves.
     var mayImprove: Bool { problems.contains { !$0.needsOperator } }
 

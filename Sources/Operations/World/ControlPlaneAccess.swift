@@ -100,29 +100,6 @@ struct ControlPlaneAccess {
     }
 }
 
-/// Uses the first API server that answers, because the shared address may be moving to another machine.
-private struct LiveKubeAPI: KubernetesAPI {
-    let clients: [KubeClient]
-
-    func get(_ path: String) async throws -> JSONValue { try await first { try await $0.get(path) } ?? .null }
-    func delete(_ path: String) async throws { _ = try await first { try await $0.delete(path) } }
-
-    func merge(_ patch: JSONValue, into path: String) async throws {
-        _ = try await first { try await $0.merge(patch, into: path) }
-    }
-
-    func create(_ object: JSONValue, in path: String) async throws {
-        _ = try await first { try await $0.create(object, in: path) }
-    }
-
-    private func first<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
-        for client in clients.dropLast() {
-            do { return try await body(client) } catch is FetchError {}
-        }
-        return try await body(clients[clients.count - 1])
-    }
-}
-
 extension World {
     /// Issues a certificate with the cluster's CA, for the address that the control plane has published.
     public func adminCredentials(

@@ -58,6 +58,22 @@ public protocol KubernetesAPI: Sendable {
     func merge(_ patch: JSONValue, into path: String) async throws
     /// Posts an object to a collection, or to a subresource such as a pod's `eviction`.
     func create(_ object: JSONValue, in path: String) async throws
+    /// What the only container of the pod at a path has printed.
+    func log(ofPod path: String) async throws -> String
+    /// Runs a command in the only container of the pod at a path, and returns its standard output.
+    func exec(_ command: [String], inPod path: String) async throws -> String
+}
+
+extension KubernetesAPI {
+    /// Throws; for clients that only handle objects.
+    public func log(ofPod path: String) async throws -> String {
+        throw CommandFailure("this client cannot read the logs of pods")
+    }
+
+    /// Throws; for clients that only handle objects.
+    public func exec(_ command: [String], inPod path: String) async throws -> String {
+        throw CommandFailure("this client cannot run commands in pods")
+    }
 }
 
 /// The credentials in a kubeconfig.

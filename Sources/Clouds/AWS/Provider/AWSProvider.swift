@@ -23,4 +23,16 @@ package struct AWSProvider: CloudProvider {
     package func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])? {
         (PackageResources.fetch_nodeup_py, [cluster.awsRegion ?? ""])
     }
+
+    /// Without a token the service answers 401, and the answer with a token does not get as far as a pod.
+    package var metadataProbe: MetadataProbe? {
+        MetadataProbe(
+            requests: [
+                "GET /latest/meta-data/ HTTP/1.0",
+                "PUT /latest/api/token HTTP/1.0\r\nX-aws-ec2-metadata-token-ttl-seconds: 1\r\nContent-Length: 0",
+            ],
+            harmlessStatuses: [401, 403],
+            remedy: "set the group's instanceMetadata.httpTokens to required and its httpPutResponseHopLimit to 1"
+        )
+    }
 }

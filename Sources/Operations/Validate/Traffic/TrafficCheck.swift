@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import KubeAPI
+
+/// The result of one check of `validate cluster --deep`.
+package struct TrafficCheck: Sendable, Equatable {
+    package enum Kind: String, Sendable, CaseIterable {
+        case pods, mtu, service, dns, api, logs, exec, metadata
+        case loadBalancer = "load-balancer"
+        case claim
+        /// The removal of the checks' namespace; it is only listed if it has not worked.
+        case cleanup
+    }
+
+    package enum Status: String, Sendable {
+        case passed
+        /// It was tried, and does not work.
+        case failed
+        /// It could not be tried, or not on every node.
+        case unchecked
+        /// The cluster has nothing of the kind, such as a second node.
+        case skipped
+    }
+
+    package var kind: Kind
+    package var status: Status
+    package var message: String
+
+    package init(_ kind: Kind, _ status: Status, _ message: String) {
+        (self.kind, self.status, self.message) = (kind, status, message)
+    }
+
+    /// The check that an error has kept from being made.
+    init(_ kind: Kind, preventedBy error: any Error) {
+        self.init(kind, .unchecked, "could not check: \(Self.reason(for: error))")
+    }
+
+    static func reason(for error: any Error) -> String {
+        let text = CommandFailure.lines(of: error).joined(separator: "; ")
+        guard isRefusal(error) else { return text }
+        return text + "; use credentials with these rights, and let admission policies admit the namespaces with the"
+            + " label \(ProbeNamespace.label)"
+    }
+
+    /// Whether the API server has refused a request because of who sent it, or by a policy.
+    static func isRefusal(_ error: any Error) -> Bool {
+        guard let error = error as? KubeError else { return false }
+        return [401, 403].contains(error.code) || error.message.contains("denied")
+    }
+
+    /// The first few of some names, and how many more there are.
+    static func listing(_ names: [String], separator: String = ", ") -> String {
+        names.prefix(4).joined(separator: separator) + (names.count > 4 ? " and \(names.count - 4) more" : "")
+    }
+}
+
+/// What `validate cluster --deep` tries, and how.
+package struct TrafficOptions: Sendable {
+    package static let defaultImage = "registry.k8s.io/e2e-test-images/busybox:1.36.1-1"
+
+    package var image = defaultImage
+    package var checksLoadBalancer = false
+    package var checksClaim = false
+    /// The limit for each wait; `nil` for two minutes, or five where the cloud has to create something.
+    package var timeout: Duration?
+    /// The file whose user makes the checks; `nil` for an administrator.
+    package var kubeconfig: String?
+
+    package init() {}
+
+    var podTimeout: Duration { timeout ?? .seconds(120) }
+    var cloudTimeout: Duration { timeout ?? .seconds(300) }
+
+    var kinds: [TrafficCheck.Kind] {
+        [.pods, .mtu, .service, .dns, .api, .logs, .exec, .metadata] + (checksLoadBalancer ? [.loadBalancer] : [])
+            + (checksClaim ? [.claim] : [])
+    }
+}

@@ -1,0 +1,80 @@
+#!/bin/sh
+# What the pods of `validate cluster --deep` run, with nothing but busybox: probe.sh serve|ask|write|read
+# A pod's findings are its termination message, a line each, so that they arrive even where logs and exec do not work.
+findings=/dev/termination-log
+# A new Service takes a moment to reach every node.
+patience=12
+
+for tool in cat date grep head httpd nc nslookup sed sleep timeout wget yes; do
+    command -v "$tool" > /dev/null || { echo "the image has no $tool" > "$findings"; exit 1; }
+done
+
+# retry SECONDS COMMAND…
+retry() {
+    deadline=$(($(date +%s) + $1))
+    shift
+    until "$@" > /dev/null 2>&1; do
+        [ "$(date +%s)" -lt "$deadline" ] || return 1
+        sleep 1
+    done
+}
+
+# report NAME COMMAND…
+report() {
+    name=$1
+    shift
+    if "$@"; then echo "$name ok"; else echo "$name failed"; return 1; fi
+}
+
+fetches() { timeout 3 wget -Y off -q -O - "http://$1:8080/$2" | grep -qx "$MARKER"; }
+resolves() { timeout 3 nslookup -type=a "$API_NAME." | grep -qF "$KUBERNETES_SERVICE_HOST"; }
+# status ADDRESS PORT REQUEST: prints that of the answer, and never its body, which may be a credential.
+status() { { printf '%s\r\n\r\n' "$3"; sleep 2; } | timeout 3 nc "$1" "$2" 2> /dev/null | sed -n '1s|^HTTP/[0-9.]* \([0-9]*\).*|\1|p'; }
+# The API server tells a client without TLS that it needs it, which busybox may lack.
+reaches_api() { [ -n "$(status "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT" 'GET / HTTP/1.0')" ]; }
+# pings ADDRESS SIZE: with one packet of that size, including the headers of IP and ICMP.
+pings() { ping -c 1 -W 1 -s $(($2 - 28)) "$1" > /dev/null 2>&1; }
+
+# full_size INDEX ADDRESS: offloading can carry TCP past a small MTU, so ping is tried too, wherever a small one gets through.
+full_size() {
+    passes=100 fails=$(cat /sys/class/net/eth0/mtu)
+    mtu=$fails
+    if pings "$2" $passes && ! retry 5 pings "$2" "$mtu"; then
+        while [ $((fails - passes)) -gt 1 ]; do
+            size=$(((passes + fails) / 2))
+            if pings "$2" $size; then passes=$size; else fails=$size; fi
+        done
+        echo "mtu/$1 failed $mtu $passes"
+    else
+        echo "$(report "mtu/$1" retry 5 fetches "$2" large) $mtu"
+    fi
+}
+
+ask() {
+    index=0
+    for peer in $PEERS; do
+        { report "pods/$index" retry $patience fetches "$peer" small && full_size $index "$peer"; } &
+        index=$((index + 1))
+    done
+    report service retry $patience fetches "$SERVICE" small &
+    report dns retry $patience resolves &
+    report api retry $patience reaches_api &
+    index=0
+    for request; do
+        echo "metadata/$index ok $(status 169.254.169.254 80 "$request")" &
+        index=$((index + 1))
+    done
+    wait
+}
+
+case $1 in
+    serve)
+        echo "$MARKER" > /tmp/small
+        { yes | head -c 65536; echo "$MARKER"; } > /tmp/large
+        echo "$MARKER"
+        exec httpd -f -p 8080 -h /tmp
+        ;;
+    ask) shift; ask "$@" >> "$findings" ;;
+    write) { echo "$MARKER" > "/claim/$MARKER" && sync; } 2> "$findings" ;;
+    read) { grep -qx "$MARKER" "/claim/$MARKER" && rm "/claim/$MARKER"; } 2> "$findings" ;;
+esac
