@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import ClusterAPI
 import Operations
 
 /// Whether `validate cluster` tries real traffic, and how.
 struct DeepOptions: ParsableArguments {
     @Flag(help: "Also try real traffic from a pod on each node, in a namespace that is removed afterwards.")
     var deep = false
-    @Option(help: "The image of busybox for --deep; defaults to \(TrafficOptions.defaultImage).")
+    @Option(
+        help:
+            "The image of busybox for --deep; defaults to the one that the cluster names, or \(TrafficOptions.defaultImage)."
+    )
     var deepImage: String?
     @Flag(help: "With --deep, also try a Service of the type LoadBalancer, which may cost money.")
     var deepLoadBalancer = false
@@ -29,9 +33,10 @@ struct DeepOptions: ParsableArguments {
     }
 
     /// `nil` without `--deep`.
-    var traffic: TrafficOptions? {
+    func traffic(for cluster: ResolvedCluster) -> TrafficOptions? {
         var options = TrafficOptions()
-        options.image = deepImage ?? options.image
+        options.image =
+            deepImage ?? cluster.cluster.metadata.annotations[TrafficOptions.imageAnnotation] ?? options.image
         (options.checksLoadBalancer, options.checksClaim) = (deepLoadBalancer, deepClaim)
         (options.timeout, options.kubeconfig) = (deepTimeout?.duration, kubeconfig)
         return deep ? options : nil

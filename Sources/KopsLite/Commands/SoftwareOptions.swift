@@ -36,6 +36,8 @@ struct SoftwareOptions: ParsableArguments {
         help: "An image from the file repository to load on every worker at boot; may be repeated."
     )
     var preloadImages: [String] = []
+    @Option(help: "The image of busybox that validate --deep uses for this cluster, if not the stock one.")
+    var deepImage: String?
     @Option(help: "What recommends releases to upgrade cluster: stable (the default), none, or a channel file.")
     var channel: String?
     @Option(help: "RBAC, the only mode of authorization.")
@@ -73,6 +75,7 @@ struct SoftwareOptions: ParsableArguments {
         template.networking = podNetwork
         template.choose(kubernetes: version, etcd: etcdVersion, repository: fileRepository, mirror: mirror)
         template.preloadImages = preloadImages
+        template.deepImage = deepImage
         template.channel = channel
     }
 

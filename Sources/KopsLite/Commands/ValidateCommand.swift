@@ -65,7 +65,7 @@ struct ValidateClusterCommand: ContextCommand {
             checksWholeStore: wholeStore,
             note: context.console.note
         )
-        if let options = deep.traffic {
+        if let options = deep.traffic(for: cluster) {
             report.checks = try await Interruption.cancelling {
                 await TrafficCheck.all(
                     of: cluster,

@@ -46,7 +46,13 @@ extension ValidationReport {
         }
         if !checks.isEmpty {
             console.line("TRAFFIC")
-            let rows = checks.map { [$0.kind.rawValue, $0.status.rawValue, $0.message] }
+            let rows = checks.enumerated().map { index, check in
+                let isRepeated = check.status == .unchecked && index > 0 && checks[index - 1].message == check.message
+                return [
+                    check.kind.rawValue, check.status.rawValue,
+                    isRepeated ? "could not check, for the same reason" : check.message,
+                ]
+            }
             console.output(Table(["CHECK", "STATUS", "MESSAGE"], rows: rows, isSorted: false).text)
             console.line()
         }

@@ -21,6 +21,8 @@ package struct ClusterTemplate {
     package var channel: String?
     package var fileRepository: String?
     package var preloadImages: [String] = []
+    /// The image of `validate --deep`; `nil` for the stock one.
+    package var deepImage: String?
     /// The machines' network, if the operator chose one.
     package var chosenNetwork: IPv4CIDR?
     /// The address that the API servers of a bare-metal cluster share.
@@ -94,6 +96,7 @@ package struct ClusterTemplate {
         metadata.annotations[Cluster.apiAddressAnnotation] = apiAddress
         metadata.annotations[Cluster.dnsServerAnnotation] = dnsServer
         metadata.annotations[Cluster.gossipAnnotation] = usesGossip.map { "\($0)" }
+        metadata.annotations[TrafficOptions.imageAnnotation] = deepImage
         if !preloadImages.isEmpty {
             metadata.annotations[AssetInventory.preloadAnnotation] = preloadImages.joined(separator: ",")
         }

@@ -85,9 +85,14 @@ struct AssetInventory {
     }
 
     /// Images for workloads that machines load at boot, since they may not reach a registry.
+    ///
+    /// Of these, control planes run only that of `validate --deep`.
     private func preloaded(on role: InstanceRole) -> [String] {
-        guard role == .node, let value = cluster.cluster.metadata.annotations[Self.preloadAnnotation] else { return [] }
-        return value.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }
+        let annotations = cluster.cluster.metadata.annotations
+        let images = (annotations[Self.preloadAnnotation] ?? "").split(separator: ",")
+            .map { $0.trimmingCharacters(in: .whitespaces) }
+        if role == .controlPlane { return images.filter { $0 == annotations[TrafficOptions.imageAnnotation] } }
+        return role == .node ? images : []
     }
 }
 

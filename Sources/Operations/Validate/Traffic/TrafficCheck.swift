@@ -57,6 +57,8 @@ package struct TrafficCheck: Sendable, Equatable {
 /// What `validate cluster --deep` tries, and how.
 package struct TrafficOptions: Sendable {
     package static let defaultImage = "registry.k8s.io/e2e-test-images/busybox:1.36.1-1"
+    /// The cluster annotation that names another default.
+    package static let imageAnnotation = "kopslite.io/deep-image"
 
     package var image = defaultImage
     package var checksLoadBalancer = false

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Catalogue
 import Clouds
 import ClusterAPI
 import Core
@@ -46,7 +47,8 @@ struct TrafficDiagnosis {
     private var podCause: String {
         let isBuiltIn = cluster.network.hasExternalCNI != true
         let ports =
-            isBuiltIn && cluster.facts.podRouting == .tunnel ? ["udp/8472"] : cluster.addonNeeds.flatMap(\.ports)
+            isBuiltIn && cluster.facts.podRouting == .tunnel
+            ? ["udp/8472"] : Catalogue.standard.addons(of: cluster) { _ in false }.flatMap(\.needs.ports)
         guard ports.isEmpty else {
             let protocols = ports.map { port in
                 let parts = port.split(separator: "/")
