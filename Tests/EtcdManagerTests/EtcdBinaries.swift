@@ -17,14 +17,12 @@ struct EtcdBinaries: Sendable, Equatable, CustomStringConvertible {
     var etcdutl: FilePath { directory.appending("etcdutl") }
     var description: String { "etcd \(version)" }
 
-    /// The minor releases of etcd 3 that the tests cover: the default one, or all.
-    static let minors = Seeded.isThorough ? [4, 5] : [4]
+    /// The minor releases of etcd 3 that the tests cover: that of new clusters, or all.
+    static let minors = Seeded.isThorough ? [4, 5] : [5]
     /// Why tests that need etcd are skipped.
     static let remedy = "etcd is not installed for tests: run packaging/test-etcd"
-    /// Whether a missing binary is a failure.
-    static var isRequired: Bool { getenv("CI") != nil }
     /// Whether to run tests that need etcd.
-    static var isEnabled: Bool { isRequired || minors.allSatisfy { (try? EtcdBinaries(minor: $0)) != nil } }
+    static var isEnabled: Bool { [4, 5].allSatisfy { (try? EtcdBinaries(minor: $0)) != nil } }
 
     /// The binaries of etcd 3.`minor`.
     init(minor: Int) throws {

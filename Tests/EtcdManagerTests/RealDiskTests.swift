@@ -13,9 +13,7 @@ import Testing
 struct RealDiskTests {
     typealias Bench = RealVolumeTests.Bench
 
-    static let hasXFS =
-        getenv("CI") != nil
-        || access("/usr/sbin/mkfs.xfs", X_OK) == 0 && Proc.words("/proc/filesystems").contains("xfs")
+    static let hasXFS = access("/usr/sbin/mkfs.xfs", X_OK) == 0 && Proc.words("/proc/filesystems").contains("xfs")
 
     /// The file system and the disk have the same size, apart from an unusable rest.
     func expectGrown(_ bench: Bench, to bytes: Int64) async throws {

@@ -14,9 +14,9 @@ import Testing
     .timeLimit(.minutes(2))
 )
 struct SecureBackupTests {
-    @Test func aMemberThatWantsCertificatesIsBackedUp() async throws {
-        let tools = try #require(SourceEtcd.releases.first { $0.release == "3.4.23" })
-        try await RealEtcdCluster.run(EtcdBinaries(minor: 4), members: 1) { cluster in
+    @Test(arguments: EtcdBinaries.minors) func aMemberThatWantsCertificatesIsBackedUp(minor: Int) async throws {
+        let tools = try #require(SourceEtcd.releases.last { $0.release.hasPrefix("3.\(minor).") })
+        try await RealEtcdCluster.run(EtcdBinaries(minor: minor), members: 1) { cluster in
             let endpoint = cluster.endpoint("a")
             try await cluster.gateway.put(Array("key".utf8), Array("value".utf8), at: endpoint)
             try await BackupScene.run { scene in
@@ -29,7 +29,7 @@ struct SecureBackupTests {
                 let runner = SubprocessRunner()
                 func take(_ client: EtcdClientFiles?) async throws -> BackupRecord {
                     let status = EtcdStatus(
-                        version: "3.4.23",
+                        version: tools.release,
                         clusterID: 1,
                         memberID: 1,
                         leader: 1,

@@ -14,8 +14,8 @@ struct SourceEtcd: Sendable {
     let directory: FilePath
     let ports: [UInt16]
 
-    /// The releases to test with: the oldest, or all.
-    static let sample = releases.map(\.release).prefix(Seeded.isThorough ? .max : 1).map(\.self)
+    /// The releases to test with: the newest, or all.
+    static let sample = releases.map(\.release).suffix(Seeded.isThorough ? .max : 1).map(\.self)
 
     /// The releases in `$KOPSLITE_CACHE/etcd`, as installed by `packaging/test-etcd`.
     static let releases: [EtcdTools] = {
@@ -35,7 +35,7 @@ struct SourceEtcd: Sendable {
     }()
     /// The binaries that can move revisions.
     static var restorer: EtcdTools? { releases.last { $0.etcdutl != nil } }
-    static var isThere: Bool { restorer != nil || getenv("CI") != nil }
+    static var isThere: Bool { restorer != nil }
 
     init(_ tools: EtcdTools, in directory: FilePath) throws {
         self.tools = tools

@@ -34,9 +34,9 @@ struct StormRotationTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, "it takes minutes"))
+    @Test(.enabled(if: Seeded.isThorough, "on request: make soak-swift"))
     func anAuthorityIsReplacedWhileMembersAndAgentsAreStruck() async throws {
-        try await StormScene.run(EtcdBinaries(minor: 4)) { scene in
+        try await StormScene.run(EtcdBinaries(minor: 5)) { scene in
             try await scene.growToThree()
             let old = scene.credentials.identity
 
@@ -83,7 +83,7 @@ struct StormRotationTests {
         arguments: Seeded.isThorough ? [true, false] : [true]
     )
     func aWrongAuthorityHoldsOneMember(agentToo: Bool) async throws {
-        try await StormScene.run(EtcdBinaries(minor: 4)) { scene in
+        try await StormScene.run(EtcdBinaries(minor: 5)) { scene in
             try await scene.growToThree()
             let pids = await scene.pids()
             let stranger = try KeysetGenerator.certificateAuthority(name: "other", commonName: "other", now: Date())

@@ -15,10 +15,13 @@ import Testing
 struct StormTests {
     static let seconds = ProcessInfo.processInfo.environment["ETCD_STORM_SECONDS"].flatMap { Int($0) } ?? 6
 
-    @Test func nothingAcknowledgedIsLost() async throws {
+    /// The faults strike after the upgrade from 3.4, or, if `minor` is 4, before it.
+    @Test(arguments: EtcdBinaries.minors) func nothingAcknowledgedIsLost(minor: Int) async throws {
         try await StormScene.run(EtcdBinaries(minor: 4)) { scene in
             try await scene.untilAsDeclared()
             try await scene.growToThree()
+            scene.declared.binaries = try EtcdBinaries(minor: minor)
+            try await scene.untilAsDeclared()
             try await strike(scene)
             try await loseDisk(scene, of: "c")
             scene.declared.binaries = try EtcdBinaries(minor: 5)
@@ -27,7 +30,7 @@ struct StormTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, "MachineClusterTests grows to five members too"))
+    @Test(.enabled(if: Seeded.isThorough, "on request: make soak-swift"))
     func itBecomesFiveAndThreeAgain() async throws {
         try await StormScene.run(EtcdBinaries(minor: 5), machines: 5) { scene in
             for count in [3, 5, 3] {
@@ -67,8 +70,8 @@ struct StormTests {
         }
     }
 
-    @Test func aLostMajorityComesBackFromABackupOnCommand() async throws {
-        try await StormScene.run(EtcdBinaries(minor: 4)) { scene in
+    @Test(arguments: EtcdBinaries.minors) func aLostMajorityComesBackFromABackupOnCommand(minor: Int) async throws {
+        try await StormScene.run(EtcdBinaries(minor: minor)) { scene in
             try await scene.growToThree()
             let before = scene.writer.acknowledged
             let backup = try #require(try await scene.backUp())
