@@ -12,7 +12,7 @@ import Testing
 @testable import Operations
 
 /// The projects' real manifests, patched from specs, on a real API server.
-@Suite(.enabled(if: AddonCorpus.folder != nil, "KOPS_CORPUS names no folder"))
+@Suite(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
 struct RealCatalogueTests {
     private static let roles = """
         iam: {useServiceAccountExternalPermissions: true}, \
@@ -116,34 +116,59 @@ struct RealCatalogueTests {
         #expect(Set(Self.examples.map(\.name)) == Set(Catalogue.standard.entries.map(\.name)))
     }
 
-    @Test func eachIsAcceptedStaysAsItIsAndIsRemoved() async throws {
+    /// The add-ons that the table of the catalogue's guide calls applied or run, or else the others.
+    private static func listed(asTried isTried: Bool) throws -> [String] {
+        let guide = try String(contentsOfFile: inRepository("docs/catalogue.md"), encoding: .utf8)
+        return guide.matches(of: /(?m)^\| `([a-z-]+)`.*\| (applied|run|not tried)[^|]*\|$/)
+            .filter { ($0.2 != "not tried") == isTried }.map { String($0.1) }
+    }
+
+    @Test func theGuideListsEveryEntry() throws {
+        let listed = try Self.listed(asTried: true) + Self.listed(asTried: false)
+        #expect(listed.sorted() == Catalogue.standard.entries.map(\.name).sorted())
+    }
+
+    @Test func whatTheGuideCallsAppliedIsApplied() async throws {
         try await RealAPIServer.run { server in
-            for (name, cloud, fields) in Self.examples {
-                guard let addon = try await addon(name, in: cloud, fields) else {
-                    print("not applied, since its files are not at hand: \(name)")
-                    continue
-                }
-                let text = String(decoding: try JSONValue.array(addon.objects).encoded(), as: UTF8.self)
-                #expect(!text.contains(/"image" : "[^":]*(:master|:latest)?"|__PILLAR__(DNS|LOCAL)|<YOUR/), "\(name)")
-                _ = try await reconcile([addon], on: server)
-                let versions = try await server.versions(
-                    of: addon.references.filter { $0.kind != "APIService" } + [AddonInventory.reference]
-                )
-                #expect(try await reconcile([addon], on: server) == [], "\(name)")
-                let again = try await server.versions(
-                    of: addon.references.filter { $0.kind != "APIService" } + [AddonInventory.reference]
-                )
-                // The server itself goes on to write the status of a new definition.
-                #expect(
-                    again.filter { versions[$0.key] != $0.value && !$0.key.hasPrefix("CustomRes") } == [:],
-                    "\(name)"
-                )
-                _ = try await reconcile([], on: server)
-                let left = try await server.versions(of: addon.references).keys.sorted()
-                #expect(left == addon.references.filter(\.holdsData).map(\.description).sorted(), "\(name)")
-            }
+            try await eachIsAcceptedStaysAsItIsAndIsRemoved(Self.listed(asTried: true), on: server)
             try await flannelPrunesWhatItHasDropped(on: server)
             try await theBuiltInOnesAreAccepted(on: server)
+        }
+    }
+
+    @Test(
+        .enabled(
+            if: AddonCorpus.further != nil,
+            "on request: set ADDON_FILES to a folder with the files of the add-ons that docs/catalogue.md calls not tried"
+        )
+    )
+    func soAreTheOthersGivenTheirFiles() async throws {
+        try await RealAPIServer.run {
+            try await eachIsAcceptedStaysAsItIsAndIsRemoved(Self.listed(asTried: false), on: $0)
+        }
+    }
+
+    private func eachIsAcceptedStaysAsItIsAndIsRemoved(_ names: [String], on server: RealAPIServer) async throws {
+        for (name, cloud, fields) in Self.examples where names.contains(name) {
+            let addon = try #require(await addon(name, in: cloud, fields), "the files of \(name) are not at hand")
+            let text = String(decoding: try JSONValue.array(addon.objects).encoded(), as: UTF8.self)
+            #expect(!text.contains(/"image" : "[^":]*(:master|:latest)?"|__PILLAR__(DNS|LOCAL)|<YOUR/), "\(name)")
+            _ = try await reconcile([addon], on: server)
+            let versions = try await server.versions(
+                of: addon.references.filter { $0.kind != "APIService" } + [AddonInventory.reference]
+            )
+            #expect(try await reconcile([addon], on: server) == [], "\(name)")
+            let again = try await server.versions(
+                of: addon.references.filter { $0.kind != "APIService" } + [AddonInventory.reference]
+            )
+            // The server itself goes on to write the status of a new definition.
+            #expect(
+                again.filter { versions[$0.key] != $0.value && !$0.key.hasPrefix("CustomRes") } == [:],
+                "\(name)"
+            )
+            _ = try await reconcile([], on: server)
+            let left = try await server.versions(of: addon.references).keys.sorted()
+            #expect(left == addon.references.filter(\.holdsData).map(\.description).sorted(), "\(name)")
         }
     }
 

@@ -12,11 +12,12 @@ import Testing
 enum AddonCorpus {
     private static let environment = ProcessInfo.processInfo.environment
     static let folder = environment["KOPS_CORPUS"].map { "\($0)/../manifests" }
+    static let further = environment["ADDON_FILES"]
     static let helm = "\(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite")/conda/helm/bin/helm"
     static let hasHelm = FileManager.default.isExecutableFile(atPath: helm)
 
     /// Their paths by their digests, and those in `ADDON_FILES` also by their names.
-    private static let paths: [String: String] = [folder, environment["ADDON_FILES"]].compactMap(\.self).reduce(
+    private static let paths: [String: String] = [folder, further].compactMap(\.self).reduce(
         into: [:]) { paths, root in
             for name in (try? FileManager.default.subpathsOfDirectory(atPath: root)) ?? [] {
                 guard let data = FileManager.default.contents(atPath: "\(root)/\(name)") else { continue }

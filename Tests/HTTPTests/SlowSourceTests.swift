@@ -8,7 +8,7 @@ private let environment = ProcessInfo.processInfo.environment
 
 /// Run by `bench/slow-source`: fetches from the given sources and prints measurements.
 @Suite struct SlowSourceTests {
-    @Test(.enabled(if: environment["SLOW_SOURCE_URLS"] != nil, "run by bench/slow-source"))
+    @Test(.enabled(if: environment["SLOW_SOURCE_URLS"] != nil, "on request: bench/slow-source"))
     func aSlowSourceThatDropsDelivers() async throws {
         let urls = try #require(environment["SLOW_SOURCE_URLS"]).split(separator: " ").map(String.init)
         let file = RemoteFile(name: "file", sha256: try #require(environment["SLOW_SOURCE_SHA256"]), sources: urls)

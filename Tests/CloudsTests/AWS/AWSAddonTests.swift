@@ -14,7 +14,7 @@ import Testing
 @testable import Operations
 
 /// What add-ons and service accounts get on AWS, and kops' own files that ask for them.
-@Suite(.serialized, .enabled(if: AddonCorpus.folder != nil, "KOPS_CORPUS names no folder"))
+@Suite(.serialized, .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
 struct AWSAddonTests {
     private func policy(of role: String, in bench: AWSBench) async throws -> String {
         try await bench.client.call(.iam, "GetRolePolicy", ["RoleName": .string(role), "PolicyName": .string(role)])

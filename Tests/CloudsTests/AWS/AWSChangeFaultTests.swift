@@ -46,7 +46,8 @@ struct AWSChangeFaultTests {
         }
     }
 
-    @Test("whichever call fails, reruns converge", .enabled(if: Seeded.isThorough)) func everyFault() async throws {
+    @Test("whichever call fails, reruns converge", .enabled(if: Seeded.isThorough, "on request: make soak-swift"))
+    func everyFault() async throws {
         try await AWSBench.run { bench in
             try await Self.createCluster(bench)
             var round = 1

@@ -40,7 +40,11 @@ struct AWSFaultTests {
     }
 
     /// A life for each fault would take hours. Here each rerun meets the next fault, until none is left.
-    @Test("whichever call fails, reruns converge", .enabled(if: Seeded.isThorough), arguments: shapes + [extras])
+    @Test(
+        "whichever call fails, reruns converge",
+        .enabled(if: Seeded.isThorough, "on request: make soak-swift"),
+        arguments: shapes + [extras]
+    )
     func everyFault(options: String) async throws {
         try await AWSBench.run { server in
             let whole = try await life(options, on: server.endpoint)

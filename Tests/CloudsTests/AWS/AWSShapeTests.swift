@@ -8,7 +8,7 @@ import Testing
 @testable import CommandTesting
 
 /// Clusters of many shapes and sizes on AWS, against moto; one at a time, since each has a server of its own.
-@Suite(.serialized, .enabled(if: Seeded.isThorough, "the other tests of AWS have the common shapes"))
+@Suite(.serialized, .enabled(if: Seeded.isThorough, "on request: make soak-swift"))
 struct AWSShapeTests {
     struct Shape: Sendable, CustomTestStringConvertible {
         let testDescription: String

@@ -41,7 +41,7 @@ import Testing
         "nodeTerminationHandler",
     ]
 
-    @Test(.enabled(if: corpus != nil, "KOPS_CORPUS names no folder"), arguments: ["minimal-aws", "complex"])
+    @Test(.enabled(if: corpus != nil, Corpus.remedy), arguments: ["minimal-aws", "complex"])
     func kindsNamesAndOutputsAreThoseOfKops(example: String) async throws {
         let folder = "\(Self.corpus ?? "")/\(example)"
         let out = NSTemporaryDirectory() + "terraform-\(UUID())"

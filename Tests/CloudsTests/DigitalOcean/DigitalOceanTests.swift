@@ -60,6 +60,17 @@ extension TicketBench {
 }
 
 struct DigitalOceanTests {
+    /// Without the corpus, the fake has no description, and the other tests pass without that check.
+    @Test(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
+    func callsAreCheckedAgainstTheOpenAPIDescription() async throws {
+        try await TicketBench.run(.digitalOcean) { bench in
+            try await bench.declare()
+            try await bench.account().call("POST", "tags", body: ["name": "a", "nmae": "a"])
+            #expect(try await "\(bench.fake("complaints"))".contains("nmae"))
+            try await bench.fake("reset", [:])
+        }
+    }
+
     @Test func whatDoesNotExistIsNamed() async throws {
         try await TicketBench.run(.digitalOcean) { plain in
             var bench = plain

@@ -37,7 +37,7 @@ struct GCETerraformTests {
     ]
 
     @Test(
-        .enabled(if: corpus != nil, "KOPS_CORPUS names no folder"),
+        .enabled(if: corpus != nil, Corpus.remedy),
         arguments: ["minimal_gce", "minimal_gce_dns-none", "minimal_gce_private", "ha_gce"]
     )
     func kindsNamesAndOutputsAreThoseOfKops(example: String) async throws {

@@ -20,7 +20,7 @@ import Testing
 
 /// The everyday commands on GCE.
 struct GCETests {
-    @Test(.enabled(if: AddonCorpus.folder != nil, "KOPS_CORPUS names no folder"))
+    @Test(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
     func theDefaultAddonsGetTheirRights() async throws {
         try await GCEBench.run { bench in
             try await AddonCorpus.withRepository { mirror in

@@ -175,7 +175,7 @@ struct LocalBench: Sendable {
     var store: FilePath { directory.appending("store") }
     var cloud: LocalCloud { LocalCloud(root: directory.appending("cloud")) }
 
-    /// `nil` if machines cannot run here, which is an error in CI.
+    /// `nil` if machines cannot run here; `Tests/swift-test` reports that.
     static func make() async throws -> LocalBench? {
         let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
         let repository = FilePath(cache).appending("assets")
@@ -185,8 +185,8 @@ struct LocalBench: Sendable {
         }
         if !LocalHostReader.isRoot { missing.append("root") }
         guard missing.isEmpty else {
-            let reason = "real machines need \(missing.joined(separator: ", ")), which is missing here"
-            if ProcessInfo.processInfo.environment["CI"] == "true" { Issue.record("\(reason)") }
+            let reason =
+                "real machines need \(missing.joined(separator: ", ")), which is missing here: run make assets as root"
             print("not run: \(reason)")
             return nil
         }

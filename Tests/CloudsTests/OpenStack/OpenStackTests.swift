@@ -183,7 +183,7 @@ struct OpenStackTests {
 /// The same contract on the real services, with what openstacksdk reads back; `make soak` starts them.
 @Suite(
     .serialized,
-    .enabled(if: ProcessInfo.processInfo.environment["REAL_OPENSTACK"] != nil, "needs Tests/servers/openstack-real")
+    .enabled(if: ProcessInfo.processInfo.environment["REAL_OPENSTACK"] != nil, "on request: make soak-servers")
 )
 struct RealOpenStackTests {
     private func check(_ law: (CloudContract<TicketBench>) async throws -> Void) async throws {

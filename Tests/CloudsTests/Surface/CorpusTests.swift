@@ -21,7 +21,7 @@ struct CorpusTests {
         "KubeSchedulerConfiguration", "openstackServiceAccount", "rootVolume", "spec.etcdClusters[",
     ]
 
-    @Test(.enabled(if: directory != nil, "KOPS_CORPUS names no folder"))
+    @Test(.enabled(if: directory != nil, Corpus.remedy))
     func everyFileIsUnderstood() throws {
         #expect(Self.files.count > 50)
         for file in Self.files {
@@ -47,7 +47,7 @@ struct CorpusTests {
         try? String(contentsOfFile: "\($0)/../../reference/kops-surface.tsv", encoding: .utf8)
     }
 
-    @Test(.enabled(if: table != nil, "there is no table of kops' fields beside KOPS_CORPUS"))
+    @Test(.enabled(if: table != nil, Corpus.remedy))
     func surfaceTestsSetEveryRowOfTheTable() throws {
         var known: Set<String> = []
         let types = ["Cluster": "cluster", "InstanceGroup": "instanceGroup", "SSHCredential": "sshCredential"]
@@ -68,7 +68,7 @@ struct CorpusTests {
     /// How many of the files for AWS have been accepted so far; raise it with every one more.
     private static let floor = 42
 
-    @Test(.enabled(if: directory != nil, "KOPS_CORPUS names no folder"))
+    @Test(.enabled(if: directory != nil, Corpus.remedy))
     func acceptedFilesAreGivenBack() async throws {
         var refusals: [Set<String>] = []
         for file in Self.files {

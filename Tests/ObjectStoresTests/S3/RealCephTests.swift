@@ -7,7 +7,7 @@ import Testing
 @testable import ObjectStores
 
 /// Ceph's radosgw, which wants an ETag without quotes as Spaces does; `make soak` starts it.
-@Suite(.enabled(if: ProcessInfo.processInfo.environment["REAL_CEPH"] != nil, "needs Tests/servers/radosgw"))
+@Suite(.enabled(if: ProcessInfo.processInfo.environment["REAL_CEPH"] != nil, "on request: make soak-servers"))
 struct RealCephTests {
     @Test(arguments: ["s3", "do"]) func itKeepsTheLawsOfStores(scheme: String) async throws {
         for law in StoreContract.Law.allCases {

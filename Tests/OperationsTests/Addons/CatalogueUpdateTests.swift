@@ -90,7 +90,7 @@ struct CatalogueUpdateTests {
         )
     }
 
-    @Test(.enabled(if: AddonCorpus.folder != nil, "KOPS_CORPUS names no folder"))
+    @Test(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
     func aPodNetworkIsPublishedWatchedAndCannotBeExchanged() async throws {
         try await AddonCorpus.withRepository { mirror in
             var bench = try await Bench.withCluster(

@@ -13,7 +13,7 @@ import Testing
 
 /// Machines that run `protokube etcd run`: real processes on loopback addresses that share a store in a directory.
 final class MachineCluster: Sendable {
-    static let remedy = "systemd runs here, or etcd's programs are missing: run packaging/test-etcd"
+    static let remedy = "root or etcd's programs are missing: run packaging/test-etcd as root"
     /// The directory of etcd 3.`minor`; `nil` if it was not downloaded.
     static func programs(_ minor: Int) -> FilePath? {
         let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
@@ -21,11 +21,11 @@ final class MachineCluster: Sendable {
         return names.filter { $0.hasPrefix("3.\(minor).") && !$0.hasSuffix(".new") }.max()
             .map { FilePath(cache).appending("etcd").appending($0) }
     }
-    /// Under systemd a machine has only one member, as a unit; several need a machine without systemd.
-    static var isEnabled: Bool {
-        access("/run/systemd/system", F_OK) != 0
-            && (getenv("CI") != nil || (programs(4) != nil && programs(5) != nil))
-    }
+    static var isEnabled: Bool { geteuid() == 0 && programs(4) != nil && programs(5) != nil }
+
+    /// Runs its arguments in a mount namespace without systemd, under which a machine has only one member, as a unit.
+    private static let withoutSystemd =
+        #"[ ! -d /run/systemd ] || mount -n -t tmpfs hidden /run/systemd && exec "$0" "$@""#
 
     /// protokube, from the build directory of these tests.
     private static let program = FilePath(CommandLine.arguments[0]).removingLastComponent().appending("protokube")
@@ -138,8 +138,10 @@ final class MachineCluster: Sendable {
 
     private func start(_ name: String, _ flags: [String]) async throws {
         let process = try await ChildProcess.start(
-            Self.program,
-            ["etcd", "run", "--config", config(name).string] + flags,
+            "/usr/bin/unshare",
+            ["--mount", "sh", "-c", Self.withoutSystemd, Self.program.string] + [
+                "etcd", "run", "--config", config(name).string,
+            ] + flags,
             environment: [:],
             log: directory.appending("\(name).log")
         )
