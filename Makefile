@@ -3,6 +3,11 @@ SHELL := /bin/bash
 KOPSLITE_CACHE ?= /var/cache/kopslite
 export KOPSLITE_CACHE
 
+# Other projects' files, which some tests read; CONTRIBUTING.md describes them.
+ifneq ($(wildcard ../shared/corpus/kops),)
+export KOPS_CORPUS ?= $(abspath ../shared/corpus/kops)
+endif
+
 export KOPSLITE_COMMIT ?= $(shell git rev-parse --short=12 HEAD 2> /dev/null || echo unknown)
 
 SCHEDULES ?= 100000
@@ -20,9 +25,10 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 PREFIX ?= /usr/local
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
-SOAK := soak-api soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long
+SOAK := soak-api soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 
-.PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak $(SOAK) \
+.PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
+	run-soak-api run-soak-swift run-soak-servers run-soak-rules run-soak-packages corpus \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
@@ -53,17 +59,25 @@ all-assets: prerequisites
 	@packaging/assets/build --all
 
 # Downloads and long stretches of the build use one core at most, so they run side by side. The tests then have the machine.
-test: prerequisites
+test: export NOT_RUN_LOG = $(CURDIR)/.build/not-run
+test: corpus prerequisites
+	@mkdir -p .build && : > $(NOT_RUN_LOG)
 	@packaging/timed "build, checks and assets" $(MAKE) --no-print-directory --jobs 2 test-build check test-servers assets test-scripts
 	@packaging/timed "Swift tests" Tests/swift-test
 	@KOPSLITE_BUILD=debug packaging/timed "end to end" Tests/e2e/run
+	@cat $(NOT_RUN_LOG)
+
+corpus:
+	@Tests/corpus
 
 test-build: prerequisites
 	@packaging/compile "the programs and their tests" --build-tests $(DEBUG)
 
-test-scripts: test-build test-servers
+test-scripts: test-build test-servers assets
 	@Tests/packaging/units
 	@Tests/packaging/user-data
+	@Tests/packaging/soak
+	@Tests/packaging/official-site
 	@Tests/packaging/demo-release .build/debug/kopslite
 	@Tests/releases/commands .build/debug
 	@Tests/releases/open-fixture e8c1977 .build/debug
@@ -95,41 +109,38 @@ rules: release
 	.build/release/SimulateEtcd --mutations --schedules 2000
 	.build/release/SimulateEtcd --schedules 1000
 
-# Every test in full, with the optimised programs. Each part can be run alone.
-soak: $(SOAK)
+# Every test in full, with the optimised programs. Each part can be run alone, and goes on where it stopped.
+soak: prerequisites
+	@Tests/soak run
 
-soak-swift soak-packages soak-e2e soak-docker: export TEST_THOROUGH = 1
-soak-e2e soak-docker soak-long: export KOPSLITE_BUILD = release
+$(SOAK): soak-%: prerequisites
+	@Tests/soak run $*
 
-soak-swift: swift-tests
+soak-status:
+	@Tests/soak status
+
+# What Tests/soak runs for the parts without end-to-end cases.
+run-soak-swift run-soak-packages: export TEST_THOROUGH = 1
+
+run-soak-swift: swift-tests
 
 # The contract of clouds on the real services of OpenStack, and the laws of stores on Ceph.
-soak-servers: test-build test-servers
+run-soak-servers: test-build test-servers
 	@REAL_OPENSTACK=1 Tests/servers/openstack-real Tests/swift-test --filter RealOpenStackTests
 	@REAL_CEPH=1 Tests/servers/radosgw Tests/swift-test --filter RealCephTests
 
-soak-rules: rules
+run-soak-rules: rules
 
 # No public declaration of a library product has changed since the last release. The allowlist has what was only
 # visible inside this package, and new cases of enums.
-soak-api: prerequisites
+run-soak-api: prerequisites
 	swift package --scratch-path .build/api diagnose-api-breaking-changes 40a3f054 \
 		--breakage-allowlist-path Tests/releases/api-allowlist.txt \
 		$(addprefix --products ,StateStore Convergence NodeTasks EtcdManager Addons Operations)
 
-soak-packages: test-packages assets
+run-soak-packages: test-packages assets
 	@Tests/packaging/older-assets
 	@Tests/packaging/reproducible
-
-soak-e2e: release all-assets
-	@Tests/e2e/run
-
-soak-docker: release all-assets
-	@Tests/e2e/run --docker
-
-# A cluster's two years in an hour, with somebody writing all the while, and a machine with a kernel of its own.
-soak-long: release all-assets
-	@Tests/e2e/run --soak
 
 check: prerequisites
 	@packaging/check
