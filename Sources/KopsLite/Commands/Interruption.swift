@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import Operations
 import Synchronization
 
 /// Lets a command clean up when it is told to stop.
 enum Interruption {
     /// Runs `body`, and cancels it at the first signal; a second one ends the program at once.
     ///
-    /// - Throws: ``CommandFailure`` with a shell's exit code for the signal, once `body` has returned.
-    static func cancelling<Value: Sendable>(_ body: @escaping @Sendable () async -> Value) async throws -> Value {
+    /// - Returns: What `body` has returned, and the signal if there was one.
+    static func cancelling<Value: Sendable>(
+        _ body: @escaping @Sendable () async -> Value
+    ) async -> (value: Value, signal: Int32?) {
         let task = Task(operation: body)
         let received = Mutex<Int32?>(nil)
         let watches = [SIGINT, SIGTERM, SIGHUP].map { number in
             // Ignored by the process, so that only the dispatch source receives it (signal(7)).
             let former = signal(number, SIG_IGN)
             let source = DispatchSource.makeSignalSource(signal: number)
+            // nohup has it ignored.
+            let isWanted = number != SIGHUP || former == nil
             source.setEventHandler {
+                guard isWanted else { return }
                 if received.withLock({ exchange(&$0, with: number) }) != nil { _exit(128 + number) }
                 task.cancel()
             }
@@ -27,7 +31,6 @@ enum Interruption {
             watch.source.cancel()
             signal(watch.number, watch.former)
         }
-        if let number = received.withLock({ $0 }) { throw CommandFailure("interrupted", exitCode: 128 + number) }
-        return value
+        return (value, received.withLock { $0 })
     }
 }

@@ -66,7 +66,7 @@ struct ValidateClusterCommand: ContextCommand {
             note: context.console.note
         )
         if let options = deep.traffic(for: cluster) {
-            report.checks = try await Interruption.cancelling {
+            let (checks, signal) = await Interruption.cancelling {
                 await TrafficCheck.all(
                     of: cluster,
                     in: repository,
@@ -75,6 +75,11 @@ struct ValidateClusterCommand: ContextCommand {
                     note: context.console.note
                 )
             }
+            if let signal {
+                let left = checks.filter { $0.kind == .cleanup }.map(\.message)
+                throw CommandFailure(reasons: ["interrupted"] + left, exitCode: 128 + signal)
+            }
+            report.checks = checks
         }
         try report.print(for: cluster, format: output, to: context.console)
         // The problems have been printed already.

@@ -19,5 +19,6 @@ struct ProbeFindings: Sendable {
     }
 
     func passed(_ name: String) -> Bool { lines[name[...]]?.first == "ok" }
+    func says(_ word: Substring, of name: String) -> Bool { lines[name[...]]?.contains(word) == true }
     func numbers(_ name: String) -> [Int] { lines[name[...]]?.compactMap { Int($0) } ?? [] }
 }

@@ -95,20 +95,31 @@ struct ProbeNamespace: Sendable {
     private func deleteAll(where isChosen: (String) -> Bool) async throws {
         for namespace in try await all() where namespace.isActiveNamespace && isChosen(namespace.objectName) {
             let path = "/api/v1/namespaces/\(namespace.objectName)"
-            await releaseVolumes(in: path)
+            let kept = await releaseVolumes(in: path)
             try await api.delete(path)
+            if let kept { throw kept }
         }
     }
 
     /// A StorageClass may retain volumes, but one that was made for a probe's claim holds nothing and costs money.
-    private func releaseVolumes(in path: String) async {
+    ///
+    /// - Returns: What to say if a volume may stay.
+    private func releaseVolumes(in path: String) async -> CommandFailure? {
         for claim in (try? await api.get("\(path)/persistentvolumeclaims"))?["items"]?.array ?? [] {
             guard let volume = claim["spec"]?["volumeName"]?.string, let uid = claim["metadata"]?["uid"]?.string,
                 volume.hasSuffix(uid)
             else { continue }
             let patch: JSONValue = ["spec": ["persistentVolumeReclaimPolicy": "Delete"]]
-            try? await api.merge(patch, into: "/api/v1/persistentvolumes/\(volume)")
+            do {
+                try await api.merge(patch, into: "/api/v1/persistentvolumes/\(volume)")
+            } catch {
+                return CommandFailure(
+                    "the volume \(volume) stays if its class retains volumes (\(error))",
+                    remedy: "delete it if it does"
+                )
+            }
         }
+        return nil
     }
 }
 

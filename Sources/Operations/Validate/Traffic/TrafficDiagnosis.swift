@@ -16,7 +16,7 @@ struct TrafficDiagnosis {
 
     private struct Pair {
         let name: String
-        let connects, passesFullSize: Bool
+        let connects, passesFullSize, answersPing: Bool
         /// The pod's MTU and, if packets of that size are lost, the largest size that is not.
         let sizes: [Int]
     }
@@ -28,6 +28,7 @@ struct TrafficDiagnosis {
                     name: "\(found.node) to \(peer)",
                     connects: found.passed("pods/\(index)"),
                     passesFullSize: found.passed("mtu/\(index)"),
+                    answersPing: !found.says("tcp", of: "mtu/\(index)"),
                     sizes: found.numbers("mtu/\(index)")
                 )
             }
@@ -81,7 +82,10 @@ struct TrafficDiagnosis {
         guard tried.count == all.count else {
             return TrafficCheck(.mtu, .unchecked, "could not check between nodes whose pods do not reach each other")
         }
-        return TrafficCheck(.mtu, .passed, "packets of the pods' MTU\(mtu) pass between nodes")
+        let silent = tried.filter { !$0.answersPing }.map(\.name)
+        let limit =
+            silent.isEmpty ? "" : "; from \(TrafficCheck.listing(silent)) only TCP was tried, since ping does not work"
+        return TrafficCheck(.mtu, .passed, "packets of the pods' MTU\(mtu) pass between nodes\(limit)")
     }
 
     private var service: TrafficCheck {
@@ -133,6 +137,15 @@ struct TrafficDiagnosis {
         guard open.isEmpty else {
             let nodes = TrafficCheck.listing(open.map(\.node))
             return TrafficCheck(.metadata, .failed, "the metadata service answers pods on \(nodes); \(metadata.remedy)")
+        }
+        let isolated = findings.filter { !$0.passed("api") && !$0.passed("service") }.map(\.node)
+        guard isolated.isEmpty else {
+            let nodes = TrafficCheck.listing(isolated)
+            return TrafficCheck(
+                .metadata,
+                .unchecked,
+                "could not check on \(nodes), whose pods reach nothing else either"
+            )
         }
         let nodes = Count.of(findings.count, "node")
         return TrafficCheck(.metadata, .passed, "the metadata service gives nothing to pods on \(nodes)")

@@ -27,9 +27,10 @@ report() {
 }
 
 fetches() { timeout 3 wget -Y off -q -O - "http://$1:8080/$2" | grep -qx "$MARKER"; }
-resolves() { timeout 3 nslookup -type=a "$API_NAME." | grep -qF "$KUBERNETES_SERVICE_HOST"; }
+# The answer follows the name; before it stands the server's own address.
+resolves() { timeout 3 nslookup -type=a "$API_NAME." | sed -n '/^Name:/,$p' | grep -qwF "$KUBERNETES_SERVICE_HOST"; }
 # status ADDRESS PORT REQUEST: prints that of the answer, and never its body, which may be a credential.
-status() { { printf '%s\r\n\r\n' "$3"; sleep 2; } | timeout 3 nc "$1" "$2" 2> /dev/null | sed -n '1s|^HTTP/[0-9.]* \([0-9]*\).*|\1|p'; }
+status() { { printf '%s\r\n\r\n' "$3"; sleep 1; } | timeout 3 nc "$1" "$2" 2> /dev/null | sed -n '1s|^HTTP/[0-9.]* \([0-9]*\).*|\1|p'; }
 # The API server tells a client without TLS that it needs it, which busybox may lack.
 reaches_api() { [ -n "$(status "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT" 'GET / HTTP/1.0')" ]; }
 # pings ADDRESS SIZE: with one packet of that size, including the headers of IP and ICMP.
@@ -39,14 +40,15 @@ pings() { ping -c 1 -W 1 -s $(($2 - 28)) "$1" > /dev/null 2>&1; }
 full_size() {
     passes=100 fails=$(cat /sys/class/net/eth0/mtu)
     mtu=$fails
-    if pings "$2" $passes && ! retry 5 pings "$2" "$mtu"; then
+    if retry 3 pings "$2" $passes; then means=ping; else means=tcp; fi
+    if [ $means = ping ] && ! retry 5 pings "$2" "$mtu"; then
         while [ $((fails - passes)) -gt 1 ]; do
             size=$(((passes + fails) / 2))
             if pings "$2" $size; then passes=$size; else fails=$size; fi
         done
         echo "mtu/$1 failed $mtu $passes"
     else
-        echo "$(report "mtu/$1" retry 5 fetches "$2" large) $mtu"
+        echo "$(report "mtu/$1" retry 5 fetches "$2" large) $mtu $means"
     fi
 }
 
@@ -58,7 +60,8 @@ ask() {
     done
     report service retry $patience fetches "$SERVICE" small &
     report dns retry $patience resolves &
-    report api retry $patience reaches_api &
+    report api retry $patience reaches_api
+    # Only now, since silence means nothing while the pod's network is still being set up.
     index=0
     for request; do
         echo "metadata/$index ok $(status 169.254.169.254 80 "$request")" &

@@ -115,6 +115,14 @@ import Testing
         for check in checks.values { expect(check, is: .unchecked, saying: "could not check on b: ", words) }
     }
 
+    @Test func whatWasNotReallyTriedIsSaid() async throws {
+        let checks = try await run {
+            $0.findings = ["a": ["mtu/b": "ok 1450 tcp"], "c": ["api": "failed", "service": "failed"]]
+        }
+        expect(checks[.mtu], is: .passed, saying: "from a to b only TCP was tried")
+        expect(checks[.metadata], is: .unchecked, saying: "on c,")
+    }
+
     @Test func onlyTaintsThatNobodyHasDeclaredKeepThePodOut() async throws {
         let taints = ["node-role.kubernetes.io/control-plane", "node.kubernetes.io/unschedulable", "team"]
         let api = ProbedCluster(nodes: zip(["a", "b", "c"], taints).map { ProbedCluster.node($0, taint: $1) })
