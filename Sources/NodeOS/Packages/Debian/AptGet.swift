@@ -60,9 +60,14 @@ enum AptGet {
         )
     }
 
-    /// Removes packages with their configuration files.
+    /// Removes packages with their configuration files, even protected ones, as e2fsprogs is.
+    ///
+    /// It is only for packages without which the machine has worked before.
     static func purge(_ names: [String]) -> Command {
-        command("apt-get", ["purge", "-y", "-q"] + options + withoutSubstitutes + ["--"] + names)
+        command(
+            "apt-get",
+            ["purge", "-y", "-q", "--allow-remove-essential"] + options + withoutSubstitutes + ["--"] + names
+        )
     }
 
     /// Makes an installation also remove packages, with any others that have to go; a simulation shows which.
