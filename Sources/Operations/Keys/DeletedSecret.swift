@@ -23,7 +23,7 @@ struct DeletedSecret {
         try await store.write(encodeForStore(["keptBy": readers]), to: key, when: .always)
     }
 
-    /// A note from before the current generation is about an earlier secret of that name.
+    /// A note from before the generation that names the secret is about an earlier secret of that name.
     func concerns(_ reader: SecretReader, since generation: Int?) async throws -> Bool {
         let object = try await store.read(key)
         if let written = object?.writtenAfter, written < generation ?? 0 { return false }
@@ -47,7 +47,7 @@ struct DeletedSecret {
             for secret in config.secrets where left[config.role]?.contains(secret) != true {
                 if try await DeletedSecret(secret, of: cluster, in: store).concerns(
                     SecretReader(config.role),
-                    since: current?.number
+                    since: current?.sources[config.instanceGroup]
                 ) {
                     continue
                 }

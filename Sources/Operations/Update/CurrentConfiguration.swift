@@ -12,10 +12,13 @@ struct CurrentConfiguration: Sendable {
     /// The current generation; `nil` if it cannot be verified, and only remains of it were read.
     let number: Int?
     let nodes: [String: NodeConfig]
+    /// The generation from which each group's configuration was read; an older one where the current one has lost it.
+    let sources: [String: Int]
 
-    init(number: Int?, nodes: [String: NodeConfig]) {
+    init(number: Int?, nodes: [String: NodeConfig], sources: [String: Int] = [:]) {
         self.number = number
         self.nodes = nodes
+        self.sources = sources
     }
 
     /// Reads the current configuration; `nil` if there is none.
@@ -31,19 +34,23 @@ struct CurrentConfiguration: Sendable {
             self.init(number: nil, nodes: left)
             return
         }
-        var nodes: [String: NodeConfig] = [:]
+        var (nodes, sources) = ([String: NodeConfig](), [String: Int]())
         for name in current.manifest.objects.keys where name.hasPrefix("nodes/") {
-            guard let config = await Self.node(name, in: current, reader) else { continue }
-            nodes[config.instanceGroup] = config
+            guard let (config, source) = await Self.node(name, in: current, reader) else { continue }
+            (nodes[config.instanceGroup], sources[config.instanceGroup]) = (config, source)
         }
-        self.init(number: current.number, nodes: nodes)
+        self.init(number: current.number, nodes: nodes, sources: sources)
     }
 
     /// The configuration of one group, or the newest earlier one that can be read.
-    private static func node(_ name: String, in current: Generation, _ reader: GenerationReader) async -> NodeConfig? {
-        if let config = try? await NodeConfig(name, in: current) { return config }
+    private static func node(
+        _ name: String,
+        in current: Generation,
+        _ reader: GenerationReader
+    ) async -> (config: NodeConfig, generation: Int)? {
+        if let config = try? await NodeConfig(name, in: current) { return (config, current.number) }
         for generation in (try? await reader.history()) ?? [] {
-            if let config = try? await NodeConfig(name, in: generation) { return config }
+            if let config = try? await NodeConfig(name, in: generation) { return (config, generation.number) }
         }
         return nil
     }

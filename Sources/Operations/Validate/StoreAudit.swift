@@ -147,7 +147,7 @@ package struct StoreAudit {
             for secret in config.secrets {
                 let (note, reader) = (DeletedSecret(secret, of: cluster.name, in: store), SecretReader(config.role))
                 let key = try layout.secret(SecretStore.fileName(secret), for: reader)
-                guard try await !note.concerns(reader, since: current?.number) else { continue }
+                guard try await !note.concerns(reader, since: current?.sources[config.instanceGroup]) else { continue }
                 expected.insert(key)
                 remedies[key] = "\(try note.key) does not say that it was deleted, so create it or delete it again"
             }

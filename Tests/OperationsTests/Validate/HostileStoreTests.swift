@@ -106,6 +106,21 @@ import Testing
         await expectRefusal(update, naming: "has lost the secret login", in: bench)
     }
 
+    @Test("a deleted secret is not missed when an older generation stands in for a lost object")
+    func deletionBeforeALoss() async throws {
+        var bench = try await Bench.withGeneration()
+        bench.files["secret"] = "text"
+        for line in [
+            "create secret login -f secret --name \(name)", update, "delete secret login --name \(name) --yes", update,
+        ] {
+            try await bench.succeed(line)
+        }
+        await bench.store.remove(try layout.object("nodes/nodes.json", in: 3), when: .always)
+        let said = await bench.run("validate cluster \(name)").output
+        #expect(said.contains("generation 3 is missing") && !said.contains("file-login"))
+        try await bench.succeed(update)
+    }
+
     @Test("a file that has changed in the repository is published only on request")
     func changedDigest() async throws {
         var bench = try await Bench.withGeneration()
