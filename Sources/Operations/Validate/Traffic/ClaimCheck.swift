@@ -45,7 +45,7 @@ struct ClaimCheck {
             .claim,
             .failed,
             (isBound ? "the volume has not been mounted" : "the claim has got no volume")
-                + "\(warning); check the pods of the CSI driver, with kopslite get addons"
+                + "\(warning); check the pods of the CSI driver"
         )
     }
 }

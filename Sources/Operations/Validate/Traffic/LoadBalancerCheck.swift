@@ -19,7 +19,7 @@ struct LoadBalancerCheck {
         guard let host else {
             return failure(
                 "the Service has got no address\(await namespace.lastWarning(about: Self.service)); check that a cloud"
-                    + " controller runs, with kopslite get addons"
+                    + " controller runs"
             )
         }
         var last = ""
