@@ -98,6 +98,18 @@ import Testing
         #expect(runner.lines == ["ctr --namespace k8s.io images label a:1 io.cri-containerd.pinned=pinned"])
     }
 
+    @Test(arguments: [("a.io/a:1", "sha256:aa a.io/a:1"), ("a.io/b:1", "a.io/b:1"), ("a.io/c:1", "a.io/c:1")])
+    func containerdsImageIDIsRemovedWithTheLastName(name: String, removed: String) async throws {
+        let digests = ["a.io/a:1": 1, "sha256:aa": 1, "a.io/b:1": 2, "a.io/b:2": 2, "sha256:bb": 2, "a.io/c:1": 3]
+        let runner = ScriptedRunner { command, _ in
+            let table = digests.map { "\($0)   application/json   sha256:0\($1)   1.0 KiB   linux/amd64   -" }
+            let lines = command.arguments.contains("--quiet") ? Array(digests.keys) : ["REF TYPE DIGEST SIZE"] + table
+            return CommandResult(output: lines.joined(separator: "\n").bytes)
+        }
+        try await LiveNode(runner: runner).removeImage(name, from: "containerd")
+        #expect(runner.lines.last == "ctr --namespace k8s.io images rm \(removed)")
+    }
+
     @Test func removingWhatIsNotThereIsNoError() async throws {
         let runner = ScriptedRunner { _, _ in CommandResult(output: "sha256:aa\n".bytes) }
         let node = LiveNode(runner: runner)

@@ -60,8 +60,20 @@ struct ImageStore: Sendable {
     /// Removes an image; does nothing if it does not exist.
     func remove(_ identifier: String) async throws {
         guard try await identifiers().contains(identifier) else { return }
-        let words = runtime == .docker ? ["image", "rm", "--force", "--"] : ["images", "rm"]
+        // The name goes last, so that a run that is killed in between finds the rest again.
+        let words =
+            runtime == .docker
+            ? ["image", "rm", "--force", "--"] : try await ["images", "rm"] + imageIDs(keptOnlyFor: identifier)
         _ = try await run(words + [identifier])
+    }
+
+    /// containerd also lists each image under its ID, for kubelet, and keeps its contents for as long as it does.
+    private func imageIDs(keptOnlyFor name: String) async throws -> [String] {
+        let rows = try await run(["images", "ls"]).split(separator: "\n").map { $0.split(separator: " ") }
+        let images = rows.filter { $0.count > 2 }.map { (reference: String($0[0]), digest: $0[2]) }
+        let digest = images.first { $0.reference == name }?.digest
+        let others = images.filter { $0.digest == digest && $0.reference != name }.map(\.reference)
+        return others.allSatisfy { $0.hasPrefix("sha256:") } ? others : []
     }
 
     private func importing(_ archive: FilePath) -> Command {
