@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
 import HTTP
+import NodeTesting
 import Synchronization
 import Testing
 
@@ -120,7 +121,10 @@ struct AWSComparisonTests {
             let fields = forger.fields
             #expect(fields.count > 100)
             let exempt = Self.exempt.values.flatMap { $0.split(whereSeparator: \.isWhitespace) }
-            for field in fields where !exempt.contains(where: field.hasPrefix) {
+            // Every fifth field, or all of them in a thorough run.
+            let offsets = Set(Seeded.seeds(5, sample: 1).map { Int($0 % 5) })
+            for (number, field) in fields.enumerated() where offsets.contains(number % 5) {
+                if exempt.contains(where: field.hasPrefix) { continue }
                 forger.state.withLock { $0.forged = field }
                 #expect(await bench.run("update cluster").output != AWSBench.unchanged, "\(field) is not compared")
             }
