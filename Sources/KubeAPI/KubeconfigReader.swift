@@ -27,7 +27,10 @@ package struct KubeconfigReader {
         func part(_ kind: String, _ name: String?) -> JSONValue? {
             document["\(kind)s"]?.array?.first { $0["name"]?.string == name }?[kind]
         }
-        let context = part("context", wanted ?? document["current-context"]?.string)
+        guard let chosen = wanted ?? document["current-context"]?.string, !chosen.isEmpty else {
+            throw refusal("has no current context", "set one with kubectl config use-context, or name another file")
+        }
+        let context = part("context", chosen)
         guard let cluster = part("cluster", context?["cluster"]?.string), let server = cluster["server"]?.string,
             var url = URLComponents(string: server), let host = url.host
         else {
@@ -98,10 +101,8 @@ package struct KubeconfigReader {
 
     private func text(at file: String) throws -> String {
         guard let data = FileManager.default.contents(atPath: resolved(file)) else {
-            throw refusal(
-                file == path.string ? "cannot be read" : "names \(file), which cannot be read",
-                "check --kubeconfig"
-            )
+            let fault = FileManager.default.fileExists(atPath: resolved(file)) ? "cannot be read" : "does not exist"
+            throw refusal(file == path.string ? fault : "names \(file), which \(fault)", "check --kubeconfig")
         }
         return String(decoding: data, as: UTF8.self)
     }

@@ -16,7 +16,7 @@ struct DeepOptions: ParsableArguments {
     var deepLoadBalancer = false
     @Flag(help: "With --deep, also write and read a claim of the default StorageClass, which may cost money.")
     var deepClaim = false
-    @Option(help: "How long --deep waits for pods (2m), and for a load balancer or a volume (5m).")
+    @Option(help: "How long --deep waits, such as 90s; by default 2m for pods, and 5m for a load balancer or a volume.")
     var deepTimeout: DurationArgument?
     @Option(help: "A kubeconfig whose user makes the checks of --deep; by default an administrator does.")
     var kubeconfig: String?
@@ -27,6 +27,7 @@ struct DeepOptions: ParsableArguments {
         if let deepImage, deepImage.isEmpty || deepImage.contains(where: \.isWhitespace) {
             throw ValidationError("--deep-image must name an image, such as busybox:1.36")
         }
+        if kubeconfig == "" { throw ValidationError("--kubeconfig must name a file") }
         if let deepTimeout, deepTimeout.duration <= .zero {
             throw ValidationError("--deep-timeout must be more than zero, such as 5m")
         }

@@ -45,7 +45,7 @@ struct ClaimCheck {
             .claim,
             .failed,
             (isBound ? "the volume has not been mounted" : "the claim has got no volume")
-                + "\(warning); check the pods of the CSI driver"
+                + "\(warning); check the pods of the CSI driver, or give it longer with --deep-timeout"
         )
     }
 }

@@ -19,7 +19,7 @@ struct LoadBalancerCheck {
         guard let host else {
             return failure(
                 "the Service has got no address\(await namespace.lastWarning(about: Self.service)); check that a cloud"
-                    + " controller runs"
+                    + " controller runs, or give it longer with --deep-timeout"
             )
         }
         var last = ""

@@ -38,6 +38,11 @@ package struct TrafficCheck: Sendable, Equatable {
     static func reason(for error: any Error) -> String {
         let text = CommandFailure.lines(of: error).joined(separator: "; ")
         guard isRefusal(error) else { return text }
+        if (error as? KubeError)?.code == 401 {
+            return text + "; the credentials are wrong or have expired, so renew them"
+        }
+        // The authorizer names the user; a policy answers with the same status.
+        if text.contains("is forbidden: User") { return text + "; use credentials with these rights" }
         return text + "; use credentials with these rights, and let admission policies admit the namespaces with the"
             + " label \(ProbeNamespace.label)"
     }

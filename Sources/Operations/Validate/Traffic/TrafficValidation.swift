@@ -196,7 +196,7 @@ struct TrafficValidation: Sendable {
     }
 
     private func checkCloud(_ kind: TrafficCheck.Kind, note: (String) -> Void) async -> TrafficCheck {
-        note("waiting for the cloud to create a \(kind == .claim ? "volume" : "load balancer")")
+        note("trying a \(kind == .claim ? "claim" : "load balancer"), which may take minutes")
         do {
             return kind == .claim
                 ? try await ClaimCheck(namespace: namespace, options: options).run()

@@ -154,6 +154,14 @@ import Testing
         #expect(!checks.values.contains { $0.status == .failed })
     }
 
+    @Test(arguments: [
+        (401, "Unauthorized", "renew them"), (403, "nodes is forbidden: User \"a\" cannot list", "these rights"),
+    ])
+    func credentialsAreNotTakenForAPolicy(code: Int, message: String, remedy: String) async throws {
+        let checks = try await run { $0.before = { _ in throw KubeError(code: code, reason: "", message: message) } }
+        #expect(checks[.pods]?.message.hasSuffix(remedy) == true)
+    }
+
     @Test func cancelledAtAnyRequestItLeavesNothing() async throws {
         for last in 1...12 {
             let count = Mutex(0)
