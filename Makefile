@@ -132,7 +132,7 @@ run-soak-servers: test-build test-servers
 run-soak-rules: rules
 
 # No public declaration of a library product has changed since the last release. The allowlist has what was only
-# visible inside this package, and new cases of enums.
+# visible inside this package, new cases of enums, and a default argument that another overload now has.
 run-soak-api: prerequisites
 	swift package --scratch-path .build/api diagnose-api-breaking-changes 40a3f054 \
 		--breakage-allowlist-path Tests/releases/api-allowlist.txt \
