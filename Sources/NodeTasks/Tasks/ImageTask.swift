@@ -10,6 +10,7 @@ public import SystemPackage
 /// - Shape: `image` {`source`, `sha256`, `runtime` (`docker` or `containerd`), `ensure`}.
 /// - The imported identifiers are recorded in `/var/lib/kopslite/images/<runtime>/<sha256>.json`; the record is valid
 ///   while the runtime still lists all of them. Without a record nothing is removed when the image is declared absent.
+/// - containerd also lists an image under its ID. That entry is removed with the image's last name.
 public struct ImageTask: DeclaredTask {
     /// The recorded identifiers, and those the runtime no longer has.
     public struct Found: Sendable, Equatable {
