@@ -21,7 +21,8 @@ SWIFT_RESOURCES := $(shell swiftc -print-target-info | sed -n 's/.*"runtimeResou
 export SWIFT_SHARED_MODULES := $(SWIFT_RESOURCES)/linux
 DEBUG := $(STATIC) -Xlinker -L$(SWIFT_RESOURCES)_static/linux
 RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
-	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -s
+	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= \
+	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -znow -Xlinker -s
 PREFIX ?= /usr/local
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
