@@ -11,6 +11,7 @@ endif
 export KOPSLITE_COMMIT ?= $(shell git rev-parse --short=12 HEAD 2> /dev/null || echo unknown)
 
 SCHEDULES ?= 100000
+NICENESS := 0
 # Debug information takes long to compile; for a debugger, set DEBUG_INFO=-g.
 DEBUG_INFO ?= -gnone
 STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
@@ -19,7 +20,8 @@ STATIC := --static-swift-stdlib --disable-index-store -Xswiftc -use-ld=lld $(STR
 # The one build of `make demo` and `make test`. The tests are linked dynamically, but name libraries that only exist as archives.
 SWIFT_RESOURCES := $(shell swiftc -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
 export SWIFT_SHARED_MODULES := $(SWIFT_RESOURCES)/linux
-DEBUG := $(STATIC) -Xlinker -L$(SWIFT_RESOURCES)_static/linux
+# Unoptimised, the C code of swift-crypto would take a tenth of the tests' time.
+DEBUG := $(STATIC) -Xcc -O1 -Xlinker -L$(SWIFT_RESOURCES)_static/linux
 RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -znow -Xlinker -s
@@ -59,20 +61,22 @@ assets: prerequisites
 all-assets: prerequisites
 	@packaging/assets/build --all
 
-# Downloads and long stretches of the build use one core at most, so they run side by side. The tests then have the machine.
+# Downloads and long stretches of the build use one core at most, so they run side by side. The end-to-end cases mostly wait,
+# so the Swift tests are compiled in the time that they leave.
 test: export NOT_RUN_LOG = $(CURDIR)/.build/not-run
 test: corpus prerequisites
 	@mkdir -p .build && : > $(NOT_RUN_LOG)
-	@packaging/timed "build, checks and assets" $(MAKE) --no-print-directory --jobs 2 test-build check test-servers assets test-scripts
+	@packaging/timed "build, checks and assets" $(MAKE) --no-print-directory --jobs 2 build check test-servers assets
+	@packaging/timed "end to end, and scripts" $(MAKE) --no-print-directory --jobs 2 NICENESS=19 \
+		$(addprefix --assume-old=,build test-servers assets) e2e test-scripts
 	@packaging/timed "Swift tests" Tests/swift-test
-	@KOPSLITE_BUILD=debug packaging/timed "end to end" Tests/e2e/run
 	@cat $(NOT_RUN_LOG)
 
 corpus:
 	@Tests/corpus
 
 test-build: prerequisites
-	@packaging/compile "the programs and their tests" --build-tests $(DEBUG)
+	@nice -n $(NICENESS) packaging/compile "the programs and their tests" --build-tests $(DEBUG)
 
 test-scripts: test-build test-servers assets
 	@Tests/packaging/units

@@ -24,7 +24,7 @@ extension Catalogue {
         ]
         return try zip(Self.builtInNames, texts).compactMap { name, text in
             guard let text, spec.override(of: name)?.managed != false else { return nil }
-            let objects = documents(in: text).compactMap(template.filled)
+            let objects = documents(in: text, named: name).compactMap(template.filled)
             var addon = Addon(
                 name: name,
                 objects: try spec.override(of: name)?.patching(objects, parse: parse) ?? objects

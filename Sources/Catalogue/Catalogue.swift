@@ -13,22 +13,24 @@ package final class Catalogue: Sendable {
     let parse: ManifestParser
     private let texts: [[UInt8]]
     /// Most commands need none of the files, so each is parsed at its first use.
-    private let parsed = Mutex<[[UInt8]: [JSONValue]]>([:])
+    private let parsed = Mutex<[String: [JSONValue]]>([:])
 
     /// The catalogue of this release, or one with other entries.
     package init(entries: [[UInt8]]? = nil, parse: @escaping ManifestParser) {
         (texts, self.parse) = (entries ?? Self.shipped, parse)
     }
 
-    var entries: [CatalogueEntry] { texts.flatMap(documents).map(CatalogueEntry.init) }
+    var entries: [CatalogueEntry] {
+        texts.enumerated().flatMap { documents(in: $1, named: "entry \($0)") }.map(CatalogueEntry.init)
+    }
 
     /// The documents of one of this program's own files, which the tests have read.
-    func documents(in text: [UInt8]) -> [JSONValue] {
+    func documents(in text: [UInt8], named name: String) -> [JSONValue] {
         parsed.withLock { parsed in
-            if parsed[text] == nil {
-                parsed[text] = (try? parse(String(decoding: text, as: UTF8.self), "the catalogue")) ?? []
+            if parsed[name] == nil {
+                parsed[name] = (try? parse(String(decoding: text, as: UTF8.self), name)) ?? []
             }
-            return parsed[text] ?? []
+            return parsed[name] ?? []
         }
     }
 
