@@ -31,7 +31,7 @@ COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 SOAK := soak-api soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 
 .PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
-	run-soak-api run-soak-swift run-soak-servers run-soak-rules run-soak-packages corpus \
+	run-soak-api run-soak-servers run-soak-rules run-soak-packages corpus \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
@@ -125,9 +125,7 @@ soak-status:
 	@Tests/soak status
 
 # What Tests/soak runs for the parts without end-to-end cases.
-run-soak-swift run-soak-packages: export TEST_THOROUGH = 1
-
-run-soak-swift: swift-tests
+run-soak-packages: export TEST_THOROUGH = 1
 
 # The contract of clouds on the real services of OpenStack, and the laws of stores on Ceph.
 run-soak-servers: test-build test-servers

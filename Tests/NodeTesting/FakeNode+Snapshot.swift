@@ -28,7 +28,11 @@ extension FakeNode: ContractNode {
 
     private func services() -> [String] {
         // A masked unit that is not running is fully described by its link.
-        let units = machine.units.filter { $0.value.isActive || !machine.isMasked($0.key) }
+        let units = machine.units.filter { name, unit in
+            // systemd has no record of a unit without a file that it has never loaded, whether or not it has reloaded.
+            let isKnown = machine.definition(of: name) != nil || unit.loaded != nil || unit.hasFailed || unit.isEnabled
+            return unit.isActive || isKnown && !machine.isMasked(name)
+        }
         return units.sorted { $0.key < $1.key }.map { name, unit in
             "unit \(name) active \(unit.isActive) \(machine.fileState(of: name)) outdated \(machine.needsRestart(name))"
         } + machine.images.sorted { $0.key < $1.key }.map { "images \($0.key) \($0.value.sorted())" }
