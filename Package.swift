@@ -180,7 +180,7 @@ let package = Package(
                 subprocess,
                 system,
             ],
-            exclude: clouds.map(\.key) + ticketClouds
+            path: "Sources/Clouds/Shared"
         ),
         library("Platforms", ["ClusterAPI", "NodeOS", "Platform", system] + machines),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
@@ -218,8 +218,9 @@ let package = Package(
                 "StateStore", system, yams,
             ] + providers,
             resources: [
-                .embedInCode("Update/user-data.sh"), .embedInCode("Update/install-nodeup.sh"),
-                .embedInCode("Update/launch.sh"), .embedInCode("Update/read-nodeup.py"), .embedInCode("Enroll/join.sh"),
+                .embedInCode("Machines/UserData/user-data.sh"), .embedInCode("Machines/UserData/install-nodeup.sh"),
+                .embedInCode("Machines/UserData/launch.sh"), .embedInCode("Machines/UserData/read-nodeup.py"),
+                .embedInCode("Enroll/join.sh"),
                 .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
                 .embedInCode("Validate/Traffic/probe.sh"),
             ]
