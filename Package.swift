@@ -182,7 +182,7 @@ let package = Package(
             ],
             path: "Sources/Clouds/Shared"
         ),
-        library("Platforms", ["ClusterAPI", "NodeOS", "Platform", system] + machines),
+        library("KnownPlatforms", ["ClusterAPI", "NodeOS", "Platform", system] + machines),
         library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
         library(
             "NodeBuilders",
@@ -230,7 +230,7 @@ let package = Package(
             [
                 "Assets", "ClusterAPI", "Convergence", "Core", "Discovery", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
                 "NodeTasks",
-                "ObjectStores", "PKI", "Platform", "Platforms", "StateStore", argumentParser, system,
+                "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore", argumentParser, system,
             ]
         ),
         program(
@@ -239,7 +239,7 @@ let package = Package(
                 "Addons", "CLibYAML", "CMalloc", "ClusterAPI", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP",
                 "KubeAPI",
                 "NodeBuilders",
-                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "Platforms", "StateStore", argumentParser,
+                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore", argumentParser,
                 log, system,
             ]
         ),
@@ -297,7 +297,7 @@ let package = Package(
             resources: [.copy("Golden")]
         ),
         tests("CloudObjects", ["Convergence", "Core"]),
-        tests("Platforms", ["ClusterAPI", "Core", "Platform", system] + machines),
+        tests("KnownPlatforms", ["ClusterAPI", "Core", "Platform", system] + machines),
         tests(
             "Clouds",
             commands + ["CommandTesting"],

@@ -15,7 +15,7 @@ extension Catalogue {
     ///
     /// - Throws: ``Failure`` if a patch does not fit, or a flag of kube-proxy has no field in its configuration.
     package func builtInAddons(of cluster: ResolvedCluster, controlPlane config: NodeConfig) throws -> [Addon] {
-        let (spec, template) = (cluster.cluster.spec, try Self.template(of: cluster, config))
+        let (spec, interpolator) = (cluster.cluster.spec, try Self.interpolator(of: cluster, config))
         let texts: [[UInt8]?] = [
             PackageResources.bootstrap_yaml,
             spec.omitsKubeProxy ? nil : PackageResources.kube_proxy_yaml,
@@ -24,7 +24,7 @@ extension Catalogue {
         ]
         return try zip(Self.builtInNames, texts).compactMap { name, text in
             guard let text, spec.override(of: name)?.managed != false else { return nil }
-            let objects = documents(in: text, named: name).compactMap(template.filled)
+            let objects = documents(in: text, named: name).compactMap(interpolator.filled)
             var addon = Addon(
                 name: name,
                 objects: try spec.override(of: name)?.patching(objects, parse: parse) ?? objects
@@ -34,7 +34,7 @@ extension Catalogue {
         }
     }
 
-    private static func template(of cluster: ResolvedCluster, _ config: NodeConfig) throws -> Template {
+    private static func interpolator(of cluster: ResolvedCluster, _ config: NodeConfig) throws -> Interpolator {
         let (spec, release) = (cluster.cluster.spec, try KubernetesRelease(config.kubernetesVersion))
         let (replicas, servers) = (spec.kubeDNS?.replicas ?? 2, spec.kubeDNS?.upstreamNameservers ?? [])
         let dns: JSONValue = [
@@ -60,7 +60,7 @@ extension Catalogue {
         proxy["verbosity"] = config.flags["kube-proxy"]?["v"].map(JSONValue.string)
         proxy["server"] = config.network.apiAddress.map { "https://\($0):\(config.network.apiPort)" }
         if config.facts.apiAddress == .perMachine { proxy["hosts"] = .string(NodePaths.hostsCopy.string) }
-        return Template(parameters: [
+        return Interpolator(parameters: [
             "spec": spec.document, "alwaysAllow": .bool(spec.authorization?.alwaysAllow != nil), "dns": dns,
             "proxy": proxy,
         ])

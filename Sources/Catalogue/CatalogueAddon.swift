@@ -30,10 +30,10 @@ package struct CatalogueAddon: Sendable {
         let (settings, override) = (entry.settings(in: subject.spec), subject.cluster.spec.override(of: entry.name))
         let stated = entry.document["otherReleases"] == nil ? nil : settings["version"]?.scalarText
         guard let release = entry.release(override?.version ?? stated, for: subject.kubernetes) else { return nil }
-        var template = Template(parameters: parameters)
-        (template.parameters["settings"], template.parameters["release"]) = (settings, release)
-        template.parameters["let"] = template.filled(entry.document["let"])
-        func part(_ name: String) -> JSONValue? { template.filled(entry.document[name]) }
+        var interpolator = Interpolator(parameters: parameters)
+        (interpolator.parameters["settings"], interpolator.parameters["release"]) = (settings, release)
+        interpolator.parameters["let"] = interpolator.filled(entry.document["let"])
+        func part(_ name: String) -> JSONValue? { interpolator.filled(entry.document[name]) }
         func remarks(_ name: String) -> [SpecProblem] {
             (part(name)?.array ?? []).map { remark in
                 let path = remark["field"]?.string.map(entry.path.key) ?? entry.path

@@ -76,7 +76,7 @@ struct CatalogueEntry: Sendable {
         guard let wanted, KubernetesVersion(reported: wanted) != nil, FlagRule.consists(wanted, of: ".-") else {
             return .none
         }
-        return Template(parameters: ["version": .string(wanted)]).filled(document["otherReleases"])
+        return Interpolator(parameters: ["version": .string(wanted)]).filled(document["otherReleases"])
     }
 
     /// Its releases, for a remedy.

@@ -2,7 +2,7 @@
 import Core
 
 /// Names a cloud object, whether or not it exists yet.
-public struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
+public struct ResourceReference: Sendable, Hashable, CustomStringConvertible {
     /// The kind of object, such as `volume`.
     public let kind: String
     /// The object's name.
@@ -26,7 +26,7 @@ public enum AttributeValue: Sendable, Equatable, CustomStringConvertible {
     case list([AttributeValue])
     case map([String: AttributeValue])
     /// Another object, which is created before this one and deleted after it.
-    case reference(ObjectReference)
+    case reference(ResourceReference)
 
     /// A value of which nothing is known yet.
     public static let pending = unknown("(known after apply)")
@@ -88,7 +88,7 @@ public enum AttributeValue: Sendable, Equatable, CustomStringConvertible {
         }
     }
 
-    package var references: [ObjectReference] {
+    package var references: [ResourceReference] {
         switch self {
         case .text, .number, .flag, .file, .unknown: []
         case .list(let values): values.flatMap(\.references)

@@ -25,7 +25,7 @@ public protocol CloudObject<Reader, Writer>: Sendable {
     /// A found object leaves out an attribute that refers to something that has been deleted.
     var attributes: [String: AttributeValue] { get }
     /// The objects that have to exist first, although no attribute refers to them.
-    var prerequisites: [ObjectReference] { get }
+    var prerequisites: [ResourceReference] { get }
 
     /// Whether a found object was created completely; if not, the plan creates what is missing.
     var isComplete: Bool { get }
@@ -53,7 +53,7 @@ extension CloudObject {
     /// The object keeps its identity.
     public static var isVersioned: Bool { false }
     /// Only references decide the order.
-    public var prerequisites: [ObjectReference] { [] }
+    public var prerequisites: [ResourceReference] { [] }
 
     /// Whatever is found is complete.
     public var isComplete: Bool { true }
@@ -67,14 +67,14 @@ extension CloudObject {
     }
 
     /// What other objects use to refer to this one.
-    public var reference: ObjectReference { ObjectReference(kind: Self.kind, name: name) }
+    public var reference: ResourceReference { ResourceReference(kind: Self.kind, name: name) }
 
     /// Refers to an object of this kind by its name.
     package static func reference(_ name: String) -> AttributeValue {
-        .reference(ObjectReference(kind: kind, name: name))
+        .reference(ResourceReference(kind: kind, name: name))
     }
 
-    package var references: [ObjectReference] { attributes.values.flatMap(\.references) + prerequisites }
+    package var references: [ResourceReference] { attributes.values.flatMap(\.references) + prerequisites }
 
     /// This found object with the type of its declaration.
     func matching<Declared: CloudObject>(_ declared: Declared) -> Declared? { self as? Declared }

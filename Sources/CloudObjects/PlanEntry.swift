@@ -38,7 +38,7 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
 
     /// The entry as the engine approves it.
     package var approval: Plan.Entry {
-        let id = ObjectReference(kind: kind, name: name).task(deleting: action == .delete)
+        let id = ResourceReference(kind: kind, name: name).task(deleting: action == .delete)
         return Plan.Entry(id: id, action: action == .create ? .create : .change, changes: approves, failure: nil)
     }
 

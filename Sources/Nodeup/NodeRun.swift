@@ -10,7 +10,7 @@ import NodeOS
 import NodeTasks
 import ObjectStores
 import Platform
-import Platforms
+import KnownPlatforms
 import StateStore
 import SystemPackage
 

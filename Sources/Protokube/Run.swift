@@ -7,7 +7,7 @@ import Logging
 import NodeBuilders
 import NodeOS
 import Platform
-import Platforms
+import KnownPlatforms
 import StateStore
 import SystemPackage
 

@@ -6,7 +6,7 @@ import Logging
 import NodeBuilders
 import NodeOS
 import Platform
-import Platforms
+import KnownPlatforms
 import SystemPackage
 
 /// `run` brings up this machine's control plane and keeps it running.

@@ -74,8 +74,8 @@ struct PatchTests {
         var generator = Seeded(seed)
         let pieces = ["${a}", "}", "\n- ", ": ", "$if", "\"", "{{ .x }}", "true", "#"]
         let text = (0..<6).map { _ in pieces.randomElement(using: &generator) ?? "" }.joined()
-        let template = Template(parameters: ["a": .string(text), "map": .object(["$if": .string(text)])])
-        let filled = template.filled(["whole": "${a}", "part": ["<${a}>"], "map": "${map}", "gone": ["x": "${b}"]])
+        let interpolator = Interpolator(parameters: ["a": .string(text), "map": .object(["$if": .string(text)])])
+        let filled = interpolator.filled(["whole": "${a}", "part": ["<${a}>"], "map": "${map}", "gone": ["x": "${b}"]])
         #expect(
             filled == ["whole": .string(text), "part": [.string("<\(text)>")], "map": ["$if": .string(text)]],
             "\(generator)"

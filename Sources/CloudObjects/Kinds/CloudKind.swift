@@ -65,7 +65,7 @@ extension CloudKind {
 
     /// Refers to an object of this kind.
     package static func reference(_ name: String) -> AttributeValue {
-        .reference(ObjectReference(kind: schema.kind, name: name))
+        .reference(ResourceReference(kind: schema.kind, name: name))
     }
 }
 
@@ -119,7 +119,7 @@ package struct Resource: Sendable {
     /// What else its kind has to know of it.
     package var details: (any Sendable)?
     /// As ``CloudObject/prerequisites``.
-    package var prerequisites: [ObjectReference] = []
+    package var prerequisites: [ResourceReference] = []
 
     package init(
         kind: String,
@@ -133,7 +133,7 @@ package struct Resource: Sendable {
         (self.id, self.document, self.isOwn) = (id, document, isOwn)
     }
 
-    package var reference: ObjectReference { ObjectReference(kind: kind, name: name) }
+    package var reference: ResourceReference { ResourceReference(kind: kind, name: name) }
 
     /// An attribute as a plan shows it; empty if there is none.
     package subscript(attribute: String) -> String { attributes[attribute]?.description ?? "" }

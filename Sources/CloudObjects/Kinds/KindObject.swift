@@ -10,7 +10,7 @@ struct KindObject<Kind: CloudKind>: CloudObject {
     static var immutable: Set<String> { Set(Kind.schema.attributes.filter { $0.change == .replace }.map(\.name)) }
 
     var name: String { resource.name }
-    var prerequisites: [ObjectReference] { resource.prerequisites }
+    var prerequisites: [ResourceReference] { resource.prerequisites }
     var attributes: [String: AttributeValue] { resource.attributes }
 
     func check(against found: Self) throws {

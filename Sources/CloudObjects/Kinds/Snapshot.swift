@@ -55,7 +55,7 @@ package struct Snapshot<Account: CloudAccount>: Sendable {
         if let taken = others.first(where: { wanted.contains($0.reference) && !existing.contains($0.reference) }) {
             throw taken.nameIsTaken
         }
-        var (kept, next) = (Set<ObjectReference>(), Set(spared.map(\.reference)))
+        var (kept, next) = (Set<ResourceReference>(), Set(spared.map(\.reference)))
         while !next.isEmpty {
             kept.formUnion(next)
             next = Set(

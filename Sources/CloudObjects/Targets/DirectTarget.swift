@@ -25,13 +25,13 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     ///   - found: The snapshot. Whatever is in it and not declared is deleted, so leave out what must be kept.
     /// - Throws: `Failure` if an object refuses its change, a reference is unknown, or there is no valid order.
     public init(declared: [Object], found: [Object]) throws {
-        var existing: [ObjectReference: Object] = [:]
-        var referrers: [ObjectReference: [ObjectReference]] = [:]
+        var existing: [ResourceReference: Object] = [:]
+        var referrers: [ResourceReference: [ResourceReference]] = [:]
         for object in found {
             existing[object.reference] = object
             for other in object.references { referrers[other, default: []].append(object.reference) }
         }
-        var replaced: Set<ObjectReference> = []
+        var replaced: Set<ResourceReference> = []
         while let next = try declared.first(where: { try Self.needsReplacing($0, existing[$0.reference], replaced) }) {
             replaced.insert(next.reference)
         }
@@ -103,7 +103,7 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     private static func needsVersion<Kind: CloudObject<Reader, Writer>>(
         _ object: Kind,
         _ found: Object?,
-        _ replaced: Set<ObjectReference>
+        _ replaced: Set<ResourceReference>
     ) throws -> Bool {
         guard Kind.isVersioned, let found = found?.matching(object) else { return false }
         return try ObjectTask(object: object, snapshot: .init(found, without: replaced)).change() != nil
@@ -113,7 +113,7 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     private static func needsReplacing<Kind: CloudObject<Reader, Writer>>(
         _ object: Kind,
         _ found: Object?,
-        _ replaced: Set<ObjectReference>
+        _ replaced: Set<ResourceReference>
     ) throws -> Bool {
         guard !replaced.contains(object.reference), let found = found?.matching(object), found.isComplete else {
             return false
@@ -125,8 +125,8 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     private static func write<Kind: CloudObject<Reader, Writer>>(
         _ object: Kind,
         _ found: Object?,
-        _ replaced: Set<ObjectReference>,
-        _ renewed: Set<ObjectReference>
+        _ replaced: Set<ResourceReference>,
+        _ renewed: Set<ResourceReference>
     ) throws -> Planned {
         let isReplaced = replaced.contains(object.reference)
         let old = isReplaced ? nil : found?.matching(object)

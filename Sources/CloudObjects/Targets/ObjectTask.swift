@@ -21,7 +21,7 @@ struct ObjectTask<Object: CloudObject>: ConvergentTask {
         /// The attributes that are still valid once the replaced objects are gone.
         let attributes: [String: AttributeValue]
 
-        init(_ object: Object, without replaced: Set<ObjectReference> = []) {
+        init(_ object: Object, without replaced: Set<ResourceReference> = []) {
             self.object = object
             attributes = object.attributes.filter { replaced.isDisjoint(with: $0.value.references) }
         }
@@ -105,6 +105,6 @@ struct ObjectTask<Object: CloudObject>: ConvergentTask {
     }
 }
 
-extension ObjectReference {
+extension ResourceReference {
     func task(deleting: Bool) -> TaskID { TaskID("\(deleting ? "delete-" : "")\(kind):\(name)") }
 }

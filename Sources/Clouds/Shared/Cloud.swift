@@ -86,7 +86,7 @@ public struct DesiredCloud: Sendable, Equatable {
     /// The nodeup that new machines get from the cloud, because the file repository lacks it.
     package var nodeup: [UInt8]?
     /// What a cloud whose groups launch the machines needs instead of machines and volumes.
-    package var launch: ClusterLaunch?
+    package var launch: GroupLaunch?
     /// What a cloud needs besides the machines if they are launched with tickets.
     package var tickets: TicketLaunch?
 

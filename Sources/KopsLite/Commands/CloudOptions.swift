@@ -28,18 +28,18 @@ struct CloudOptions: ParsableArguments {
     )
     var sshAccess: [String] = []
 
-    func apply(to template: inout ClusterTemplate) throws {
-        try template.require(
+    func apply(to draft: inout ClusterDraft) throws {
+        try draft.require(
             .firewall,
             for: ["--admin-access": adminAccess.commaSeparated, "--ssh-access": sshAccess.commaSeparated]
         )
-        try template.require(.machineTypes, for: ["--node-size": nodeSize, "--control-plane-size": controlPlaneSize])
-        template.machines.cluster.values["project"] = project.map(JSONValue.string)
-        template.machineTypes[.node] = nodeSize
-        template.machineTypes[.controlPlane] = controlPlaneSize
-        guard template.cloud.has(.firewall) else { return }
-        template.adminAccess = adminAccess.isEmpty ? ["0.0.0.0/0"] : adminAccess.items
-        template.sshAccess = sshAccess.items
+        try draft.require(.machineTypes, for: ["--node-size": nodeSize, "--control-plane-size": controlPlaneSize])
+        draft.machines.cluster.values["project"] = project.map(JSONValue.string)
+        draft.machineTypes[.node] = nodeSize
+        draft.machineTypes[.controlPlane] = controlPlaneSize
+        guard draft.cloud.has(.firewall) else { return }
+        draft.adminAccess = adminAccess.isEmpty ? ["0.0.0.0/0"] : adminAccess.items
+        draft.sshAccess = sshAccess.items
     }
 }
 
@@ -54,7 +54,7 @@ extension CommandContext {
     }
 }
 
-extension ClusterTemplate {
+extension ClusterDraft {
     /// Throws if one of the options has a value although the cluster's cloud lacks the feature.
     func require(_ feature: FieldSupport.Feature, for options: [String: String?]) throws {
         guard !cloud.has(feature), let option = options.compactMapValues(\.self).keys.min() else { return }

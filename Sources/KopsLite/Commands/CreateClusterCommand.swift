@@ -72,16 +72,16 @@ struct CreateClusterCommand: ContextCommand {
             throw CommandFailure("--dry-run requires an output format", remedy: "pass -o yaml or -o json")
         }
         if output != nil, !dryRun { throw CommandFailure("-o is only valid with --dry-run", remedy: "add --dry-run") }
-        var template = try template(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
+        var draft = try draft(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
         let repository = try state.repository(in: context)
-        let resolved = try specs(of: template, in: repository).resolved
+        let resolved = try specs(of: draft, in: repository).resolved
         // A cloud without the target refuses it here, before anything is written.
         if scope.cloudTarget != nil { _ = try ClusterUpdate(request(for: resolved, in: repository), in: context.world) }
-        let credentials = try machines.credentials(of: template.cluster, in: context)
-        if !dryRun { try context.checkStore(of: repository, for: template.cloud, isBuilding: isBuilding) }
+        let credentials = try machines.credentials(of: draft.cluster, in: context)
+        if !dryRun { try context.checkStore(of: repository, for: draft.cloud, isBuilding: isBuilding) }
         if !dryRun { try state.createDirectory(in: context) }
-        if template.chosenNetwork == nil { template.takenNetworks = try await repository.networks(besides: name) }
-        let objects = try specs(of: template, in: repository).objects + credentials
+        if draft.chosenNetwork == nil { draft.takenNetworks = try await repository.networks(besides: name) }
+        let objects = try specs(of: draft, in: repository).objects + credentials
         if dryRun { return try ObjectPrinter(console: context.console).documents(objects, format: output ?? .yaml) }
         let declaration = Declaration(clusterName: name, objects: objects)
         try await context.beginKeyring(for: declaration, in: repository)
@@ -100,23 +100,23 @@ struct CreateClusterCommand: ContextCommand {
 
     /// The specs after --set and --unset, if they are valid.
     private func specs(
-        of template: ClusterTemplate,
+        of draft: ClusterDraft,
         in repository: ClusterRepository
     ) throws -> (objects: [APIObject], resolved: ResolvedCluster) {
         let edits = try fields.edits()
-        var cluster = template.cluster
+        var cluster = draft.cluster
         if !edits.isEmpty { cluster = try Cluster(document: FieldEdit.apply(edits, to: .cluster(cluster)).document) }
         // Scripts for earlier releases set the fields of the load balancer that --dns-zone implied there.
-        if template.topology.dnsZone != nil, template.topology.balancer == nil, cluster.spec.api?.loadBalancer != nil {
-            var balanced = template
+        if draft.topology.dnsZone != nil, draft.topology.balancer == nil, cluster.spec.api?.loadBalancer != nil {
+            var balanced = draft
             balanced.topology.balancer = .public
             return try specs(of: balanced, in: repository)
         }
-        let resolved = try ResolvedCluster(cluster, groups: template.groups, store: repository.store.url)
-        return ([.cluster(cluster)] + template.groups.map(APIObject.instanceGroup), resolved)
+        let resolved = try ResolvedCluster(cluster, groups: draft.groups, store: repository.store.url)
+        return ([.cluster(cluster)] + draft.groups.map(APIObject.instanceGroup), resolved)
     }
 
-    private func template(name: String, mirror: String?) throws -> ClusterTemplate {
+    private func draft(name: String, mirror: String?) throws -> ClusterDraft {
         let (clouds, firstZone) = (KnownClouds.supported, zones.items.first?.lowercased() ?? "")
         // A zone that is nearly right gets the advice of its own cloud.
         let near = clouds.withRegion(firstZone) ?? clouds.withRegion(String(firstZone.dropLast()))
@@ -125,18 +125,18 @@ struct CreateClusterCommand: ContextCommand {
             let refusal = clouds.refusal(of: cloud)
             throw CommandFailure("--cloud: \(refusal.message)", remedy: refusal.remedy)
         }
-        var template = ClusterTemplate(name: name, cloud: catalog)
-        template.zones = try zones(of: catalog)
-        template.nodeCount = try checkedNodeCount()
-        template.controlPlaneCount = try checkedControlPlaneCount()
-        try software.apply(to: &template, mirror: mirror)
-        try machines.apply(to: &template.machines)
-        template.chosenNetwork = try chosenNetwork()
-        template.apiAddress = apiAddress
-        template.image = image
-        try topology.apply(to: &template)
-        try cloudOptions.apply(to: &template)
-        return template
+        var draft = ClusterDraft(name: name, cloud: catalog)
+        draft.zones = try zones(of: catalog)
+        draft.nodeCount = try checkedNodeCount()
+        draft.controlPlaneCount = try checkedControlPlaneCount()
+        try software.apply(to: &draft, mirror: mirror)
+        try machines.apply(to: &draft.machines)
+        draft.chosenNetwork = try chosenNetwork()
+        draft.apiAddress = apiAddress
+        draft.image = image
+        try topology.apply(to: &draft)
+        try cloudOptions.apply(to: &draft)
+        return draft
     }
 
     private func zones(of catalog: any CloudRules) throws -> [String] {

@@ -43,7 +43,7 @@ struct SoftwareOptions: ParsableArguments {
     @Option(help: "RBAC, the only mode of authorization.")
     var authorization = "RBAC"
 
-    func apply(to template: inout ClusterTemplate, mirror: String?) throws {
+    func apply(to draft: inout ClusterDraft, mirror: String?) throws {
         guard authorization.lowercased() == "rbac" else {
             throw CommandFailure("--authorization: \"\(authorization)\" is not supported", remedy: "use RBAC")
         }
@@ -70,13 +70,13 @@ struct SoftwareOptions: ParsableArguments {
                 ClusterCheck.badFileRepository(fileRepository, at: SpecPath("--file-repository")).description
             )
         }
-        template.containerRuntime = try runtime()
-        template.bootstrapper = try chosenBootstrapper()
-        template.networking = podNetwork
-        template.choose(kubernetes: version, etcd: etcdVersion, repository: fileRepository, mirror: mirror)
-        template.preloadImages = preloadImages
-        template.deepImage = deepImage
-        template.channel = channel
+        draft.containerRuntime = try runtime()
+        draft.bootstrapper = try chosenBootstrapper()
+        draft.networking = podNetwork
+        draft.choose(kubernetes: version, etcd: etcdVersion, repository: fileRepository, mirror: mirror)
+        draft.preloadImages = preloadImages
+        draft.deepImage = deepImage
+        draft.channel = channel
     }
 
     private func runtime() throws -> ContainerRuntime? {

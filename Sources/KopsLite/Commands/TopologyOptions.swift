@@ -46,37 +46,37 @@ struct TopologyOptions: ParsableArguments {
     /// The zones that were chosen for the control plane.
     var chosenZones: [String]? { controlPlaneZones.isEmpty ? nil : controlPlaneZones.items }
 
-    func apply(to template: inout ClusterTemplate) throws {
+    func apply(to draft: inout ClusterDraft) throws {
         if let zones = chosenZones {
             guard !zones.isEmpty, Set(zones).count == zones.count else {
                 throw CommandFailure("--control-plane-zones must name zones", remedy: "list each of them once")
             }
-            guard zones.allSatisfy(template.zones.contains) || subnets.isEmpty && utilitySubnets.isEmpty else {
+            guard zones.allSatisfy(draft.zones.contains) || subnets.isEmpty && utilitySubnets.isEmpty else {
                 throw CommandFailure(
                     "--control-plane-zones has a zone without one of your subnets",
                     remedy: "add it to --zones"
                 )
             }
-            template.topology.controlPlaneZones = zones
+            draft.topology.controlPlaneZones = zones
         }
-        try template.require(
+        try draft.require(
             .loadBalancer,
             for: ["--api-loadbalancer-type": balancer, "--api-loadbalancer-class": balancerClass]
         )
-        try template.require(.bastion, for: ["--bastion": bastion ? "" : nil])
-        try template.require(.privateTopology, for: ["--topology": topology])
-        template.topology.dns = try choice("--dns", dns) ?? .public
+        try draft.require(.bastion, for: ["--bastion": bastion ? "" : nil])
+        try draft.require(.privateTopology, for: ["--topology": topology])
+        draft.topology.dns = try choice("--dns", dns) ?? .public
         // A zone is often written with its last dot.
-        template.topology.dnsZone = dnsZone.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
-        (template.dnsServer, template.usesGossip) = (dnsServer, gossip)
-        try template.require(
+        draft.topology.dnsZone = dnsZone.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
+        (draft.dnsServer, draft.usesGossip) = (dnsServer, gossip)
+        try draft.require(
             .existingNetwork,
             for: [
                 "--network-id": networkID, "--subnets": subnets.commaSeparated,
                 "--utility-subnets": utilitySubnets.commaSeparated,
             ]
         )
-        guard template.cloud.has(.loadBalancer) else { return }
+        guard draft.cloud.has(.loadBalancer) else { return }
         if let balancerClass, balancerClass.lowercased() != "network" {
             throw CommandFailure(
                 "--api-loadbalancer-class: \"\(balancerClass)\" is not supported",
@@ -87,19 +87,19 @@ struct TopologyOptions: ParsableArguments {
         if !isPrivate, let option = bastion ? "--bastion" : utilitySubnets.first.map({ _ in "--utility-subnets" }) {
             throw CommandFailure("\(option) is only for a private topology", remedy: "add --topology private")
         }
-        if networkID != nil, template.chosenNetwork == nil {
+        if networkID != nil, draft.chosenNetwork == nil {
             throw CommandFailure("--network-id requires --network-cidr", remedy: "name the network of that VPC")
         }
         // Where a zone cannot name a load balancer, it leads to the control planes themselves.
-        let isNamed = dnsZone != nil && (dnsServer != nil || !template.cloud.has(.balancerNames))
-        let needsBalancer = !isNamed && (isPrivate || template.controlPlaneCount > 1) || balancerClass != nil
-        template.topology.isPrivate = isPrivate
-        template.topology.hasBastion = bastion
-        template.topology.balancer = try choice("--api-loadbalancer-type", balancer) ?? (needsBalancer ? .public : nil)
-        template.topology.networkID = networkID
-        template.topology.subnetIDs = [
-            isPrivate ? .private : .public: try ids("--subnets", subnets, for: template.zones),
-            .utility: try ids("--utility-subnets", utilitySubnets, for: template.zones),
+        let isNamed = dnsZone != nil && (dnsServer != nil || !draft.cloud.has(.balancerNames))
+        let needsBalancer = !isNamed && (isPrivate || draft.controlPlaneCount > 1) || balancerClass != nil
+        draft.topology.isPrivate = isPrivate
+        draft.topology.hasBastion = bastion
+        draft.topology.balancer = try choice("--api-loadbalancer-type", balancer) ?? (needsBalancer ? .public : nil)
+        draft.topology.networkID = networkID
+        draft.topology.subnetIDs = [
+            isPrivate ? .private : .public: try ids("--subnets", subnets, for: draft.zones),
+            .utility: try ids("--utility-subnets", utilitySubnets, for: draft.zones),
         ]
     }
 

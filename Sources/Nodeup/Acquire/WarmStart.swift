@@ -3,7 +3,7 @@ import ClusterAPI
 import Core
 import NodeOS
 import Platform
-import Platforms
+import KnownPlatforms
 import SystemPackage
 
 /// Keeps an instance of a group with a warm pool out of the cluster until its group puts it into service.

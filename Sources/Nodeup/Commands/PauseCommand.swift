@@ -5,7 +5,7 @@ import FoundationEssentials
 import NodeBuilders
 import NodeOS
 import Platform
-import Platforms
+import KnownPlatforms
 import StateStore
 import SystemPackage
 

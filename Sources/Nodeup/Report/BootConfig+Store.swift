@@ -2,7 +2,7 @@
 import ClusterAPI
 import ObjectStores
 import Platform
-import Platforms
+import KnownPlatforms
 import StateStore
 
 extension BootConfig {

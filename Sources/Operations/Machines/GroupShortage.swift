@@ -37,12 +37,12 @@ package struct GroupShortage: Sendable, Equatable {
 extension RollingUpdate {
     /// Why the cloud cannot launch the machines of some groups, by group; empty if it does not say.
     package func launchFailures() async -> [String: String] {
-        (try? await launcher.autoscaling?.groups(of: cluster.name).launchFailures) ?? [:]
+        (try? await published.autoscaling?.groups(of: cluster.name).launchFailures) ?? [:]
     }
 
     /// Throws if machines are missing because they are looked for in another account.
     package func refuseOtherAccount() async throws {
-        guard let cloud = launcher.cloud as? any SharedAccount else { return }
+        guard let cloud = published.cloud as? any SharedAccount else { return }
         try await repository.refuseOtherAccount(of: cluster.name) { try? await cloud.account(for: cluster.name) }
     }
 }

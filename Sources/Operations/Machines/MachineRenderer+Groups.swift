@@ -7,7 +7,7 @@ import StateStore
 
 extension MachineRenderer {
     /// What autoscaling groups need to launch the machines; `nil` in other clouds.
-    func launch(tokenKeys: [JSONValue], retiring removal: MachineRemoval) throws -> ClusterLaunch? {
+    func launch(tokenKeys: [JSONValue], retiring removal: MachineRemoval) throws -> GroupLaunch? {
         guard cluster.facts.launch == .byGroup else { return nil }
         let nodeup = try requiredNodeup
         var userData: [String: String] = [:]
@@ -33,7 +33,7 @@ extension MachineRenderer {
         for group in cluster.bastions where !group.spec.additionalUserData.isEmpty {
             userData[group.metadata.name] = UserData.combining("#!/bin/sh\n", with: group.spec.additionalUserData)
         }
-        var declaration = ClusterLaunch(
+        var declaration = GroupLaunch(
             cluster: cluster,
             userData: userData,
             keys: try keyring.map { try RoleKeys($0) }

@@ -22,10 +22,10 @@ public struct RollingUpdate: Sendable {
     let options: RolloutOptions
     let repository: ClusterRepository
     let world: any World
-    let launcher: MachineLauncher
+    let published: PublishedMachines
 
     /// The published specs.
-    public var cluster: ResolvedCluster { launcher.target.cluster }
+    public var cluster: ResolvedCluster { published.target.cluster }
 
     /// Reads a cluster's current generation; throws if there is none, or if its keyring is not at hand.
     public init(
@@ -35,19 +35,19 @@ public struct RollingUpdate: Sendable {
         _ world: any World
     ) async throws {
         (self.options, self.repository, self.world) = (options, repository, world)
-        launcher = try await MachineLauncher(of: name, in: repository, world)
+        published = try await PublishedMachines(of: name, in: repository, world)
     }
 
     /// What would be done; if Kubernetes does not answer, the plan does without it.
     public func plan() async throws -> RolloutPlan {
-        let launched = try await launcher.machines()
+        let launched = try await published.machines()
         var planner = try await RolloutPlanner(
-            target: launcher.target,
+            target: published.target,
             options: options,
             launched: launched,
             in: repository
         )
-        try await planner.findWarmed(in: launcher.autoscaling)
+        try await planner.findWarmed(in: published.autoscaling)
         if !options.isCloudOnly {
             planner.nodes = try? await NodeDrain(api: world.kubeAPI(of: cluster, in: repository)).nodes()
         }
@@ -67,8 +67,8 @@ public struct RollingUpdate: Sendable {
     /// Throws unless every machine that a plan replaces can get a successor.
     func requireSuccessors(in plan: RolloutPlan) async throws {
         try refuseReplacingHosts(plan)
-        try await launcher.refuseOutdatedGroups(in: plan)
-        try await launcher.prepareSuccessors(in: plan)
+        try await published.refuseOutdatedGroups(in: plan)
+        try await published.prepareSuccessors(in: plan)
     }
 
     /// Asks whoever runs the update to stop once the current machines are ready.

@@ -34,7 +34,7 @@ extension Rollout {
             if surging {
                 try await cloud.detach(machine: name, of: update.cluster.name)
             } else {
-                try await launcher.delete([name])
+                try await published.delete([name])
             }
             successors.left.insert(name)
             successors.open += 1
@@ -46,7 +46,7 @@ extension Rollout {
 
     /// Comes before any machine leaves the group, which would take its successor from the warm pool.
     func discardWarmed(of group: RolloutPlan.Group) async throws {
-        guard let cloud = launcher.autoscaling, !group.outdatedWarmed.isEmpty else { return }
+        guard let cloud = published.autoscaling, !group.outdatedWarmed.isEmpty else { return }
         try await lease.change { _ in }
         observer.progress("deleting \(group.outdatedWarmed.joined(separator: ", ")) from the warm pool")
         try await cloud.discard(warmed: group.outdatedWarmed, of: update.cluster.name)
@@ -54,7 +54,7 @@ extension Rollout {
 
     /// Waits until a group has all its machines, and those that the plan has not seen serve.
     func settle(_ group: RolloutPlan.Group) async throws {
-        guard let cloud = launcher.autoscaling else { return }
+        guard let cloud = published.autoscaling else { return }
         guard group.cost == .replace || !group.spares.isEmpty || !departed(from: group).isEmpty else { return }
         var new: [String] = []
         let complete = polling("instance group \(group.name) did not get its machines") { [self] in

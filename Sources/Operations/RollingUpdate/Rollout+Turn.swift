@@ -9,7 +9,7 @@ extension Rollout {
     /// Updates a machine, and ends once it or its successor is ready and in service.
     func turn(of machine: RolloutPlan.Machine, maySurge: Bool) -> RolloutStep {
         let (elapsed, isLaunched) = (update.world.stopwatch(), machine.successor != nil)
-        let cloud = machine.cost == .replace ? launcher.autoscaling : nil
+        let cloud = machine.cost == .replace ? published.autoscaling : nil
         var machine = machine
         if maySurge, machine.cost == .replace { machine.successor = machine.twin }
         if cloud != nil { machine.successor = "" }
@@ -77,13 +77,13 @@ extension Rollout {
         let old = lease.record.machines(at: .deleting)
         if !old.isEmpty {
             observer.progress("deleting \(old.joined(separator: ", "))")
-            try await launcher.delete(old)
+            try await published.delete(old)
             try await lease.change { for machine in old { $0.turns[machine]?.step = .launching } }
         }
         let new = lease.record.machines(at: .launching)
         guard !new.isEmpty else { return }
         observer.progress("launching \(new.joined(separator: ", "))")
-        try await launcher.launch(new)
+        try await published.launch(new)
         try await lease.change { for machine in new { $0.turns[machine]?.step = .started } }
     }
 
@@ -99,7 +99,7 @@ extension Rollout {
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {
         var turn = RolloutRecord.Turn()
-        if launcher.target.isAutoscaled { (turn.group, turn.address) = (machine.group, machine.address) }
+        if published.target.isAutoscaled { (turn.group, turn.address) = (machine.group, machine.address) }
         try await lease.change { $0.turns[machine.name] = $0.turns[machine.name] ?? turn }
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
@@ -149,8 +149,8 @@ extension Rollout {
     /// Runs nodeup as an operator would, in a unit of its own so that it outlives this process.
     private func apply(on machine: RolloutPlan.Machine) async {
         // These cannot be entered, and find the generation by their timer.
-        guard !launcher.target.isInPublicCloud else { return }
-        observer.progress("applying generation \(launcher.target.generation) on \(machine.name)")
+        guard !published.target.isInPublicCloud else { return }
+        observer.progress("applying generation \(published.target.generation) on \(machine.name)")
         let command = ["systemd-run", "--no-block", "--collect", "--property=LimitCORE=0", "nodeup", "apply"]
         if await watch.execute(command, on: machine.name) { return }
         observer.progress("\(machine.name) cannot be reached; run nodeup apply on it")

@@ -19,7 +19,7 @@ final class Rollout {
     /// Whether a machine has been disturbed in this run.
     private var hasBegun = false
 
-    var launcher: MachineLauncher { update.launcher }
+    var published: PublishedMachines { update.published }
 
     init(_ update: RollingUpdate, lease: RolloutLease, observer: any RolloutObserver) {
         (self.update, self.lease, self.observer) = (update, lease, observer)
@@ -76,7 +76,7 @@ final class Rollout {
         _ = try await watch.asking { drain in
             let nodes = try await drain.nodes()
             for machine in machines {
-                let settings = isHeld(machine) ? launcher.target.configs[machine.group]?.kubeletSettings : nil
+                let settings = isHeld(machine) ? published.target.configs[machine.group]?.kubeletSettings : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
             }
             return nil
@@ -100,7 +100,7 @@ final class Rollout {
     ///
     /// No machine is deleted because of the record alone: it may be an old copy, or the machine may be back in service.
     private func recover() async throws {
-        let existing = Set(try await launcher.machines().map(\.name))
+        let existing = Set(try await published.machines().map(\.name))
         let superseded = update.cluster.absentTwins(beside: existing)
         let leaving = lease.record.leaving
         for machine in leaving where existing.contains(machine) && lease.record.turns[machine] == nil {
@@ -164,7 +164,7 @@ final class Rollout {
             .action { [self] in
                 try await watch.refuseFailures()
                 observer.progress("launching \(machines.joined(separator: ", "))")
-                try await launcher.launch(machines)
+                try await published.launch(machines)
             },
             watch.untilReady(machines, prompting: prompting), .action { [self] in isProven = true },
         ])
@@ -183,14 +183,14 @@ final class Rollout {
         guard !machines.isEmpty else { return }
         try await lease.change { $0.leaving = machines }
         observer.progress("deleting \(machines.joined(separator: ", "))")
-        try await launcher.delete(machines)
+        try await published.delete(machines)
         successors.left.formUnion(machines)
         try await dismiss(machines)
     }
 
     /// Removes what is left of deleted machines whose names will not come back.
     func dismiss(_ machines: [String]) async throws {
-        try await launcher.release(machines)
+        try await published.release(machines)
         for machine in machines {
             try await watch.kubernetes("deleting node \(machine)") { try await $0.delete(machine) }
         }

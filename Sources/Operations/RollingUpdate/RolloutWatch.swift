@@ -37,7 +37,7 @@ final class RolloutWatch {
 
     /// The published specs, with the machines that groups had launched at the last look.
     private(set) var cluster: ResolvedCluster
-    var generation: Int { update.launcher.target.generation }
+    var generation: Int { update.published.target.generation }
 
     init(_ update: RollingUpdate, lease: RolloutLease, observer: any RolloutObserver) {
         (self.update, self.lease, self.observer) = (update, lease, observer)
@@ -46,7 +46,7 @@ final class RolloutWatch {
 
     /// The machines in the cloud.
     func machines() async throws -> [CloudInventory.Machine] {
-        let machines = try await update.launcher.machines()
+        let machines = try await update.published.machines()
         notice(machines)
         return machines
     }
@@ -145,7 +145,7 @@ final class RolloutWatch {
 
     /// Whether a program has run on a machine.
     func execute(_ command: [String], on machine: String) async -> Bool {
-        let cloud = update.launcher.cloud as? any MachineControl
+        let cloud = update.published.cloud as? any MachineControl
         return (try? await cloud?.execute(command, in: machine, of: cluster.name))?.status == 0
     }
 

@@ -3,7 +3,7 @@ import ClusterAPI
 import FoundationEssentials
 import Logging
 import Platform
-import Platforms
+import KnownPlatforms
 
 /// Keeps the ``TerminationHandler`` listening in the background, and reports its failures.
 ///

@@ -43,7 +43,7 @@ extension CloudSurface {
                 tokens: GoogleTokens(requests)
             )
             let model = GCEModel(
-                launch: ClusterLaunch(cluster: cluster, userData: userData, keys: nil),
+                launch: GroupLaunch(cluster: cluster, userData: userData, keys: nil),
                 project: GCEProject(
                     client: client,
                     names: names,

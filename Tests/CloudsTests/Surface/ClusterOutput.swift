@@ -68,7 +68,7 @@ struct ClusterOutput {
             images[image] = AWSOffers.Image(id: image, rootDevice: "/dev/xvda")
         }
         let model = AWSModel(
-            declaration: ClusterLaunch(cluster: resolved, userData: scripts, keys: nil),
+            declaration: GroupLaunch(cluster: resolved, userData: scripts, keys: nil),
             images: images,
             region: "us-east-1",
             target: .direct,

@@ -22,7 +22,7 @@ import Testing
           replicas: 3
           selector: {matchLabels: {team: data}}
           strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 50%}}
-          template:
+          draft:
             metadata: {labels: {team: data}}
             spec:
               metadata: {labels: {pool: batch}}
@@ -45,12 +45,12 @@ import Testing
         apiVersion: cluster.k8s.io/v1alpha1
         kind: MachineSet
         metadata: {name: control, labels: {cluster.k8s.io/cluster-name: demo.example.com}}
-        spec: {template: {spec: {versions: {kubelet: 1.20.2, controlPlane: 1.20.2}}}}
+        spec: {draft: {spec: {versions: {kubelet: 1.20.2, controlPlane: 1.20.2}}}}
         """
 
     @Test("there and back gives the same group", arguments: [CAPIKind.machineDeployment, .machineSet])
     func roundTrip(kind: CAPIKind) throws {
-        let cluster = ClusterTemplate(name: "demo.example.com", cloud: Providers.embedded).cluster
+        let cluster = ClusterDraft(name: "demo.example.com", cloud: Providers.embedded).cluster
         let options: [(String, JSONValue)] = [
             ("role", "Master"), ("maxSize", 9), ("cloudLabels", ["a": "b"]), ("nodeLabels", ["a.b/c": ""]),
             ("taints", ["a=b:NoSchedule", "a=:NoExecute", "a:NoSchedule"]), ("kubelet", ["maxPods": 50]),

@@ -36,10 +36,10 @@ import Testing
     }
 
     @Test("new groups on AWS name Debian 13, and one that names no image keeps Debian 12") func images() {
-        let template = ClusterTemplate(name: "demo.example.com", cloud: AWSProvider())
-        var added = ClusterTemplate.group("more", SpecRole(.node), subnets: nil, in: template.cluster, beside: [])
-        for group in template.groups + [added] { #expect(group.spec.image == "136693071363/debian-13-amd64-*") }
+        let draft = ClusterDraft(name: "demo.example.com", cloud: AWSProvider())
+        var added = ClusterDraft.group("more", SpecRole(.node), subnets: nil, in: draft.cluster, beside: [])
+        for group in draft.groups + [added] { #expect(group.spec.image == "136693071363/debian-13-amd64-*") }
         added.spec.image = nil
-        #expect(added.completed(in: template.cluster).spec.image == "136693071363/debian-12-amd64-*")
+        #expect(added.completed(in: draft.cluster).spec.image == "136693071363/debian-12-amd64-*")
     }
 }

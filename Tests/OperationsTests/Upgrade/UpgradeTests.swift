@@ -173,22 +173,22 @@ private func silent(_: String) {}
 
     @Test(arguments: [("1.31.2", "1.30.1"), ("1.33.0", "1.31.2"), ("1.33.0", "1.33.0"), ("1.33.0", "1.32")])
     func impossibleEmulation(version: String, emulated: String) throws {
-        var template = ClusterTemplate(name: UpgradeScene.cluster, cloud: LocalProvider())
-        template.kubernetesVersion = try #require(KubernetesVersion(version))
-        var cluster = template.cluster
+        var draft = ClusterDraft(name: UpgradeScene.cluster, cloud: LocalProvider())
+        draft.kubernetesVersion = try #require(KubernetesVersion(version))
+        var cluster = draft.cluster
         cluster.metadata.annotations[Cluster.emulatedVersionAnnotation] = emulated
-        let errors = ClusterCheck(cluster: cluster, groups: template.groups, store: nil).all()
+        let errors = ClusterCheck(cluster: cluster, groups: draft.groups, store: nil).all()
         #expect("\(errors)".contains("Kubernetes \(version) cannot emulate"))
     }
 
     @Test("a spec without etcd clusters gets them with their release") func impliedEtcd() async throws {
-        var template = ClusterTemplate(name: UpgradeScene.cluster, cloud: LocalProvider())
-        template.kubernetesVersion = KubernetesVersion(major: 1, minor: 30, patch: 1)
-        template.fileRepository = RepositoryHTTP.url
-        var cluster = template.cluster
+        var draft = ClusterDraft(name: UpgradeScene.cluster, cloud: LocalProvider())
+        draft.kubernetesVersion = KubernetesVersion(major: 1, minor: 30, patch: 1)
+        draft.fileRepository = RepositoryHTTP.url
+        var cluster = draft.cluster
         cluster.spec.etcdClusters = []
         let bench = Bench()
-        let objects = [APIObject.cluster(cluster)] + template.groups.map(APIObject.instanceGroup)
+        let objects = [APIObject.cluster(cluster)] + draft.groups.map(APIObject.instanceGroup)
         _ = try await Declaration(clusterName: UpgradeScene.cluster, objects: objects)
             .create(in: bench.authenticated, now: bench.now)
         try await bench.succeed("\(upgrade) --kubernetes-version 1.36.1 --yes")

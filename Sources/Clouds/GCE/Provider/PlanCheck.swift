@@ -138,7 +138,7 @@ struct PlanCheck {
         for entry in created {
             need(1, of: Self.creations[entry.kind]?.quota ?? "", for: "spec.project")
             guard entry.kind == Disk.schema.kind,
-                let disk = objects[ObjectReference(kind: entry.kind, name: entry.name)]
+                let disk = objects[ResourceReference(kind: entry.kind, name: entry.name)]
             else { continue }
             need(Int(disk["size"]) ?? 0, of: metric(ofDisk: disk["type"]), for: "spec.etcdClusters")
         }

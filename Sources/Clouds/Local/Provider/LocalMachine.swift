@@ -14,7 +14,7 @@ struct LocalMachine: CloudObject {
         let address: IPv4Address
         let store: String?
         let fileRepository: String?
-        let network: ObjectReference
+        let network: ResourceReference
     }
 
     static let kind = "machine"

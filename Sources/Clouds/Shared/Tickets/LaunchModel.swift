@@ -10,7 +10,7 @@ package struct LaunchModel {
     /// The machines that have to exist afterwards.
     package let orders: [MachineOrder]
     package let volumes: [DesiredVolume]
-    private let existing: [ObjectReference: Resource]
+    private let existing: [ResourceReference: Resource]
 
     package var spec: ClusterSpec { cluster.cluster.spec }
 
@@ -34,7 +34,7 @@ package struct LaunchModel {
 
     /// An object as it was found; the cluster's own come first.
     package func found<Kind: CloudKind>(_ kind: Kind.Type, _ name: String) -> Resource? {
-        existing[ObjectReference(kind: Kind.schema.kind, name: name)]
+        existing[ResourceReference(kind: Kind.schema.kind, name: name)]
     }
 
     /// The control planes that exist afterwards; a rolling update orders only the one that it replaces.
@@ -66,7 +66,7 @@ package struct LaunchModel {
                 // No volume is taken from a machine that runs.
                 let attached = isNew(machine.name) ? [] : old?.attributes["volumes"]?.referenced ?? []
                 machine.attributes["volumes"] = .references(
-                    order.volumes.map { .reference(ObjectReference(kind: "volume", name: $0.name)) } + attached
+                    order.volumes.map { .reference(ResourceReference(kind: "volume", name: $0.name)) } + attached
                 )
             }
             (machine.details, machine.prerequisites) = (order, others.map(\.reference))
@@ -105,7 +105,7 @@ package struct LaunchModel {
     }
 
     private func found(machine: String) -> Resource? {
-        existing[ObjectReference(kind: LaunchedMachine.kind, name: machine)]
+        existing[ResourceReference(kind: LaunchedMachine.kind, name: machine)]
     }
 }
 

@@ -71,13 +71,13 @@ struct CreateInstanceGroupCommand: ContextCommand {
             )
         }
         let subnets = subnet.items
-        let template = ClusterTemplate.group(
+        let draft = ClusterDraft.group(
             group,
             chosen,
             subnets: subnets.isEmpty ? nil : subnets,
             in: cluster,
             beside: others
         )
-        return try APIObject(document: FieldEdit.apply(fields.edits(), to: .instanceGroup(template)).document)
+        return try APIObject(document: FieldEdit.apply(fields.edits(), to: .instanceGroup(draft)).document)
     }
 }

@@ -18,9 +18,9 @@ actor AWSAccount {
     /// The load balancers and target groups that controllers have created, if they were looked for.
     var othersBalancing: [ControllerResource] = []
     /// The objects whose deletion AWS has accepted.
-    private(set) var deleted: Set<ObjectReference> = []
+    private(set) var deleted: Set<ResourceReference> = []
     /// The objects whose creation AWS has accepted.
-    private(set) var created: Set<ObjectReference> = []
+    private(set) var created: Set<ResourceReference> = []
     /// The autoscaling groups that have lost the pool and the hooks that they were found with but should not have.
     private(set) var trimmed: Set<String> = []
     /// The calls that this run has made to create resources of EC2.
@@ -28,7 +28,7 @@ actor AWSAccount {
     /// Whether an earlier run may have created objects that the snapshot lacks.
     var doubtsAbsences = false
     /// The missing objects that have been looked for again.
-    var doubted: Set<ObjectReference> = []
+    var doubted: Set<ResourceReference> = []
     /// The further networks of the cluster's own VPC, the most recently listed first.
     private(set) var additionalNetworks: [IPv4CIDR] = []
     /// The listings of Elastic Load Balancing that were made in advance, by type; each is used once.
@@ -95,7 +95,7 @@ actor AWSAccount {
     var taggedResources: [TaggedResource] { listings.values.joined().sorted { $0.id < $1.id } }
 
     func remember(_ id: String, as kind: String, _ name: String) {
-        ids.remember(id, as: ObjectReference(kind: kind, name: name))
+        ids.remember(id, as: ResourceReference(kind: kind, name: name))
     }
 
     /// The name of a resource; its ID if it is not the cluster's.
@@ -103,7 +103,7 @@ actor AWSAccount {
 
     /// The name of the cluster's own internet gateway, if one has been found.
     var ownGateway: String? {
-        ids.id(of: ObjectReference(kind: InternetGateway.kind, name: names.cluster)).map { _ in names.cluster }
+        ids.id(of: ResourceReference(kind: InternetGateway.kind, name: names.cluster)).map { _ in names.cluster }
     }
 
     /// A link to the resource with an ID, whoever owns it.
@@ -114,7 +114,7 @@ actor AWSAccount {
     func links<Target>(to ids: [String]) -> Links<Target> { Links(ids.map { link(to: $0) }) }
 
     func id(of kind: String, _ name: String) throws -> JSONValue {
-        guard let id = ids.id(of: ObjectReference(kind: kind, name: name)) else {
+        guard let id = ids.id(of: ResourceReference(kind: kind, name: name)) else {
             throw Failure(.permanent, code: "aws-object-gone", "\(kind) \(name) has disappeared", hint: "try again")
         }
         return .string(id)
@@ -129,9 +129,9 @@ actor AWSAccount {
 
     func note(trimmed group: String) { trimmed.insert(group) }
 
-    func note(created object: ObjectReference) { created.insert(object) }
+    func note(created object: ResourceReference) { created.insert(object) }
 
-    func note(_ object: ObjectReference, isDeleted: Bool) {
+    func note(_ object: ResourceReference, isDeleted: Bool) {
         if isDeleted { deleted.insert(object) } else { deleted.remove(object) }
     }
 }

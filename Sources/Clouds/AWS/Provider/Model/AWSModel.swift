@@ -10,7 +10,7 @@ import StateStore
 ///
 /// - Source: the names and tags of kops `pkg/model/awsmodel`.
 struct AWSModel {
-    let declaration: ClusterLaunch
+    let declaration: GroupLaunch
     let images: [String: AWSOffers.Image]
     let region: String
     let target: CloudTarget

@@ -30,7 +30,7 @@ enum TemplateTag {
     }
 }
 
-extension ClusterLaunch {
+extension GroupLaunch {
     /// A group's template with the image that its spec stands for.
     func template(of group: InstanceGroup, images: [String: AWSOffers.Image]) -> [String: String] {
         var template = templates[group.metadata.name, default: [:]]

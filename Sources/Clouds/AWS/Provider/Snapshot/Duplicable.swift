@@ -16,7 +16,7 @@ extension AWSAccount {
     func doubtAbsences() { doubtsAbsences = true }
 
     /// Whether an earlier run may have created an object; true at most once, and never for a replacement.
-    func takeDoubt(about object: ObjectReference) -> Bool {
+    func takeDoubt(about object: ResourceReference) -> Bool {
         doubtsAbsences && doubted.insert(object).inserted && !deleted.contains(object)
     }
 }

@@ -9,7 +9,7 @@ actor NameConflicts {
     /// As many as Auto Scaling takes in one call.
     private static let batch = 50
 
-    private var checked: Set<ObjectReference> = []
+    private var checked: Set<ResourceReference> = []
 
     /// Notes in the account which names of missing objects are taken.
     func check(_ missing: [AWSSnapshot.Target.Object], in account: AWSAccount) async throws {

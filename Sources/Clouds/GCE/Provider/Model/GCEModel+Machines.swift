@@ -107,7 +107,7 @@ extension GCEModel {
     }
 }
 
-extension ClusterLaunch {
+extension GroupLaunch {
     /// What a group's machines cannot change once they are launched, with the image that its spec stands for.
     func template(of group: InstanceGroup, images: [String: Image]) -> [String: String] {
         var template = templates[group.metadata.name, default: [:]]

@@ -9,7 +9,7 @@ import GCEMachine
 ///
 /// - Source: the names and labels of kops `pkg/model/gcemodel`.
 struct GCEModel {
-    let launch: ClusterLaunch
+    let launch: GroupLaunch
     let project: GCEProject
     let context: CloudContext
     /// By their names in the specs.

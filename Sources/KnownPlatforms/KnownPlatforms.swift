@@ -6,7 +6,7 @@ import MetalMachine
 package import Platform
 
 /// The clouds that the agents run on.
-package enum Platforms {
+package enum KnownPlatforms {
     /// The platform of a machine whose boot file names none.
     private static let enrolled = MetalPlatform()
     private static let all: [any MachinePlatform] = [enrolled, LocalPlatform(), AWSPlatform(), GCEPlatform()]

@@ -9,7 +9,7 @@ import StateStore
 import SystemPackage
 
 /// Launches and deletes single machines of the published generation, whatever has been declared since.
-struct MachineLauncher: Sendable {
+struct PublishedMachines: Sendable {
     let target: RolloutTarget
     let cloud: any MachineDeleting
     private let lock: AssetLock

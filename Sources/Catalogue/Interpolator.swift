@@ -5,7 +5,7 @@ import Core
 /// Fills parameters into a document that has been parsed, so that no value can change its structure.
 ///
 /// The notation is described in `Documentation.docc/Catalogue.md`.
-struct Template {
+struct Interpolator {
     var parameters: JSONValue
 
     /// The document with its parameters; `nil` if its condition does not hold, or it needs a parameter that is not set.

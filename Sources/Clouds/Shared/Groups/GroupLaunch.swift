@@ -6,7 +6,7 @@ import ObjectStores
 package import StateStore
 
 /// What the resources of a cluster are made from, where groups of the cloud launch its machines.
-package struct ClusterLaunch: Sendable, Equatable {
+package struct GroupLaunch: Sendable, Equatable {
     /// What the same update may have yet to create when it is planned.
     package enum Part: Sendable {
         case userData

@@ -7,7 +7,7 @@ package import Core
 ///
 /// - Source: kops `upup/pkg/fi/cloudup/new_cluster.go`, with its current names `control-plane-<zone>`, but a single
 ///   group `nodes`.
-package struct ClusterTemplate {
+package struct ClusterDraft {
     package var name: String
     package var cloud: any CloudRules
     package var zones: [String]
@@ -40,7 +40,7 @@ package struct ClusterTemplate {
     /// The networks that reach the API server.
     package var adminAccess: [String] = []
     package var sshAccess: [String] = []
-    package var topology = TopologyTemplate()
+    package var topology = TopologyDraft()
 
     package init(name: String, cloud: any CloudRules) {
         self.name = name
@@ -146,20 +146,20 @@ package struct ClusterTemplate {
         in cluster: Cluster,
         beside others: [InstanceGroup]
     ) -> InstanceGroup {
-        let template = Self(name: cluster.metadata.name, cloud: cluster.provider ?? Providers.embedded)
+        let draft = Self(name: cluster.metadata.name, cloud: cluster.provider ?? Providers.embedded)
         let isNode = role == SpecRole(.node)
         let all = cluster.spec.subnets.filter { $0.type != .utility }.map(\.name)
-        var group = template.group(
+        var group = draft.group(
             name,
             role,
-            size: isNode ? template.nodeCount : 1,
+            size: isNode ? draft.nodeCount : 1,
             subnets: subnets ?? (isNode ? all : Array(all.prefix(1)))
         )
-        if template.cloud.defaults.image == nil {
+        if draft.cloud.defaults.image == nil {
             group.spec.image = (others.first { $0.spec.role == role } ?? others.first)?.spec.image
         }
         let zones = Set(others.flatMap(\.spec.zones)).sorted()
-        if template.cloud.has(.regionalSubnets) { group.spec.zones = isNode ? zones : Array(zones.prefix(1)) }
+        if draft.cloud.has(.regionalSubnets) { group.spec.zones = isNode ? zones : Array(zones.prefix(1)) }
         return group
     }
 

@@ -2,7 +2,7 @@
 package import ClusterAPI
 
 /// The network that `create cluster` declares.
-package struct TopologyTemplate {
+package struct TopologyDraft {
     package var isPrivate = false
     package var hasBastion = false
     /// The API servers' load balancer; `nil` for none.

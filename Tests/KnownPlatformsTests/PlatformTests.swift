@@ -4,7 +4,7 @@ import Core
 import LocalMachine
 import NodeTesting
 import Platform
-import Platforms
+import KnownPlatforms
 import SystemPackage
 import Testing
 
