@@ -90,5 +90,5 @@ extension Cluster {
 extension ResolvedCluster {
     /// Whether operators enroll the machines.
     @available(*, deprecated, message: "use facts.launch")
-    public var isMetal: Bool { facts.launch == .enrolled }
+    public var isMetal: Bool { facts.launching == .byEnrollment }
 }

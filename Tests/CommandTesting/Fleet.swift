@@ -62,7 +62,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func kill(after changes: Int) { (changesLeft, isKilled) = (changes, false) }
     func require(available: Int) { minAvailable = available }
     func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
-    func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.template["image"] = image }
+    func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.launchDigest[.image] = image }
     func pretend(system: TestSystem?) { self.system = system }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
@@ -157,7 +157,7 @@ actor Fleet: MachineControl, KubernetesAPI {
                 address: wanted.formerAddress ?? "10.64.0.\(boots + 10)",
                 state: "running"
             )
-            found.template = wanted.template
+            found.launchDigest = wanted.launchDigest
             boot(found)
         }
     }

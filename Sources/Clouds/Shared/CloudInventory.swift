@@ -20,8 +20,8 @@ public struct CloudInventory: Sendable, Equatable {
         public var state: String
         /// When it was last started; `nil` if it is stopped or the cloud does not know.
         public var launched: Date?
-        /// The ``DesiredMachine/template`` that it was launched from; empty if the cloud does not know.
-        public var template: [String: String] = [:]
+        /// The ``DesiredMachine/launchDigest`` that it was launched from; empty if the cloud does not know.
+        public var launchDigest = LaunchDigest()
         /// The address at which operators reach it, if that is another one.
         public var publicAddress: String?
         /// Whether a rolling update has taken it out of a group that launches machines by itself.

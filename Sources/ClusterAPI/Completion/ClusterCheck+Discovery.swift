@@ -63,6 +63,6 @@ extension ClusterCheck {
 extension ResolvedCluster {
     /// As ``Cluster/maintainedZone``; control planes that are launched with tickets cannot call their cloud, so an update keeps its zone.
     package var maintainedZone: String? {
-        facts.launchesWithTickets && cluster.dnsServer == nil ? nil : cluster.maintainedZone
+        facts.launching == .withTickets && cluster.dnsServer == nil ? nil : cluster.maintainedZone
     }
 }

@@ -130,10 +130,10 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// The machines of a group, distributed over its subnets in turn.
     public func machines(of group: InstanceGroup) -> [ResolvedMachine] {
         let (name, role) = (group.metadata.name, group.spec.role.role)
-        if facts.launch == .enrolled {
+        if facts.launching == .byEnrollment {
             return hosts.filter { $0.group == name }.map { ResolvedMachine(name: $0.name, group: name, role: role) }
         }
-        if facts.launch == .byGroup {
+        if facts.launching == .byGroups {
             return instances.filter { $1 == name }.keys.sorted().map {
                 ResolvedMachine(name: $0, group: name, role: role)
             }
@@ -148,7 +148,7 @@ public struct ResolvedCluster: Sendable, Equatable {
 
     /// The names of the groups in which fewer machines are enrolled than their `minSize`.
     public var incompleteGroups: [String] {
-        groups.filter { facts.launch != .byGroup && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
+        groups.filter { facts.launching != .byGroups && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
     }
 
     /// The component flags for a group, by component and flag name without dashes.

@@ -46,7 +46,7 @@ struct ToolboxPolicy: ContextCommand {
         let cluster = try await repository.resolvedToInspect(try nameOption.resolve(clusterName, in: context))
         let known = cluster.machines.first { $0.names.contains(machine ?? "") }
         // A host needs its credentials before it is enrolled.
-        let isNewHost = cluster.facts.launch == .enrolled && known == nil && DNSName.isLabel(machine ?? "")
+        let isNewHost = cluster.facts.launching == .byEnrollment && known == nil && DNSName.isLabel(machine ?? "")
         guard machine == nil || known?.role == role || isNewHost else {
             throw CommandFailure("there is no machine \(machine ?? "") with role \(role.rawValue) in \(cluster.name)")
         }
@@ -55,7 +55,7 @@ struct ToolboxPolicy: ContextCommand {
             in: ClusterLayout(clusterName: cluster.name),
             group: known?.group,
             instance: machine,
-            joins: cluster.facts.launch == .enrolled
+            joins: cluster.facts.launching == .byEnrollment
         )
         if cluster.facts.keys == .admission {
             access = BucketLocation.access(

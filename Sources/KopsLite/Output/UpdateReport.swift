@@ -60,7 +60,7 @@ struct UpdateReport {
         if let target = update.request.cloudTarget {
             return console.line("Cluster changes have been published; now apply the template with \(target.name).")
         }
-        let isEnrolled = update.cluster.facts.launch == .enrolled
+        let isEnrolled = update.cluster.facts.launching == .byEnrollment
         guard !update.request.leavesMachines || isEnrolled else {
             console.line("Cluster changes have been published, but no machines were created.")
             console.line()

@@ -30,7 +30,7 @@ struct JoinCommand: AsyncParsableCommand {
         EgressProxy.current = boot.egressProxy
         let run = JoinRun(document: document, store: try store(of: document), node: node, runner: runner, now: Date())
         let start = Command("systemctl", ["start", "--no-block", NodeupService.name])
-        if document.network != nil, !dryRun {
+        if document.isForLaunchedMachine, !dryRun {
             try await LaunchedJoin(run: run, clock: ContinuousClock(), show: Console.print).apply()
             try await runner.run(start)
             return Console.print("\(boot.instance) has its keys; `nodeup status` shows how it is doing.")

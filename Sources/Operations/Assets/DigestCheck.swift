@@ -15,13 +15,16 @@ struct DigestCheck {
     let commands: UpdateCommands
 
     /// Refuses the downloads that are in doubt; or, if the operator accepts them, returns a line for each.
-    func run(for request: UpdateRequest) async throws -> [String] {
-        guard request.past == nil else { return [] }
-        let reasons = try await doubts(in: request.repository)
+    func run(
+        in repository: ClusterRepository,
+        accepting isAccepted: Bool = false,
+        expecting expected: String? = nil
+    ) async throws -> [String] {
+        let reasons = try await doubts(in: repository)
         // The mirror may answer the command that accepts these files with others.
         let digest = String(try encodeForStore(lock).sha256.prefix(32))
-        let isAsShown = request.expectedDigests ?? digest == digest
-        guard !reasons.isEmpty, !(request.acceptsNewDigests && isAsShown) else { return reasons }
+        let isAsShown = expected ?? digest == digest
+        guard !reasons.isEmpty, !(isAccepted && isAsShown) else { return reasons }
         var again = commands
         again.overrides.removeAll { $0.contains("-digests") }
         throw CommandFailure(

@@ -177,7 +177,7 @@ package struct ClusterDraft {
         (spec.role, spec.image) = (written, image ?? cloud.defaults.imageOfNewGroups)
         guard !written.isBastion else { return InstanceGroup(name: group, cluster: name, spec: spec) }
         // Adding a host should not take an edit of its group.
-        if cloud.facts.launch == .enrolled, role == .node { spec.maxSize = 1000 }
+        if cloud.facts.launching == .byEnrollment, role == .node { spec.maxSize = 1000 }
         spec.image = machines.images[role] ?? spec.image
         spec.machineType = machineTypes[role]
         spec.rootVolumeSize = machines.rootVolumeSizes[role]

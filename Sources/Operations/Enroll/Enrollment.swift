@@ -33,8 +33,8 @@ public struct Enrollment: Sendable {
         in repository: ClusterRepository,
         _ world: any World
     ) throws {
-        guard cluster.facts.launch == .enrolled else {
-            let others = Providers.all.filter { $0.facts.launch == .enrolled }.map(\.name).joined(separator: " or ")
+        guard cluster.facts.launching == .byEnrollment else {
+            let others = Providers.all.filter { $0.facts.launching == .byEnrollment }.map(\.name).joined(separator: " or ")
             throw CommandFailure(
                 "the cloud \(cluster.cluster.spec.cloudProvider) launches the machines of \(cluster.name) itself",
                 remedy: "raise the group's minSize, or create a cluster with --cloud \(others)"
@@ -68,7 +68,7 @@ public struct Enrollment: Sendable {
 
     /// The command that adds a machine to a group.
     package static func command(for group: String, of cluster: String) -> String {
-        "kopslite toolbox enroll \(cluster) --instance-group \(group) --host ADDRESS"
+        EnrollmentLauncher.command(for: group, of: cluster)
     }
 
     /// Records the machine and returns its signed join document, which replaces any earlier one.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import Clouds
-import ClusterAPI
+package import ClusterAPI
 import Foundation
 import StateStore
 
@@ -172,5 +172,20 @@ struct PastGeneration: Sendable {
             // Under nobody's name, because whoever goes back need not know that a group goes too.
             try await repository.noteDeletion(ofGroups: [String(group)], of: cluster, by: "revert")
         }
+    }
+}
+
+extension ClusterRepository {
+    /// A cluster as it is declared; if a group's spec is lost, as it was published, so that the rest can be examined.
+    package func resolvedDespiteLostGroups(_ name: String) async throws -> ResolvedCluster {
+        _ = try await existing(name)
+        let declared = try await groups(of: name)
+        do {
+            try await refuseLostGroup(besides: declared, of: name)
+        } catch let loss as CommandFailure {
+            guard let past = try? await PastGeneration(generations(of: name).current()) else { throw loss }
+            return try await withHosts(past.resolvedToInspect(name, store: store.url))
+        }
+        return try await resolvedToInspect(name)
     }
 }

@@ -62,12 +62,7 @@ package struct FollowProgress: Sendable {
         await self.init(of: cluster, head: head, board: board, in: repository)
     }
 
-    /// The progress as a plan has found it.
-    package init(of cluster: ResolvedCluster, asIn plan: UpdatePlan) async {
-        await self.init(of: cluster, head: plan.standing.place.number, board: plan.board, in: plan.view)
-    }
-
-    private init(of cluster: ResolvedCluster, head: Int, board: StatusBoard, in repository: ClusterRepository) async {
+    init(of cluster: ResolvedCluster, head: Int, board: StatusBoard, in repository: ClusterRepository) async {
         self.init(
             cluster: cluster,
             head: head,

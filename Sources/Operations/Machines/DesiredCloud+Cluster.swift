@@ -22,13 +22,4 @@ extension DesiredCloud {
         )
         groups = Set(cluster.groups.map(\.metadata.name))
     }
-
-    /// Adds nodeup if it is in the store, which the user-data of local machines cannot read.
-    func withNodeup(of lock: AssetLock, in store: any StateStore) async throws -> Self {
-        let asset = lock.assets.first { $0.name == AssetInventory.agent }?.asset
-        guard let asset, asset.isInStore, !machines.isEmpty, tickets == nil else { return self }
-        var cloud = self
-        cloud.nodeup = try await StoredAgents(store: store, layout: ClusterLayout(clusterName: clusterName)).read(asset)
-        return cloud
-    }
 }

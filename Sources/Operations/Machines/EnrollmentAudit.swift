@@ -4,7 +4,7 @@ import ClusterAPI
 import Core
 import StateStore
 
-/// The part of a ``StoreAudit`` for the objects that only bare-metal clusters have.
+/// Checks the objects in the store that only bare-metal clusters have.
 struct EnrollmentAudit {
     let cluster: ResolvedCluster
     let store: any StateStore
@@ -40,20 +40,5 @@ struct EnrollmentAudit {
             }
         }
         return lines
-    }
-}
-
-extension ClusterValidation {
-    /// Kubernetes cannot revoke a certificate, so a deleted machine that still runs can register again.
-    func unenrolledNodes() -> [ValidationReport.Problem] {
-        guard cluster.facts.launch == .enrolled, observation.cloudFailure == nil else { return [] }
-        return nodes.map(\.row.name).filter { observation.machinesByName[$0] == nil }.map { name in
-            .init(
-                kind: "Node",
-                name: name,
-                message: "node \"\(name)\" is not an enrolled machine; run nodeup reset on it, or if you cannot, rotate"
-                    + " kubernetes-ca and node-reader; then kopslite delete instance \(name) --name \(cluster.name) --yes"
-            )
-        }
     }
 }

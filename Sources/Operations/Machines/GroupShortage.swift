@@ -19,9 +19,8 @@ package struct GroupShortage: Sendable, Equatable {
         let short = cluster.groups.filter { group in
             machines.count { $0.instanceGroup == group.metadata.name } < group.spec.minSize ?? 0
         }
-        guard !short.isEmpty, let found = try? await (cloud as? any Autoscaling)?.groups(of: cluster.name) else {
-            return []
-        }
+        guard !short.isEmpty, let cloud, let found = try? await cluster.launcher.groups(of: cluster.name, in: cloud)
+        else { return [] }
         return short.compactMap { group in
             let (name, least) = (group.metadata.name, group.spec.minSize ?? 0)
             // Otherwise it takes an update.
@@ -32,17 +31,4 @@ package struct GroupShortage: Sendable, Equatable {
 
     /// What an operator is told.
     package var text: String { failure ?? "the cloud is still launching its machines" }
-}
-
-extension RollingUpdate {
-    /// Why the cloud cannot launch the machines of some groups, by group; empty if it does not say.
-    package func launchFailures() async -> [String: String] {
-        (try? await published.autoscaling?.groups(of: cluster.name).launchFailures) ?? [:]
-    }
-
-    /// Throws if machines are missing because they are looked for in another account.
-    package func refuseOtherAccount() async throws {
-        guard let cloud = published.cloud as? any SharedAccount else { return }
-        try await repository.refuseOtherAccount(of: cluster.name) { try? await cloud.account(for: cluster.name) }
-    }
 }

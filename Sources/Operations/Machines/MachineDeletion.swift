@@ -40,16 +40,10 @@ package struct MachineDeletion {
         let others = Set(launched.map(\.name)).subtracting([machine])
         isTwin = resolved?.absentTwins(beside: others).contains(machine) ?? false
         isDeclared = !isTwin && resolved?.machines.contains { $0.names.contains(machine) } ?? true
-        let comeback =
-            switch cloud {
-            case is any Autoscaling: "its group has launched another machine"
-            case _ where cloud.isOfEnrolledMachines: "a machine with its data is enrolled"
-            default: "update cluster --yes creates the machine again"
-            }
         duties = try await Self.duties(
             of: machine,
             isDeclared: isDeclared,
-            until: comeback,
+            until: cloud.launcher.comeback,
             launched,
             cluster,
             in: repository,
@@ -67,7 +61,7 @@ package struct MachineDeletion {
         // A machine can be deleted while no API server answers.
         let left = try await remains.remove(of: [machine])
         // A declared machine is created again with the same name, and takes over its Node.
-        return isDeclared && !cloud.isOfEnrolledMachines ? [] : left
+        return isDeclared && cloud.launcher.providesMachines ? [] : left
     }
 
     /// What deleting a machine means for etcd, one line for each of its members.
@@ -112,5 +106,6 @@ package struct MachineDeletion {
 }
 
 extension Cloud {
-    fileprivate var isOfEnrolledMachines: Bool { Providers.named(name)?.facts.launch == .enrolled }
+    /// By the cloud, since the spec may be lost.
+    fileprivate var launcher: any Launcher { (Providers.named(name)?.facts ?? Providers.embedded.facts).launcher }
 }

@@ -91,3 +91,15 @@ struct MachineLeftovers: Sendable {
         }
     }
 }
+
+extension MachineLeftovers {
+    init(of cluster: ResolvedCluster, in repository: ClusterRepository, _ world: any World) {
+        self.init(
+            clusterName: cluster.name,
+            store: repository.store,
+            kubeAPI: { try await world.kubeAPI(of: cluster, in: repository) },
+            clock: world.clock,
+            now: world.now
+        )
+    }
+}

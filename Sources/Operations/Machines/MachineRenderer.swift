@@ -5,11 +5,11 @@ import Core
 import Foundation
 import StateStore
 
-/// Turns a cluster's instance groups into machines for its cloud.
+/// What every ``Launcher`` makes machines from.
 struct MachineRenderer {
     let cluster: ResolvedCluster
-    /// The URL of the store, for the machines.
-    let store: String
+    let repository: ClusterRepository
+    let world: any World
     /// The keys for the machines' secrets; `nil` before they are created.
     let keyring: Keyring?
     let credentials: MachineCredentials
@@ -18,9 +18,6 @@ struct MachineRenderer {
     var generation: Int?
     /// The keys of the machines that may be launched, by name.
     var keys: [String: MachineKey] = [:]
-
-    /// The key in a machine's template that tells an image named by its group from the default.
-    static let chosenImage = "chosen image"
 
     init(
         _ cluster: ResolvedCluster,
@@ -31,10 +28,17 @@ struct MachineRenderer {
     ) {
         self.cluster = cluster
         self.keyring = keyring
-        store = repository.store.url
+        self.repository = repository
+        self.world = world
         credentials = MachineCredentials(environment: world.environment)
         nodeup = lock.assets.first { $0.name == AssetInventory.agent }
     }
+
+    /// The URL of the store, for the machines.
+    var store: String { repository.store.url }
+    var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
+
+    func group(_ name: String) -> InstanceGroup? { cluster.groups.first { $0.metadata.name == name } }
 
     var requiredNodeup: AssetLock.Entry {
         get throws {
@@ -50,83 +54,65 @@ struct MachineRenderer {
         }
     }
 
-    func all() throws -> [DesiredMachine] {
-        cluster.facts.launch == .byName ? try cluster.machines.map(machine) : []
-    }
-
-    func machine(_ machine: ResolvedMachine) throws -> DesiredMachine {
-        if cluster.facts.launchesWithTickets { return try ticketed(machine) }
-        let nodeup = try requiredNodeup
-        let template = try UserData.template(
+    /// The script that starts nodeup on any machine of a group, and that holds no secret.
+    func script(for group: String, keepsTrying: Bool = false, hasWarmPool: Bool = false) throws -> String {
+        try UserData.script(
             store: store,
             clusterName: cluster.name,
-            instanceGroup: machine.group,
+            instanceGroup: group,
             trust: keyring?.trust ?? [],
             minimumGeneration: generation,
-            nodeup: nodeup.asset,
+            nodeup: requiredNodeup.asset,
             platform: cluster.rules.name,
+            keepsTrying: keepsTrying,
+            hasWarmPool: hasWarmPool,
             proxy: cluster.egressProxy
         )
-        let group = cluster.groups.first { $0.metadata.name == machine.group }?.spec
-        var desired = DesiredMachine(
-            name: machine.name,
-            instanceGroup: machine.group,
-            role: machine.role,
-            zone: machine.zone,
-            userData: UserData.combining(
-                template,
-                with: group?.additionalUserData ?? [],
-                compressing: group?.compressUserData
-            ),
-            confidential: try confidential(machine),
-            labels: cluster.cloudLabels(of: machine.group)
-        )
-        desired.image = group?.image
-        desired.template = [
-            "image": group?.image ?? cluster.rules.defaults.image ?? "",
-            "additionalUserData": UserData.combining("", with: group?.additionalUserData ?? []).utf8.sha256,
-            "nodeup": nodeup.sha256,
-            "reader key": try keyring?.key(of: SecretReader(machine.role)).id ?? "",
-            "zone": machine.zone,
+    }
+
+    /// What a cloud's machines in a group cannot change once they are launched, other than their image and zone.
+    func digest(of group: InstanceGroup) throws -> LaunchDigest {
+        let spec = cluster.cluster.spec
+        var parts: [LaunchDigest.Part: [String: JSONValue]] = [
+            .additionalUserData: [:], .disk: [:], .machineType: [:],
+            .setting: ["isPrivate": .bool(spec.subnets(of: group).contains { $0.type == .private })],
+            .sshKey: ["key": .string(spec.cloudSettings.text("sshKeyName") ?? cluster.sshCredential?.line ?? "")],
+            .nodeup: ["sha256": .string(nodeup?.sha256 ?? "")],
+            .readerKey: ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
         ]
-        desired.template[Self.chosenImage] = group?.image == nil ? nil : "yes"
-        return desired
+        for (field, value) in cluster.rules.launchSettings(of: spec) { parts[.setting]?[field] = value }
+        if spec.hasIPv6(group) { parts[.setting]?["hasIPv6"] = .bool(true) }
+        for (field, value) in group.document["spec"]?.object ?? [:] {
+            if let part = LaunchDigest.Part(ofGroupField: field) { parts[part]?[field] = value }
+        }
+        return try parts.reduce(into: LaunchDigest()) { digest, part in
+            digest[part.key] = String(try JSONValue.object(part.value).encoded(pretty: false).sha256.prefix(8))
+        }
     }
+}
 
-    /// A machine with only the operator's part of its user-data; ``TicketIssuer`` makes the rest when it is launched.
-    private func ticketed(_ machine: ResolvedMachine) throws -> DesiredMachine {
-        let group = cluster.groups.first { $0.metadata.name == machine.group }
-        var desired = DesiredMachine(
-            name: machine.name,
-            instanceGroup: machine.group,
-            role: machine.role,
-            zone: machine.zone,
-            userData: UserData.combining("", with: group?.spec.additionalUserData ?? []),
-            labels: cluster.cloudLabels(of: machine.group)
-        )
-        (desired.image, desired.template) = (group?.spec.image, try group.map(template) ?? [:])
-        let volumes = DesiredVolumes(cluster: cluster).all.filter { $0.machine == machine.name }.map(\.name).sorted()
-        for (part, text) in [
-            "image": desired.image ?? "", "zone": machine.zone,
-            "disk": "\(desired.template["disk"] ?? "") \(volumes.joined(separator: " "))",
-        ] {
-            desired.template[part] = String(text.utf8.sha256.prefix(8))
+extension LaunchDigest.Part {
+    /// The part that a field of an instance group belongs to; `nil` if a change of the field needs no new machines.
+    init?(ofGroupField field: String) {
+        switch field {
+        // Running machines follow these.
+        case "containerd", "fileAssets", "kubelet", "nodeLabels", "packages", "sysctlParameters", "taints": return nil
+        // These concern only the group.
+        case "capacityRebalance", "cloudLabels", "compressUserData", "externalLoadBalancers", "instanceProtection",
+            "manager", "maxInstanceLifetime", "maxSize", "minSize", "role", "rollingUpdate", "suspendProcesses",
+            "warmPool":
+            return nil
+        // The cloud resolves these.
+        case "image", "subnets", "zones": return nil
+        case "additionalUserData": self = .additionalUserData
+        case "machineType", "mixedInstancesPolicy": self = .machineType
+        case "rootVolumeDeleteOnTermination", "rootVolumeEncryption", "rootVolumeEncryptionKey", "rootVolumeIops",
+            "rootVolumeOptimization", "rootVolumeSize", "rootVolumeThroughput", "rootVolumeType", "volumeMounts",
+            "volumes":
+            self = .disk
+        // Any other field needs new machines, so that none is overlooked.
+        default: self = .setting
         }
-        return desired
-    }
-
-    private func confidential(_ machine: ResolvedMachine) throws -> [ConfidentialFile] {
-        var files: [ConfidentialFile] = []
-        if let key = try keyring?.key(of: SecretReader(machine.role)) {
-            files.append(ConfidentialFile(path: ReaderKey.path, bytes: try key.encoded()))
-        }
-        if let key = keys[machine.name] {
-            files.append(ConfidentialFile(path: MachineKey.path, bytes: try key.encoded()))
-        }
-        if let bytes = try credentials.bytes(for: machine, store: store) {
-            files.append(ConfidentialFile(path: BootConfig.credentialsPath, bytes: bytes))
-        }
-        return files
     }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
+package import ClusterAPI
 import Core
 import StateStore
 
@@ -24,5 +25,14 @@ extension ClusterRepository {
         let key = try ClusterLayout(clusterName: name).account()
         guard let account = location?.account, try await store.read(key) == nil else { return }
         try await store.write(encodeForStore(["account": account]), to: key, when: .always)
+    }
+}
+
+extension ClusterRepository {
+    /// Throws unless the machines of a cloud can use this store.
+    package func requireStore(for cloud: any CloudRules) throws {
+        if let problem = cloud.problem(ofStore: store.url) {
+            throw CommandFailure(problem.message, remedy: problem.remedy)
+        }
     }
 }

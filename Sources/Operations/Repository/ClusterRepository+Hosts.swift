@@ -13,11 +13,10 @@ extension ClusterRepository {
     func withHosts(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
         var cluster = cluster
         let addresses = MachineAddresses(store: store, layout: ClusterLayout(clusterName: cluster.name))
-        if cluster.facts.launch == .enrolled {
-            cluster.hosts = try await addresses.hosts()
-        } else if cluster.facts.launch == .byGroup {
-            cluster.instances = try await addresses.groups()
-        } else {
+        switch cluster.facts.launching {
+        case .byEnrollment: cluster.hosts = try await addresses.hosts()
+        case .byGroups: cluster.instances = try await addresses.groups()
+        case .onThisHost, .withTickets:
             let recorded = try await addresses.all()
             (cluster.addressed, cluster.recordedAddresses) = (Set(recorded.keys), recorded)
         }

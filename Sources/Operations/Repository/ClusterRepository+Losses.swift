@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package import ClusterAPI
+import Addons
+import ClusterAPI
 import Core
 import StateStore
 
@@ -71,19 +72,6 @@ extension ClusterRepository {
         )
     }
 
-    /// A cluster as it is declared; if a group's spec is lost, as it was published, so that the rest can be examined.
-    package func resolvedDespiteLostGroups(_ name: String) async throws -> ResolvedCluster {
-        _ = try await existing(name)
-        let declared = try await groups(of: name)
-        do {
-            try await refuseLostGroup(besides: declared, of: name)
-        } catch let loss as CommandFailure {
-            guard let past = try? await PastGeneration(generations(of: name).current()) else { throw loss }
-            return try await withHosts(past.resolvedToInspect(name, store: store.url))
-        }
-        return try await resolvedToInspect(name)
-    }
-
     /// The highest generation that this operator has seen, machines report or the store has, if it is beyond a number.
     private func generation(newerThan number: Int, of name: String) async throws -> Int? {
         let stored = try await store.list(ClusterLayout(clusterName: name).generations())
@@ -100,11 +88,22 @@ extension ClusterRepository {
                 + " store, and restore \(store.url)/\(name)/head from a backup; only if generation \(number) is the state that you want:"
                 + " kopslite revert \(number) --name \(name) --yes --accept-rollback"
         }
-        guard (try? await PastGeneration(generations(of: name).current())) != nil else {
+        guard (try? await hasWholeSources(generations(of: name).current())) == true else {
             return "generation \(number) is damaged too, so restore \(store.url)/\(name)/spec from a backup of the"
                 + " store; or review what an older generation has in generations/N/objects/spec, and write it with"
                 + " kopslite replace --force -f FILE"
         }
         return "restore it with kopslite revert \(number) --name \(name) --yes"
+    }
+
+    /// Whether a generation still has all that it was made from; throws if a part of that is damaged.
+    private func hasWholeSources(_ generation: Generation) async throws -> Bool {
+        let names = generation.manifest.objects.keys
+        let specs = names.filter { $0.hasPrefix("spec/") }
+        let addons = names.filter { name in
+            AddonIndex.key(of: name).map { Addon.Origin.split($0).origin != .builtIn } ?? (name == AddonIndex.objectName)
+        }
+        for name in specs + addons + [AssetLock.objectName] { _ = try await generation.object(named: name) }
+        return !specs.isEmpty
     }
 }

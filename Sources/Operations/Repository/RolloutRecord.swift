@@ -88,11 +88,4 @@ extension ClusterRepository {
         damaged.interruption = "\(key) is damaged"
         return ((try? JSONDecoder().decodeBounded(RolloutRecord.self, from: object.bytes)) ?? damaged, object.version)
     }
-
-    /// What `validate` says about an unfinished rolling update.
-    func rolloutWarnings(of name: String) async throws -> [ValidationReport.Problem] {
-        guard let record = try await rollout(of: name)?.record else { return [] }
-        let message = "is not finished; \(record.state); see kopslite rolling-update cluster \(name)"
-        return [.init(kind: "RollingUpdate", name: name, message: message)]
-    }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
+import Clouds
 import ClusterAPI
 import Core
 import NodeBuilders
@@ -27,8 +28,8 @@ extension MachineChange {
     }
 
     /// A replacement for what a machine was launched with; `nil` if that is the same, or unknown.
-    init?(launchedFrom old: [String: String], instead new: [String: String]) {
-        let changed = new.filter { old[$0] ?? $1 != $1 }.keys.sorted()
+    init?(launchedFrom old: LaunchDigest, instead new: LaunchDigest) {
+        let changed = new.differences(from: old)
         guard !changed.isEmpty else { return nil }
         self.init(cost: .replace, reason: "it was launched with a different \(changed.joined(separator: " and "))")
     }

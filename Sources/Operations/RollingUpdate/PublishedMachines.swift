@@ -29,9 +29,13 @@ struct PublishedMachines: Sendable {
         var cluster = try await repository.withHosts(published.resolvedToInspect(name, store: repository.store.url))
         let provider = cluster.cluster.spec.cloudProvider
         let cloud = try world.cloud(named: provider, deletingFor: repository)
-        let groups = try await (cloud as? any Autoscaling)?.groups(of: name)
-        let launched = if let groups { groups.machines } else { try await cloud.inventory(of: name).machines }
+        let launcher = cluster.launcher
+        let groups = try await launcher.groups(of: name, in: cloud)
+        // Without groups, the whole inventory is read, since that refuses the cluster of another store.
+        let launched = launcher.launchesSuccessors ? groups.machines : try await cloud.inventory(of: name).machines
         cluster = cluster.preferring(launched.map(\.name)).naming(launched)
+        // A launch also brings the firewalls up to date, which must not lose what the add-ons need.
+        cluster.addonNeeds = AddonResolver(cluster: cluster, earlier: published.addons, world: world).unchanged.needs
         (self.cloud, self.repository, self.world, lock) = (cloud, repository, world, published.lock)
         let keyring = try await repository.secrets(of: name).keyring
         let renderer = MachineRenderer(cluster, published.lock, keyring, in: repository, world)
@@ -39,33 +43,32 @@ struct PublishedMachines: Sendable {
             cluster: cluster,
             generation: generation.number,
             objects: generation.objects(),
-            machines: renderer.all()
+            machines: launcher.machines(cluster.machines, from: renderer)
         )
-        // Only a group knows which image its spec stood for at the last update.
-        target.templates = try groups?.templates.merging(renderer.templates()) { $0.merging($1) { $1 } }
+        target.groupDigests = try launcher.digests(of: groups, from: renderer)
         self.target = target
     }
 
+    var launcher: any Launcher { target.cluster.launcher }
     private var name: String { target.cluster.name }
     private var addresses: MachineAddresses {
         MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: name))
     }
 
-    /// The cloud, if its groups launch machines by themselves.
-    var autoscaling: (any Autoscaling)? { cloud as? any Autoscaling }
-
-    func machines() async throws -> [CloudInventory.Machine] {
-        if let autoscaling { return try await autoscaling.groups(of: name).machines }
-        if let cloud = cloud as? any TicketCloud { return try await cloud.machines(of: name) }
-        return try await cloud.inventory(of: name).machines
+    func machines() async throws -> [CloudInventory.Machine] { try await launcher.launched(of: name, in: cloud) }
+    func groups() async throws -> AutoscaledGroups { try await launcher.groups(of: name, in: cloud) }
+    func withdraw(_ withdrawal: GroupWithdrawal) async throws {
+        try await launcher.withdraw(withdrawal, of: name, in: cloud)
     }
 
     /// Throws if a successor would be as outdated as the machine that it replaces.
     func refuseOutdatedGroups(in plan: RolloutPlan) async throws {
         let groups = plan.groups.filter { $0.cost == .replace || !$0.outdatedWarmed.isEmpty }.map(\.name)
-        guard !groups.isEmpty, let found = try await autoscaling?.groups(of: name).templates else { return }
-        for group in groups
-        where MachineChange(launchedFrom: found[group] ?? [:], instead: target.templates?[group] ?? [:]) != nil {
+        guard !groups.isEmpty else { return }
+        let found = try await self.groups().launchDigests
+        for group in groups {
+            let differences = target.groupDigests[group]?.differences(from: found[group] ?? LaunchDigest()) ?? []
+            guard !differences.isEmpty else { continue }
             throw CommandFailure(
                 "instance group \(group) does not launch its machines as generation \(target.generation) declares yet",
                 remedy: "apply the template if Terraform or CloudFormation manages the cluster; otherwise run"
@@ -78,7 +81,8 @@ struct PublishedMachines: Sendable {
     func prepareSuccessors(in plan: RolloutPlan) async throws {
         let groups = plan.groups.filter { $0.cost == .replace }.map(\.name)
         let names = target.machines.filter { groups.contains($0.instanceGroup) }.map(\.name)
-        guard let desired = try await resources(of: names) else { return }
+        guard let (planned, renderer) = try await resources(of: names) else { return }
+        let desired = try await launcher.equipping(planned, for: [], in: cloud, from: renderer)
         for (group, directory) in try await cloud.prepare(desired).sorted(by: { $0.key < $1.key }) {
             guard let config = target.configs[group] else { continue }
             do {
@@ -93,7 +97,7 @@ struct PublishedMachines: Sendable {
     }
 
     /// All that machines are launched with; `nil` if none of them is declared.
-    private func resources(of names: [String]) async throws -> DesiredCloud? {
+    private func resources(of names: [String]) async throws -> (DesiredCloud, MachineRenderer)? {
         var cluster = target.cluster
         cluster.addressed.formUnion(names)
         let machines = cluster.machines.filter { names.contains($0.name) }
@@ -103,22 +107,26 @@ struct PublishedMachines: Sendable {
         var renderer = MachineRenderer(cluster, lock, secrets.keyring, in: repository, world)
         renderer.generation = target.generation
         renderer.keys = try machines.reduce(into: [:]) { $0[$1.name] = try issuer.key(of: $1) }
-        var desired = try DesiredCloud(cluster, machines: machines.map(renderer.machine), in: repository, world)
-        desired.tickets = TicketIssuer(renderer: renderer, repository: repository, world: world).launch
+        var desired = try DesiredCloud(cluster, machines: launcher.machines(machines, from: renderer), in: repository, world)
+        let context = LaunchContext(store: repository.store)
+        desired.launch = try await launcher.launch(of: desired.machines, from: renderer, in: context)
         desired.volumes.removeAll { !names.contains($0.machine) }
-        return try await desired.withNodeup(of: lock, in: repository.store)
+        return (desired, renderer)
     }
 
     /// Launches those of the machines that do not exist yet, and leaves all others alone.
     func launch(_ names: [String]) async throws {
-        guard var desired = try await resources(of: names) else { return }
+        guard let (planned, renderer) = try await resources(of: names) else { return }
+        var desired = planned
         let known = try await addresses.all()
         let snapshot = try await cloud.snapshot(of: name)
         desired.retained = Set(snapshot.inventory.machines.map(\.name))
         for index in desired.machines.indices {
             desired.machines[index].formerAddress = known[desired.machines[index].name]
         }
-        try await cloud.apply(desired, approved: snapshot.plan(desired)) { _ in }
+        let changes = try await snapshot.plan(desired)
+        desired = try await launcher.equipping(desired, for: changes, in: cloud, from: renderer)
+        try await cloud.apply(desired, approved: changes) { _ in }
         let launched = try await self.machines()
         try await addresses.change { known in for machine in launched { known[machine.name] = machine.address } }
     }
@@ -126,13 +134,7 @@ struct PublishedMachines: Sendable {
     /// Deletes those of the machines that exist, and the reports of all of them; their Nodes and volumes stay.
     func delete(_ names: [String]) async throws {
         let existing = try await machines().map(\.name)
-        let leftovers = MachineLeftovers(
-            clusterName: name,
-            store: repository.store,
-            kubeAPI: { try await world.kubeAPI(of: target.cluster, in: repository) },
-            clock: world.clock,
-            now: world.now
-        )
+        let leftovers = MachineLeftovers(of: target.cluster, in: repository, world)
         for machine in names {
             if existing.contains(machine) { try await cloud.deleteMachine(machine, of: name) }
             try await leftovers.forget(machine)
@@ -141,7 +143,7 @@ struct PublishedMachines: Sendable {
 
     /// Forgets the addresses of machines that will not come back; the control plane does that for autoscaled ones.
     func release(_ names: [String]) async throws {
-        guard autoscaling == nil else { return }
+        guard !launcher.launchesSuccessors else { return }
         try await addresses.change { known in for machine in names { known[machine] = nil } }
     }
 }

@@ -47,7 +47,7 @@ public struct RollingUpdate: Sendable {
             launched: launched,
             in: repository
         )
-        try await planner.findWarmed(in: published.autoscaling)
+        try await planner.findWarmed(in: published.cloud)
         if !options.isCloudOnly {
             planner.nodes = try? await NodeDrain(api: world.kubeAPI(of: cluster, in: repository)).nodes()
         }
@@ -66,7 +66,9 @@ public struct RollingUpdate: Sendable {
 
     /// Throws unless every machine that a plan replaces can get a successor.
     func requireSuccessors(in plan: RolloutPlan) async throws {
-        try refuseReplacingHosts(plan)
+        for machine in plan.groups.flatMap(\.outdated) where machine.cost == .replace {
+            try cluster.launcher.requireReplaceable(machine.name, of: cluster.name, reason: machine.reason)
+        }
         try await published.refuseOutdatedGroups(in: plan)
         try await published.prepareSuccessors(in: plan)
     }
@@ -134,36 +136,17 @@ public struct RollingUpdate: Sendable {
             throw CommandFailure(reasons: Array(lines.prefix(1)), details: lines.dropFirst() + advice)
         }
     }
-
-    private func refuseReplacingHosts(_ plan: RolloutPlan) throws {
-        guard cluster.facts.launch == .enrolled,
-            let host = plan.groups.flatMap(\.outdated).first(where: { $0.cost == .replace })
-        else {
-            return
-        }
-        throw CommandFailure(
-            "\(host.name) has to be replaced (\(host.reason)), which only you can do on bare metal",
-            remedy: "drain it; then kopslite delete instance \(host.name) --name \(cluster.name) --yes; then run nodeup"
-                + " reset on it, and enroll it again"
-        )
-    }
 }
 
-extension ClusterUpdate {
-    /// What a plan will cost the machines once it is applied.
-    public func rollout(after plan: UpdatePlan, options: RolloutOptions = RolloutOptions()) async throws -> RolloutPlan
-    {
-        let isNew = plan.changes.contains { $0.kind == "generation" }
-        var target = try RolloutTarget(
-            cluster: cluster.preferring(plan.launched.map(\.name)),
-            generation: plan.standing.place.number + (isNew ? 1 : 0),
-            objects: plan.desired.objects,
-            machines: plan.desired.cloud.machines
-        )
-        target.templates = try await (cloud as? any Autoscaling)?.templates(for: plan.desired.cloud)
-        let launched = plan.launched.filter { !plan.removal.retired.contains($0.name) }
-        var planner = try await RolloutPlanner(target: target, options: options, launched: launched, in: repository)
-        try await planner.findWarmed(in: cloud as? any Autoscaling)
-        return try planner.plan()
+extension RollingUpdate {
+    /// Why the cloud cannot launch the machines of some groups, by group; empty if it does not say.
+    package func launchFailures() async -> [String: String] {
+        (try? await published.groups().launchFailures) ?? [:]
+    }
+
+    /// Throws if machines are missing because they are looked for in another account.
+    package func refuseOtherAccount() async throws {
+        guard let cloud = published.cloud as? any SharedAccount else { return }
+        try await repository.refuseOtherAccount(of: cluster.name) { try? await cloud.account(for: cluster.name) }
     }
 }

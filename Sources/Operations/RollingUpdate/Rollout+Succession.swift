@@ -22,7 +22,6 @@ extension Rollout {
     func succession(
         of machine: RolloutPlan.Machine,
         surging: Bool,
-        in cloud: any Autoscaling,
         named: @escaping (String) -> Void
     ) -> [RolloutStep] {
         let (name, emptied) = (machine.name, [drain([machine.name]), watch.pause(update.options.postDrainDelay)])
@@ -32,33 +31,33 @@ extension Rollout {
             try await lease.change { _ in }
             observer.progress("\(surging ? "detaching" : "deleting") \(name)")
             if surging {
-                try await cloud.detach(machine: name, of: update.cluster.name)
+                try await published.withdraw(.detach(name))
             } else {
                 try await published.delete([name])
             }
             successors.left.insert(name)
             successors.open += 1
         }
-        let arrival = successor(of: machine, in: cloud, named: named)
+        let arrival = successor(of: machine, named: named)
         // A drain may have taken minutes.
         return surging ? [leave, arrival] + emptied : emptied + [watch.untilQuorum(without: name), leave, arrival]
     }
 
     /// Comes before any machine leaves the group, which would take its successor from the warm pool.
     func discardWarmed(of group: RolloutPlan.Group) async throws {
-        guard let cloud = published.autoscaling, !group.outdatedWarmed.isEmpty else { return }
+        guard !group.outdatedWarmed.isEmpty else { return }
         try await lease.change { _ in }
         observer.progress("deleting \(group.outdatedWarmed.joined(separator: ", ")) from the warm pool")
-        try await cloud.discard(warmed: group.outdatedWarmed, of: update.cluster.name)
+        try await published.withdraw(.discard(group.outdatedWarmed))
     }
 
     /// Waits until a group has all its machines, and those that the plan has not seen serve.
     func settle(_ group: RolloutPlan.Group) async throws {
-        guard let cloud = published.autoscaling else { return }
+        guard published.launcher.launchesSuccessors else { return }
         guard group.cost == .replace || !group.spares.isEmpty || !departed(from: group).isEmpty else { return }
         var new: [String] = []
         let complete = polling("instance group \(group.name) did not get its machines") { [self] in
-            let (members, vacancy) = try await look(at: group.name, in: cloud)
+            let (members, vacancy) = try await look(at: group.name)
             new = members.filter { member in !group.machines.contains { $0.name == member } }
             return vacancy
         }
@@ -92,12 +91,11 @@ extension Rollout {
 
     private func successor(
         of machine: RolloutPlan.Machine,
-        in cloud: any Autoscaling,
         named: @escaping (String) -> Void
     ) -> RolloutStep {
         var ready = RolloutStep.sequence([])
         let launch = polling("\(machine.name) did not get a successor") { [self] in
-            let (members, vacancy) = try await look(at: machine.group, in: cloud)
+            let (members, vacancy) = try await look(at: machine.group)
             guard let new = members.first(where: { !successors.known.contains($0) }) else { return vacancy }
             observer.progress("\(machine.group) has launched \(new)")
             successors.known.insert(new)
@@ -110,8 +108,8 @@ extension Rollout {
     }
 
     /// A group's machines, and what it lacks; `nil` if it is complete.
-    private func look(at group: String, in cloud: any Autoscaling) async throws -> ([String], vacancy: String?) {
-        let groups = try await cloud.groups(of: update.cluster.name)
+    private func look(at group: String) async throws -> ([String], vacancy: String?) {
+        let groups = try await published.groups()
         watch.notice(groups.machines)
         let members = groups.members(of: group).map(\.name).filter { !successors.left.contains($0) }
         let capacity = groups.capacities[group] ?? 0

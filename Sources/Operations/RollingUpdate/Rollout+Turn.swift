@@ -9,17 +9,17 @@ extension Rollout {
     /// Updates a machine, and ends once it or its successor is ready and in service.
     func turn(of machine: RolloutPlan.Machine, maySurge: Bool) -> RolloutStep {
         let (elapsed, isLaunched) = (update.world.stopwatch(), machine.successor != nil)
-        let cloud = machine.cost == .replace ? published.autoscaling : nil
+        let isLeftToGroup = machine.cost == .replace && published.launcher.launchesSuccessors
         var machine = machine
         if maySurge, machine.cost == .replace { machine.successor = machine.twin }
-        if cloud != nil { machine.successor = "" }
+        if isLeftToGroup { machine.successor = "" }
         watch.busy.formUnion([machine.name, machine.successor].compactMap(\.self))
         var steps: [RolloutStep] = [.action { [self] in try await check([machine]) }]
         if machine.cost >= .drain { steps.append(watch.untilDispensable(machine)) }
         steps.append(.action { [self] in try await begin(machine) })
-        let surges = cloud == nil ? machine.successor != nil : maySurge || machine.isDetached
-        if let cloud {
-            steps += succession(of: machine, surging: surges, in: cloud) { machine.successor = $0 }
+        let surges = isLeftToGroup ? maySurge || machine.isDetached : machine.successor != nil
+        if isLeftToGroup {
+            steps += succession(of: machine, surging: surges) { machine.successor = $0 }
         } else {
             if let successor = machine.successor { steps.append(launch([successor], prompting: isLaunched)) }
             if machine.cost >= .drain { steps += [drain([machine.name]), watch.pause(update.options.postDrainDelay)] }
@@ -30,7 +30,7 @@ extension Rollout {
             steps += [watch.pause(interval), .deferred { [self] in watch.untilReady(serving()) }]
         }
         let last = RolloutStep.action { [self] in
-            try await end(machine, isDeleted: cloud != nil && !surges)
+            try await end(machine, isDeleted: isLeftToGroup && !surges)
             watch.busy.subtract([machine.name, machine.successor].compactMap(\.self))
             isProven = true
             let result = machine.successor.map { $0.isEmpty ? "replaced" : "replaced by \($0)" } ?? "up to date"
@@ -99,7 +99,7 @@ extension Rollout {
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {
         var turn = RolloutRecord.Turn()
-        if published.target.isAutoscaled { (turn.group, turn.address) = (machine.group, machine.address) }
+        if published.launcher.launchesSuccessors { (turn.group, turn.address) = (machine.group, machine.address) }
         try await lease.change { $0.turns[machine.name] = $0.turns[machine.name] ?? turn }
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
@@ -148,8 +148,8 @@ extension Rollout {
 
     /// Runs nodeup as an operator would, in a unit of its own so that it outlives this process.
     private func apply(on machine: RolloutPlan.Machine) async {
-        // These cannot be entered, and find the generation by their timer.
-        guard !published.target.isInPublicCloud else { return }
+        // Other machines find the generation by their timer.
+        guard published.launcher.entersMachines else { return }
         observer.progress("applying generation \(published.target.generation) on \(machine.name)")
         let command = ["systemd-run", "--no-block", "--collect", "--property=LimitCORE=0", "nodeup", "apply"]
         if await watch.execute(command, on: machine.name) { return }

@@ -4,20 +4,20 @@ import ClusterAPI
 
 extension RolloutPlanner {
     /// Looks for the instances in warm pools, which costs no call unless a group has one.
-    mutating func findWarmed(in cloud: (any Autoscaling)?) async throws {
+    mutating func findWarmed(in cloud: any Cloud) async throws {
         let cluster = target.cluster
-        guard let cloud, cluster.groups.contains(where: { WarmPool(of: $0.spec, in: cluster.cluster.spec) != nil })
+        guard cluster.groups.contains(where: { WarmPool(of: $0.spec, in: cluster.cluster.spec) != nil })
         else { return }
-        warmed = try await cloud.groups(of: cluster.name).warmed
+        warmed = try await cluster.launcher.groups(of: cluster.name, in: cloud).warmed
     }
 
     /// The instances in a group's pool that would have to be replaced as soon as they became machines.
     func outdatedWarmed(of group: String) -> [String] {
-        let template = target.templates?[group] ?? [:]
+        let digest = target.groupDigests[group] ?? LaunchDigest()
         return warmed.filter { instance in
             guard instance.instanceGroup == group else { return false }
             return options.isForced || !target.hasSubnet(of: instance)
-                || MachineChange(launchedFrom: instance.template, instead: template) != nil
+                || MachineChange(launchedFrom: instance.launchDigest, instead: digest) != nil
         }
         .map(\.name)
     }

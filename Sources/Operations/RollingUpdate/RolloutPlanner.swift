@@ -24,6 +24,8 @@ struct RolloutPlanner {
     /// The configurations that machines run, by machine.
     private var running: [String: NodeConfig] = [:]
 
+    private var launcher: any Launcher { target.cluster.launcher }
+
     /// Reads what machines report, and the generations that they run.
     init(
         target: RolloutTarget,
@@ -67,7 +69,7 @@ struct RolloutPlanner {
     private func plan(_ spec: InstanceGroup) -> RolloutPlan.Group {
         let places = target.places(of: spec, among: launched)
         let existing = launched.filter { $0.instanceGroup == spec.metadata.name }
-        let isResizing = options.resizes && spec.spec.role.role == .node && target.cluster.facts.launch != .enrolled
+        let isResizing = options.resizes && spec.spec.role.role == .node && launcher.providesMachines
         var group = RolloutPlan.Group(spec: spec)
         group.nodes = nodes.map { nodes in existing.count { nodes[$0.name] != nil } }
         group.outdatedWarmed = outdatedWarmed(of: spec.metadata.name)
@@ -114,10 +116,10 @@ struct RolloutPlanner {
 
     private func pace(_ group: inout RolloutPlan.Group, size: Int) {
         let (own, shared) = (group.spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
-        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? (target.isInPublicCloud ? 1 : 0)
+        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? launcher.defaultSurge
         let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(size, roundingUp: false) ?? 0
         let drained = group.machines.indices.filter { group.machines[$0].cost >= .drain }
-        let eligible = drained.count { target.isAutoscaled || group.machines[$0].twin != nil }
+        let eligible = drained.count { launcher.launchesSuccessors || group.machines[$0].twin != nil }
         if !options.isCloudOnly { group.surge = min(surge, eligible) }
         // Once a successor runs, there is no use in updating the old machine as well.
         if group.surge > 0 { for index in drained { group.machines[index].cost = .replace } }
@@ -140,9 +142,9 @@ struct RolloutPlanner {
         let report = board.report(of: "nodeup", on: name)
         var machine = reported(found)
         (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
-        let template = target.template(of: place, launchedFrom: found.template)
-        var change = MachineChange(launchedFrom: found.template, instead: template) ?? change(of: found, report)
-        if target.isInPublicCloud, change.cost < .replace, let reason = replacing(found, for: change) {
+        let digest = target.digest(of: place, launchedFrom: found.launchDigest)
+        var change = MachineChange(launchedFrom: found.launchDigest, instead: digest) ?? change(of: found, report)
+        if !launcher.entersMachines, change.cost < .replace, let reason = replacing(found, for: change) {
             change = MachineChange(cost: .replace, reason: reason)
         }
         if change.cost < .replace, let reason = forcing(name) {
@@ -174,12 +176,12 @@ struct RolloutPlanner {
         return change
     }
 
-    /// Why a machine in a public cloud, which can be neither entered nor started, has to be replaced after all.
+    /// Why a machine that can be neither entered nor started has to be replaced after all.
     private func replacing(_ machine: CloudInventory.Machine, for change: MachineChange) -> String? {
         if change.cost == .drain { return change.reason }
         if machine.isDetached { return "it has been detached from its group" }
         if machine.state != "running" { return "it is \(machine.state)" }
-        return !target.isAutoscaled || target.hasSubnet(of: machine)
+        return !launcher.launchesSuccessors || target.hasSubnet(of: machine)
             ? nil : "its group has left its subnet in \(machine.zone)"
     }
 

@@ -12,14 +12,10 @@ struct RolloutTarget: Sendable {
     let generation: Int
     /// By instance group.
     let configs: [String: NodeConfig]
-    /// What each group launches its machines from; `nil` unless the groups do that by themselves.
-    var templates: [String: [String: String]]?
+    /// What each group launches its machines from; empty unless the groups do that by themselves.
+    var groupDigests: [String: LaunchDigest] = [:]
     let machines: [DesiredMachine]
-    private let templatesByMachine: [String: [String: String]]
-
-    var isAutoscaled: Bool { templates != nil }
-    /// Whether machines can be neither entered nor started, but easily replaced.
-    var isInPublicCloud: Bool { isAutoscaled || cluster.facts.launchesWithTickets }
+    private let machineDigests: [String: LaunchDigest]
 
     init(cluster: ResolvedCluster, generation: Int, objects: [String: [UInt8]], machines: [DesiredMachine]) throws {
         self.cluster = cluster
@@ -30,7 +26,7 @@ struct RolloutTarget: Sendable {
             }
         }
         self.machines = machines
-        templatesByMachine = Dictionary(machines.map { ($0.name, $0.template) }) { first, _ in first }
+        machineDigests = Dictionary(machines.map { ($0.name, $0.launchDigest) }) { first, _ in first }
     }
 
     /// The places in a group: its machines, with a worker and its twin as one.
@@ -39,14 +35,10 @@ struct RolloutTarget: Sendable {
         return cluster.naming(launched).machines(of: group).filter { seen.insert($0.names.min() ?? "").inserted }
     }
 
-    /// What a machine should have been launched from; a local one keeps the default image of its day.
-    func template(of place: ResolvedMachine, launchedFrom old: [String: String]) -> [String: String] {
-        if let template = templates?[place.group] { return template }
-        var template = templatesByMachine[place.name] ?? [:]
-        if !isInPublicCloud, (template[MachineRenderer.chosenImage] ?? old[MachineRenderer.chosenImage]) == nil {
-            template["image"] = nil
-        }
-        return template
+    /// What a machine should have been launched from.
+    func digest(of place: ResolvedMachine, launchedFrom old: LaunchDigest) -> LaunchDigest {
+        let digest = groupDigests[place.group] ?? machineDigests[place.name] ?? LaunchDigest()
+        return cluster.launcher.expected(digest, ofMachineFrom: old)
     }
 
     /// Whether a machine is in one of the subnets of its group; where the spec names no network, the cloud has to tell.

@@ -23,7 +23,7 @@ extension RolloutWatch {
             // Nothing more is lost with a machine that is out of service, and updating it may be the cure.
             guard let node = nodes[machine.name], node.isReady, !NodeDrain.isCordonedForUpdate(node) else { return nil }
             if let group = vacantControlPlane() {
-                let failure = try await update.published.autoscaling?.groups(of: cluster.name).launchFailures[group]
+                let failure = try await update.published.groups().launchFailures[group]
                 return "instance group \(group) has no machine" + (failure.map { "; \($0)" } ?? "")
             }
             let needed = cluster.machines.filter { $0.group == machine.group || $0.role == .controlPlane }
@@ -119,7 +119,7 @@ extension RolloutWatch {
 
     /// A group of the control plane that has yet to launch its machine.
     private func vacantControlPlane() -> String? {
-        guard update.published.target.isAutoscaled else { return nil }
+        guard cluster.launcher.launchesSuccessors else { return nil }
         let groups = cluster.groups.filter { $0.spec.role.role == .controlPlane && $0.spec.minSize != 0 }
         return groups.first { cluster.machines(of: $0).isEmpty }?.metadata.name
     }

@@ -44,7 +44,7 @@ package struct TrafficCheck: Sendable, Equatable {
         // The authorizer names the user; a policy answers with the same status.
         if text.contains("is forbidden: User") { return text + "; use credentials with these rights" }
         return text + "; use credentials with these rights, and let admission policies admit the namespaces with the"
-            + " label \(ProbeNamespace.label)"
+            + " label \(TrafficOptions.namespaceLabel)"
     }
 
     /// Whether the API server has refused a request because of who sent it, or by a policy.
@@ -64,6 +64,8 @@ package struct TrafficOptions: Sendable {
     package static let defaultImage = "registry.k8s.io/e2e-test-images/busybox:1.36.1-1"
     /// The cluster annotation that names another default.
     package static let imageAnnotation = "kopslite.io/deep-image"
+    /// The label of the namespaces in which the checks run.
+    static let namespaceLabel = "kopslite.io/validate"
 
     package var image = defaultImage
     package var checksLoadBalancer = false

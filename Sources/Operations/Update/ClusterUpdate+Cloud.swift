@@ -9,7 +9,8 @@ extension ClusterUpdate {
     /// Applies the changes, where machines are deleted once their etcd members and their pods have left, and cleans up
     /// after them.
     func applyCloud(
-        _ desired: DesiredCloud,
+        _ declared: DesiredCloud,
+        from renderer: MachineRenderer,
         _ plan: UpdatePlan,
         _ published: Int?,
         progress: @escaping @Sendable (String) -> Void
@@ -22,11 +23,13 @@ extension ClusterUpdate {
             try await recordAddresses(after: plan)
         }
         let removal = plan.removal
-        let desired = request.defersWorkers ? plan.withoutResizing(desired) : desired
+        let launcher = cluster.launcher
+        let due = request.defersWorkers ? plan.withoutResizing(declared) : declared
+        let desired = try await launcher.equipping(due, for: plan.changes, in: cloud, from: renderer)
         var first = desired
         first.retained.formUnion(removal.retained)
         // An autoscaling group takes its machine with it, so there nothing changes before the members have left.
-        if !(cloud is any Autoscaling) || removal.departures.isEmpty || removal.retained.isEmpty {
+        if !launcher.launchesSuccessors || removal.departures.isEmpty || removal.retained.isEmpty {
             try await apply(first)
         }
         if !removal.departures.isEmpty, !removal.retained.isEmpty {
@@ -42,21 +45,15 @@ extension ClusterUpdate {
         if !removal.drained.isEmpty { try await drain(removal.drained, progress: progress) }
         for machine in removal.retired {
             progress("delete machine \(machine)")
-            try await (cloud as? any Autoscaling)?.retire(machine: machine, of: cluster.name)
+            try await launcher.withdraw(.retire(machine), of: cluster.name, in: cloud)
         }
         if !removal.retained.isEmpty { try await apply(desired) }
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }
-        for machine in deleted where cluster.facts.launch == .enrolled {
-            if let advice = TokenAdvice.revoking(machine, of: cluster.name, store: store.url) { progress(advice) }
+        for machine in deleted {
+            if let advice = launcher.advice(afterDeleting: machine, of: cluster.name, store: store.url) { progress(advice) }
         }
-        let remains = MachineLeftovers(
-            clusterName: cluster.name,
-            store: store,
-            kubeAPI: kubeAPI,
-            clock: clock,
-            now: now
-        )
+        let remains = MachineLeftovers(of: cluster, in: repository, world)
         for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
     }
 

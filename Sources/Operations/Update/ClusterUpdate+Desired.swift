@@ -32,7 +32,8 @@ extension ClusterUpdate {
         (renderer.addons, renderer.usesGossip) = (addons.published, usesGossip)
         let zone = ClusterZone(of: cluster.name, by: inForce, in: repository, world)
         renderer.names = try await ClusterZone(declaredFor: cluster, after: zone, in: repository, world)?.names
-        let cloud = try DesiredCloud(cluster, machines: machines(lock, secrets?.keyring).all(), in: repository, world)
+        let listed = try cluster.launcher.machines(cluster.machines, from: machines(lock, secrets?.keyring))
+        let cloud = try DesiredCloud(cluster, machines: listed, in: repository, world)
         return (try renderer.objects(), cloud)
     }
 

@@ -18,7 +18,7 @@ extension ClusterUpdate {
         let notes: [String] = standing.fault.flatMap { isFirst ? nil : ["! \($0)"] } ?? []
         guard let current = standing.generation else {
             let added = ObjectDifference(from: [:], to: objects).changes(withholding: request.withholdsFreeText)
-            return PlanEntry(.create, "generation", changes: added, notes: notes)
+            return PlanEntry(.create, PlanEntry.generationKind, changes: added, notes: notes)
         }
         var changes = try await ObjectDifference(from: current.objects(), to: objects)
             .changes(withholding: request.withholdsFreeText)
@@ -26,11 +26,11 @@ extension ClusterUpdate {
         let isRevised = keyring?.revision != current.manifest.keyringRevision
         if changes.isEmpty, notes.isEmpty, isRevised { changes = [Change("~", "keyring")] }
         if !changes.isEmpty || !notes.isEmpty {
-            return PlanEntry(.modify, "generation", changes: changes, notes: notes)
+            return PlanEntry(.modify, PlanEntry.generationKind, changes: changes, notes: notes)
         }
         let expiry = current.followed.expiry(of: cluster.name, at: now + GenerationManifest.lifetime / 2)
         guard let expires = current.manifest.expires, expiry != nil else { return nil }
-        return PlanEntry(.modify, "generation", changes: [Change("~", "renewal: it is valid only until \(expires)")])
+        return PlanEntry(.modify, PlanEntry.generationKind, changes: [Change("~", "renewal: it is valid only until \(expires)")])
     }
 
     /// Nodes also need to learn of changed signing keys.

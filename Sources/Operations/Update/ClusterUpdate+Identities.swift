@@ -7,8 +7,6 @@ import StateStore
 
 /// The keys and addresses by which a cluster knows its machines.
 extension ClusterUpdate {
-    private static let addressesKind = "addresses"
-
     private var addresses: MachineAddresses { MachineAddresses(store: store, layout: layout) }
 
     /// Keys for the machines that a plan may launch.
@@ -22,7 +20,7 @@ extension ClusterUpdate {
 
     /// The existing machines whose addresses the store lacks; the control plane records those that groups launch.
     func addressChanges(of launched: [CloudInventory.Machine]) async throws -> [PlanEntry] {
-        guard cluster.facts.launch != .byGroup else { return [] }
+        guard !cluster.launcher.launchesSuccessors else { return [] }
         let known = if let recorded = cluster.recordedAddresses { recorded } else { try await addresses.all() }
         let absent = cluster.absentTwins(beside: Set(launched.map(\.name)))
         let added = launched.filter { known[$0.name] != $0.address && !$0.address.isEmpty }.map {
@@ -30,12 +28,12 @@ extension ClusterUpdate {
         }
         let removed = known.filter { absent.contains($0.key) }.map { Change("-", "\($0.key) \($0.value)") }
         let changes = (added + removed).sorted { $0.description < $1.description }
-        return changes.isEmpty ? [] : [PlanEntry(.modify, Self.addressesKind, changes: changes)]
+        return changes.isEmpty ? [] : [PlanEntry(.modify, PlanEntry.addressesKind, changes: changes)]
     }
 
     /// Records the addresses that the cloud has given to machines, and forgets those of machines that are deleted.
     func recordAddresses(after plan: UpdatePlan) async throws {
-        guard plan.changes.contains(where: { ["machine", Self.addressesKind].contains($0.kind) }) else { return }
+        guard plan.changes.contains(where: { [LaunchedMachine.kind, PlanEntry.addressesKind].contains($0.kind) }) else { return }
         let launched = try await cloud.inventory(of: cluster.name).machines
         try await addresses.change { known in
             for machine in plan.removal.machines + cluster.absentTwins(beside: Set(launched.map(\.name))) {

@@ -147,10 +147,11 @@ extension ClusterUpdate {
         )
     }
 
-    /// On AWS members leave before the cloud changes, so those that should join first would have no machines yet.
+    /// Where groups delete their machines, members leave before the cloud changes, so those that should join first would
+    /// have no machines yet.
     private func refuseExchange(in etcdState: EtcdClusterState, for declared: [String]) throws {
         let joining = declared.filter { name in !etcdState.members.contains { $0.name == name } }
-        guard cluster.facts.launch == .byGroup, !joining.isEmpty else { return }
+        guard cluster.launcher.launchesSuccessors, !joining.isEmpty else { return }
         throw CommandFailure(
             "on \(cluster.rules.title), members cannot leave etcd \(etcdState.etcdCluster) of \(cluster.name) while others have yet"
                 + " to join: \(joining.joined(separator: ", "))",
@@ -167,8 +168,7 @@ extension ClusterUpdate {
         let groups = Set(cluster.groups.map(\.metadata.name))
         // A host may have been enrolled since the specs were read.
         var surplus = launched.filter {
-            cluster.facts.launch != .byName
-                ? !groups.contains($0.instanceGroup) : !declared.contains($0.name)
+            cluster.launcher.namesMachines ? !declared.contains($0.name) : !groups.contains($0.instanceGroup)
         }
         let excess = try await excess(among: launched)
         surplus += excess
@@ -218,8 +218,8 @@ extension ClusterUpdate {
             group.spec.cloudSettings.flag("instanceProtection") != true
                 && launched.count { $0.instanceGroup == group.metadata.name } > group.spec.maxSize ?? .max
         }
-        guard let cloud = cloud as? any Autoscaling, request.cloudTarget == nil, !crowded.isEmpty else { return [] }
-        let found = try await cloud.groups(of: cluster.name)
+        guard request.cloudTarget == nil, !crowded.isEmpty else { return [] }
+        let found = try await cluster.launcher.groups(of: cluster.name, in: cloud)
         return crowded.flatMap { group in
             let members = found.members(of: group.metadata.name)
             let size = min(members.count, found.capacities[group.metadata.name] ?? 0)

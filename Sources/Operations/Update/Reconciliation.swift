@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudObjects
 import Clouds
 import ClusterAPI
+import StateStore
 
 /// An update followed by a rolling update, so that workers never run ahead of the control plane.
 public struct Reconciliation {
@@ -15,7 +17,7 @@ public struct Reconciliation {
     public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
     {
         var request = request
-        request.defersWorkers = request.cluster.facts.launch == .byName
+        request.defersWorkers = request.cluster.launcher.namesMachines
         // The digest covers the rolling update, which is planned last.
         let expected = request.expectedPlan
         request.expectedPlan = nil
@@ -60,5 +62,23 @@ public struct Reconciliation {
             )
         }
         return outcome
+    }
+}
+
+extension ClusterUpdate {
+    /// What a plan will cost the machines once it is applied.
+    public func rollout(after plan: UpdatePlan, options: RolloutOptions = RolloutOptions()) async throws -> RolloutPlan
+    {
+        var target = try RolloutTarget(
+            cluster: cluster.preferring(plan.launched.map(\.name)),
+            generation: plan.standing.place.number + (plan.changes.publishes ? 1 : 0),
+            objects: plan.desired.objects,
+            machines: plan.desired.cloud.machines
+        )
+        target.groupDigests = try await cluster.launcher.digests(ofGroupsIn: plan.desired.cloud, in: cloud)
+        let launched = plan.launched.filter { !plan.removal.retired.contains($0.name) }
+        var planner = try await RolloutPlanner(target: target, options: options, launched: launched, in: repository)
+        try await planner.findWarmed(in: cloud)
+        return try planner.plan()
     }
 }

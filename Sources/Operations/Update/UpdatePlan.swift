@@ -68,3 +68,15 @@ public struct UpdatePlan {
         return result
     }
 }
+
+/// The kinds of an update's own changes, beside those of the cloud's objects.
+extension PlanEntry {
+    static let generationKind = "generation"
+    static let dnsRecordsKind = "dns-records"
+    static let addressesKind = "addresses"
+}
+
+extension [PlanEntry] {
+    /// Whether a new generation is among the changes.
+    var publishes: Bool { contains { $0.kind == PlanEntry.generationKind } }
+}

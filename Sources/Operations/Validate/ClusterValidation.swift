@@ -31,7 +31,7 @@ struct ClusterValidation {
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
         }
         var problems: [ValidationReport.Problem] =
-            apiProblems() + groupProblems() + machineProblems() + nodeProblems() + unenrolledNodes() + agentProblems()
+            apiProblems() + groupProblems() + machineProblems() + nodeProblems() + strangeNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         problems += workloadProblems() + versionProblems() + runtimeProblems()
         problems += observation.addons?.findings(ofRequired: true) ?? []
@@ -83,9 +83,8 @@ struct ClusterValidation {
             let count = machines(of: name).count
             guard let least = group.spec.minSize, count < least else { return nil }
             let remedy =
-                cluster.facts.launch == .enrolled
-                ? "; add one with \(Enrollment.command(for: name, of: cluster.name))"
-                : observation.machines.isEmpty ? "" : "; create them with kopslite update cluster \(cluster.name) --yes"
+                cluster.launcher.remedy(forShortGroup: name, of: cluster.name, hasMachines: !observation.machines.isEmpty)
+                .map { "; \($0)" } ?? ""
             // An update refuses a damaged store, and the group itself may be an old copy.
             let shortage = observation.shortages.first { $0.group == name }
             let advice = shortage.map { "; \($0.text)" } ?? (observation.storeFaults.isEmpty ? remedy : "")
@@ -149,15 +148,23 @@ struct ClusterValidation {
 
     /// How an operator runs a command on a machine.
     func running(_ command: String, on machine: String) -> String {
-        cluster.facts.launchesWithTickets
-            ? "\(command) on it" : "kopslite toolbox exec \(machine) --name \(cluster.name) -- \(command)"
+        cluster.launcher.entersMachines
+            ? "kopslite toolbox exec \(machine) --name \(cluster.name) -- \(command)" : "\(command) on it"
     }
 
-    /// How to find out what is wrong on a machine; those in a public cloud cannot be entered.
+    /// How to find out what is wrong on a machine.
     private func inspection(of machine: String) -> String {
         let advice = "; for kubelet's log, run journalctl -u kubelet on it; to see what is stopped or missing, run "
-        if cluster.facts.launch == .byGroup || cluster.facts.launchesWithTickets { return advice + "nodeup plan" }
-        return advice + "kopslite toolbox exec \(machine) --name \(cluster.name) -- nodeup plan"
+        return advice + (cluster.launcher.entersMachines ? running("nodeup plan", on: machine) : "nodeup plan")
+    }
+
+    /// The Nodes whose machines the cluster does not have, where that is a fault.
+    private func strangeNodes() -> [ValidationReport.Problem] {
+        guard observation.cloudFailure == nil else { return [] }
+        return nodes.map(\.row.name).filter { observation.machinesByName[$0] == nil }.compactMap { name in
+            cluster.launcher.problem(ofNodeWithoutMachine: name, of: cluster.name)
+                .map { .init(kind: "Node", name: name, message: $0) }
+        }
     }
 
     private func podProblems() -> [ValidationReport.Problem] {

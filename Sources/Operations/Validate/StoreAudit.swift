@@ -69,10 +69,7 @@ package struct StoreAudit {
             warnings += try await AdmissionAudit(store: store, keyring: keyring)
                 .findings(beside: observation, isWhole: isWhole)
         }
-        if cluster.facts.launch == .enrolled {
-            let hosts = EnrollmentAudit(cluster: cluster, store: store)
-            warnings += try await hosts.unlistedMachines() + hosts.alteredTickets()
-        }
+        warnings += try await cluster.launcher.audit(cluster, in: store)
         var damage = try await damage(in: history) + damagedAgents(of: current)
         if isWhole {
             warnings += try await traces(observation)
@@ -153,11 +150,7 @@ package struct StoreAudit {
             }
         }
         if try await !store.list(layout.etcd()).isEmpty { expected.insert(try layout.addresses()) }
-        if cluster.facts.launch == .enrolled {
-            remedies[try layout.addresses()] =
-                "restore it, or list each machine again with kopslite export join \(cluster.name) --instance-group GROUP"
-                + " --machine MACHINE --host ADDRESS"
-        }
+        remedies[try layout.addresses()] = cluster.launcher.remedy(forLostAddressesOf: cluster.name)
         return expected.subtracting(try await store.read(Array(expected)).keys).sorted().map {
             "\($0) is missing; \(remedies[$0] ?? "run \(update)")"
         }
@@ -228,8 +221,8 @@ package struct StoreAudit {
         for backups in observation.backups {
             let etcd = audit(of: backups.etcdCluster)
             lines += try await etcd.request(answeredBy: backups.all)
-            // Members on bare metal may use directories, which are not claimed.
-            if cluster.facts.launch != .enrolled { lines += try await etcd.claims() }
+            // Members on an operator's own machines may use directories, which are not claimed.
+            if cluster.launcher.providesMachines { lines += try await etcd.claims() }
         }
         return lines
     }

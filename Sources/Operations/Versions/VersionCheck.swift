@@ -110,15 +110,3 @@ struct VersionCheck {
         )
     }
 }
-
-extension ClusterUpdate {
-    var versionCheck: VersionCheck {
-        VersionCheck(
-            cluster: cluster,
-            repository: repository,
-            world: world,
-            commands: commands,
-            allowsDowngrade: request.allowsDowngrade
-        )
-    }
-}

@@ -28,33 +28,11 @@ extension World {
         return try cloud(named: name, in: context)
     }
 
-    /// The cloud for an update.
-    func cloud(for request: UpdateRequest) throws -> any Cloud {
-        let cluster = request.cluster
-        var context = context(for: request.repository)
-        context.target = request.cloudTarget ?? .direct
-        if let feature = context.target.feature, !cluster.rules.has(feature) {
-            throw CommandFailure(
-                "--target \(context.target.name) is only for \(KnownClouds.supported.titles(with: feature))"
-                    + (cluster.facts.launchesWithTickets
-                        ? "; on \(cluster.rules.title), its state would hold the tickets in the machines' user-data"
-                        : ""),
-                remedy: "remove it"
-            )
-        }
-        context.place =
-            CloudPlace(of: cluster.cluster.spec, by: cluster.rules)
-            ?? CloudPlace(region: "", settings: cluster.cluster.spec.cloudSettings)
-        // A plan that is only for others to read takes no permission to write.
-        (context.checksAccount, context.isPreview) = (!request.withholdsFreeText, request.isPreview)
-        return try cloud(named: cluster.rules.name, in: context)
-    }
-
-    private func cloud(named name: String, in context: CloudContext) throws -> any Cloud {
+    func cloud(named name: String, in context: CloudContext) throws -> any Cloud {
         try Providers.others.first { $0.name == name }?.cloud(in: context) ?? cloud(named: name)
     }
 
-    private func context(for repository: ClusterRepository) -> CloudContext {
+    func context(for repository: ClusterRepository) -> CloudContext {
         var requests = StoreContext(http: http, environment: environment, now: { self.now }, clock: clock)
         requests.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
         return CloudContext(

@@ -25,6 +25,8 @@ public struct JoinDocument: Codable, Sendable, Equatable, CustomStringConvertibl
     public let expires: String
     /// The network in which a machine that a cloud has launched finds its own address; `nil` on bare metal.
     package var network: String?
+    /// Whether it is for a machine that an update has launched, at which no operator sits.
+    package var isForLaunchedMachine: Bool { network != nil }
     /// Opens the machine's ``JoinTicket``; 32 bytes, in Base64.
     let ticketKey: Data
 

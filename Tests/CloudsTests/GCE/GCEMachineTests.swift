@@ -52,7 +52,7 @@ struct GCEMachineTests {
                 #expect(groups.machines.filter { $0.name == old }.map(\.isDetached) == (surging ? [true] : []))
                 #expect(
                     groups.members(of: "nodes").allSatisfy {
-                        $0.template == groups.templates["nodes"] && $0.template["image"] != nil
+                        $0.launchDigest == groups.launchDigests["nodes"] && $0.launchDigest[.image] != nil
                     }
                 )
             }

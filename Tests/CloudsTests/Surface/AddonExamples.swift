@@ -62,7 +62,7 @@ struct AddonExamples {
     private func entry(of field: SurfaceTests.Field) -> CatalogueEntry? {
         Catalogue.standard.entries.first { entry in
             let isRefused =
-                entry.field == "clusterAutoscaler" && cloud.facts.launch != .byGroup
+                entry.field == "clusterAutoscaler" && cloud.facts.launching != .byGroups
                 || entry.name == "kindnet" && cloud.facts.podRouting == .tunnel && cloud.name != "aws"
             return field.name.hasPrefix(entry.field + ".") && entry.suits(cloud: cloud.name) && !isRefused
         }

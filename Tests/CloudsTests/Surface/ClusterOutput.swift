@@ -41,7 +41,7 @@ struct ClusterOutput {
                 + resources(resolved, resolved.groups.reduce(into: [:]) { $0[$1.metadata.name] = userData(of: $1) })
         }
         lines.append("\(resolved.networkCIDR)")
-        return lines + (resolved.facts.launch == .enrolled ? resolved.incompleteGroups : localObjects())
+        return lines + (resolved.facts.launching == .byEnrollment ? resolved.incompleteGroups : localObjects())
     }
 
     /// Terraform's file without any resource.

@@ -2,6 +2,7 @@
 import Clouds
 import ClusterAPI
 import Core
+import Foundation
 import StateStore
 
 @testable import CloudObjects
@@ -27,12 +28,13 @@ extension CloudSurface {
             roles: []
         )
         let renderer = MachineRenderer(cluster, AssetLock(assets: [nodeup]), nil, in: bench.repository, bench)
-        var desired = try DesiredCloud(cluster, machines: renderer.all(), in: bench.repository, bench)
-        desired.tickets = TicketIssuer(renderer: renderer, repository: bench.repository, world: bench).launch
+        let machines = try TicketLauncher().machines(cluster.machines, from: renderer)
+        var desired = try DesiredCloud(cluster, machines: machines, in: bench.repository, bench)
+        desired.launch = .withTickets(TicketLaunch(of: cluster))
         return try desired.machines.map(LaunchedMachine.mark)
-            + objects(LaunchModel(desired, beside: [])).map { resource in
-                let details = try (resource.details as? [String: JSONValue]).map { try JSONValue.object($0).encoded() }
-                return "\(resource.reference) \(AttributeValue.map(resource.attributes)) \(details?.sha256 ?? "")"
+            + objects(LaunchModel(desired, beside: [], now: { Date() })).map { resource in
+                let details = try JSONValue.object(resource.creationMembers).encoded()
+                return "\(resource.reference) \(AttributeValue.map(resource.attributes)) \(details.sha256)"
             }
     }
 }

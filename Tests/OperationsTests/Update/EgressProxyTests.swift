@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import Core
 import Testing
 
@@ -57,7 +58,7 @@ import Testing
 
     @Test func userDataHasItBeforeTheFirstDownloadAndOtherwiseNoTraceOfIt() throws {
         func script(_ proxy: EgressProxy?) throws -> String {
-            try UserData.template(
+            try UserData.script(
                 store: "s3://a",
                 clusterName: "a.example.com",
                 instanceGroup: "nodes",

@@ -28,17 +28,17 @@ extension AWSCloud: Autoscaling {
         for group in groups {
             guard let name = group.tags[AWSNames.groupTag] else { continue }
             found.capacities[name] = Int(group["DesiredCapacity"])
-            found.templates[name] = TemplateTag.template(in: group.tags)
+            found.launchDigests[name] = LaunchTag.digest(in: group.tags)
             found.launchFailures[name] = await client.launchFailure(of: group)
         }
         return found
     }
 
-    package func templates(for desired: DesiredCloud) async throws -> [String: [String: String]] {
-        guard let declaration = desired.launch else { return [:] }
+    package func launchDigests(for desired: DesiredCloud) async throws -> [String: LaunchDigest] {
+        guard case .byGroups(let declaration) = desired.launch else { return [:] }
         let images = try await offers.images(of: declaration.cluster, client(desired.clusterName))
         return declaration.cluster.groups.reduce(into: [:]) {
-            $0[$1.metadata.name] = declaration.template(of: $1, images: images)
+            $0[$1.metadata.name] = declaration.digest(of: $1, images: images)
         }
     }
 

@@ -49,7 +49,7 @@ package struct AWSCloud: SharedAccount, APIAddressing {
         let early = target.changes.filter { $0.kind == AutoscalingGroup.kind && trimmed.contains($0.name) }
         for change in early { progress(change) }
         try await found.trim(to: groups)
-        if desired.launch?.isRerun == true { await found.account.doubtAbsences() }
+        if case .byGroups(let launch) = desired.launch, launch.isRerun { await found.account.doubtAbsences() }
         let account = found.account
         try await target.apply(
             on: account,

@@ -8,10 +8,11 @@ import HTTP
 import ObjectStores
 
 /// One cluster's part of an account, and the calls to it.
-struct DigitalOceanAccount: CloudAccount {
+struct DigitalOceanAccount: TicketAccount {
     static let allowsNamesakes = true
 
     let ids = IDTable()
+    var orders: [MachineOrder] = []
     let cluster: String
     /// The ID of the team.
     var team: String?

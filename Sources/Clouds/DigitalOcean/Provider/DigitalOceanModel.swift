@@ -37,7 +37,7 @@ struct DigitalOceanModel {
             vpcName,
             ["name": .text(vpcName), "region": .text(region), "ip_range": .text(model.cluster.networkCIDR.description)]
         )
-        vpc.details = ["description": JSONValue.string(OwnerMark(names.cluster, "vpc", store: store).description)]
+        vpc.creationMembers = ["description": JSONValue.string(OwnerMark(names.cluster, "vpc", store: store).description)]
         return vpc
     }
 
@@ -59,9 +59,8 @@ struct DigitalOceanModel {
             return []
         }
         var declared = SSHKey.declared(key.fingerprint, [:])
-        declared.details =
+        declared.creationMembers =
             ["name": "kubernetes.\(names.cluster)-\(key.fingerprint)", "public_key": .string(key.line)]
-            as [String: JSONValue]
         return [declared]
     }
 
@@ -71,11 +70,11 @@ struct DigitalOceanModel {
                 stated.name,
                 ["size_gigabytes": .number(stated.size), "region": .text(region)]
             )
-            volume.details =
+            volume.creationMembers =
                 [
                     "name": .string(names.volume(stated.name)),
                     "description": .string(OwnerMark(names.cluster, stated.name).description),
-                ] as [String: JSONValue]
+                ]
             return volume
         }
     }
@@ -103,8 +102,8 @@ struct DigitalOceanModel {
                 "health_check.check_interval_seconds": .number(5), "health_check.healthy_threshold": .number(2),
             ]
         )
-        if model.found(LoadBalancer.self, name)?["failed"] == "true" { balancer.attributes["failed"] = .flag(false) }
-        balancer.details = ["name": .string(name), "region": .string(region)] as [String: JSONValue]
+        if model.found(LoadBalancer.self, name)?.isSet("failed") == true { balancer.attributes["failed"] = .flag(false) }
+        balancer.creationMembers = ["name": .string(name), "region": .string(region)]
         return [balancer]
     }
 

@@ -24,7 +24,7 @@ extension GCECloud: Autoscaling, APIAddressing, MachineConsole {
             let template = templates.first { $0.text("selfLink").resourcePath == manager.template }
             // Of zones with different templates, any may be outdated.
             let launch = InstanceTemplate.launch(in: template?["properties"] ?? [:])
-            found.templates[group] = found.templates[group].map { $0.merging(launch) { $0 == $1 ? $0 : "" } } ?? launch
+            found.launchDigests[group, default: LaunchDigest()].parts.merge(launch) { $0 == $1 ? $0 : "" }
             guard !manager.isStable || found.machines.contains(where: { $0.isDetached && $0.instanceGroup == group })
             else { continue }
             for member in try await manager.members() {
@@ -38,11 +38,11 @@ extension GCECloud: Autoscaling, APIAddressing, MachineConsole {
         return found
     }
 
-    func templates(for desired: DesiredCloud) async throws -> [String: [String: String]] {
-        guard let launch = desired.launch else { return [:] }
+    func launchDigests(for desired: DesiredCloud) async throws -> [String: LaunchDigest] {
+        guard case .byGroups(let launch) = desired.launch else { return [:] }
         let images = try await Image.all(of: launch.cluster, client(for: desired.clusterName))
         return launch.cluster.groups.reduce(into: [:]) {
-            $0[$1.metadata.name] = launch.template(of: $1, images: images)
+            $0[$1.metadata.name] = launch.digest(of: $1, images: images)
         }
     }
 

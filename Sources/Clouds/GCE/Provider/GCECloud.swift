@@ -77,7 +77,7 @@ struct GCECloud: ObjectCloud {
         for desired: DesiredCloud,
         beside found: Snapshot<GCEProject>
     ) async throws -> (declared: [Resource], spared: [Resource]) {
-        guard let launch = desired.launch else {
+        guard case .byGroups(let launch) = desired.launch else {
             throw Failure.cloudRefused("\(desired.clusterName) is not declared for GCE")
         }
         let (project, machines, managers) = (
@@ -143,12 +143,9 @@ struct GCECloud: ObjectCloud {
         of desired: DesiredCloud,
         beside found: Snapshot<GCEProject>
     ) async throws -> [PlanEntry] {
-        try await PlanCheck(
-            found: found,
-            context: context,
-            groups: desired.launch?.cluster.groups ?? [],
-            declared: declared
-        ).run(on: changes)
+        guard case .byGroups(let launch) = desired.launch else { return changes }
+        let check = PlanCheck(found: found, context: context, groups: launch.cluster.groups, declared: declared)
+        return try await check.run(on: changes)
     }
 
     func checkDeletion(of found: Snapshot<GCEProject>) async throws {
@@ -209,7 +206,7 @@ extension CloudInventory.Machine {
                 ? document.time("lastStartTimestamp") ?? document.time("creationTimestamp") : nil
         )
         publicAddress = instance.publicAddress
-        template = InstanceTemplate.launch(in: document)
+        launchDigest = LaunchDigest(InstanceTemplate.launch(in: document))
         isDetached = document["labels"]?[Instance.detachedLabel] != nil
     }
 }

@@ -160,7 +160,7 @@ struct PlanCheck {
             let family = template["machine_type"].prefix { $0 != "-" }.uppercased()
             // Spot machines may have a quota of their own.
             let count =
-                template["scheduling.preemptible"] == "true" ? 0 : added * cores[template["machine_type"], default: 0]
+                template.isSet("scheduling.preemptible") ? 0 : added * cores[template["machine_type"], default: 0]
             need(count, of: "CPUS_ALL_REGIONS", for: field)
             need(count, of: ["E2", "N1"].contains(family) ? "CPUS" : "\(family)_CPUS", for: field)
         }

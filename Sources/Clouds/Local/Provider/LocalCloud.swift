@@ -59,7 +59,7 @@ public struct LocalCloud: Cloud {
                 state: try host.isRunning(record) ? "running" : "stopped",
                 launched: try host.launched(record)
             )
-            machine.template = record.template ?? [:]
+            machine.launchDigest = LaunchDigest(record.template ?? [:])
             return machine
         }
         let hasNetwork = host.hasBridge || host.layout.network.exists

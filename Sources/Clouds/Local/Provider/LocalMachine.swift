@@ -101,7 +101,7 @@ struct LocalMachine: CloudObject {
             store: launch.store,
             fileRepository: launch.fileRepository,
             labels: desired.labels.isEmpty ? nil : desired.labels,
-            template: desired.template
+            template: desired.launchDigest.parts
         )
         try host.layout.machine(name).makeDirectory(mode: 0o700)
         try FileTree.host.write(LocalJSON.encode(record), to: host.layout.record(ofMachine: name))

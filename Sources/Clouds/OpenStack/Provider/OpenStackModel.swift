@@ -49,7 +49,7 @@ struct OpenStackModel {
 
     private var network: [Resource] {
         var network = Network.declared(name, ["name": .text(name), "admin_state_up": .flag(true)])
-        network.details = hints(in: "network").merging([
+        network.creationMembers = hints(in: "network").merging([
             "description": .string(OwnerMark(name, name, store: store).description)
         ]) { $1 }
         let servers =
@@ -63,7 +63,7 @@ struct OpenStackModel {
                     "enable_dhcp": .flag(true), "dns_nameservers": .texts(servers),
                 ]
             )
-            subnet.details = ["ip_version": 4] as [String: JSONValue]
+            subnet.creationMembers = ["ip_version": 4]
             return subnet
         }
         guard let external = borrowed.network else { return [network] + subnets }
@@ -77,11 +77,10 @@ struct OpenStackModel {
                 "subnets": .references(subnets.map { .reference($0.reference) } + guests),
             ]
         )
-        var details = hints(in: "router")
-        details["external_gateway_info"] = borrowed.gatewaySubnet.map {
+        router.creationMembers = hints(in: "router")
+        router.creationMembers["external_gateway_info"] = borrowed.gatewaySubnet.map {
             ["network_id": .string(external), "external_fixed_ips": [["subnet_id": .string($0)]]]
         }
-        router.details = details
         return [network, router] + subnets
     }
 
@@ -116,7 +115,7 @@ struct OpenStackModel {
     private var keys: [Resource] {
         guard let key = model.cluster.sshCredential else { return [] }
         var pair = KeyPair.declared(KeyPair.name(of: key, in: name), [:])
-        pair.details = key.line
+        pair.creationMembers = ["public_key": .string(key.line)]
         return [pair]
     }
 
@@ -179,7 +178,7 @@ struct OpenStackModel {
             "vip_subnet_id": Subnet.reference((spec.subnets.first { $0.type != .private } ?? spec.subnets[0]).name),
             "provider": own?.text("provider").flatMap { $0 == "octavia" ? nil : .text($0) },
             "flavor_id": own?.text("flavorID").map(AttributeValue.text),
-            "failed": model.found(LoadBalancer.self, LoadBalancer.name)?["failed"] == "true" ? .flag(false) : nil,
+            "failed": model.found(LoadBalancer.self, LoadBalancer.name)?.isSet("failed") == true ? .flag(false) : nil,
             "listener.protocol_port": .number(model.cluster.network.apiPort),
             "listener.allowed_cidrs": .texts(own?.text("provider") == "ovn" ? [] : sources.map(\.description)),
             "pool.lb_algorithm": .text(
@@ -197,7 +196,7 @@ struct OpenStackModel {
         let balancer = LoadBalancer.declared(LoadBalancer.name, attributes.compactMapValues(\.self))
         guard stated.scope == .public, let external = borrowed.balancerNetwork else { return [balancer] }
         var address = floatingIP(LoadBalancer.name, of: balancer, in: external)
-        address.details = borrowed.balancerSubnet.map { ["subnet_id": JSONValue.string($0)] }
+        address.creationMembers["subnet_id"] = borrowed.balancerSubnet.map(JSONValue.string)
         return [balancer, address]
     }
 
@@ -213,7 +212,7 @@ struct OpenStackModel {
                 "records": .references(targets.map { .reference($0.reference) }),
             ]
         )
-        record.details = borrowed.dnsZone
+        record.creationMembers["zone_id"] = borrowed.dnsZone.map(JSONValue.string)
         return [record]
     }
 }

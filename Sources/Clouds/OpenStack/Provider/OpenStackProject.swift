@@ -6,10 +6,11 @@ import ClusterAPI
 import Core
 
 /// One cluster's part of a project.
-struct OpenStackProject: CloudAccount {
+struct OpenStackProject: TicketAccount {
     static let allowsNamesakes = true
 
     let ids = IDTable()
+    var orders: [MachineOrder] = []
     let client: OpenStackClient
     let id, region, cluster: String
     private let flavors = Memo<[JSONValue]>()

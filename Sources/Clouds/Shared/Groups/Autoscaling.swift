@@ -7,7 +7,7 @@ package protocol Autoscaling: MachineDeleting {
     /// The groups of a cluster, and its machines except those that are being deleted.
     func groups(of clusterName: String) async throws -> AutoscaledGroups
     /// What each group will launch its machines from once `desired` is established.
-    func templates(for desired: DesiredCloud) async throws -> [String: [String: String]]
+    func launchDigests(for desired: DesiredCloud) async throws -> [String: LaunchDigest]
     /// Takes a machine out of its group, and leaves it running beside its successor.
     func detach(machine: String, of clusterName: String) async throws
     /// Deletes a machine, and makes its group smaller instead of getting a successor.
@@ -24,9 +24,8 @@ package struct AutoscaledGroups: Sendable {
     package var warmed: [CloudInventory.Machine] = []
     /// How many machines each group tries to have.
     package var capacities: [String: Int] = [:]
-    /// What each group launches its next machine from, as in ``DesiredMachine/template``.
-    package var templates: [String: [String: String]] = [:]
-
+    /// What each group launches its next machine from.
+    package var launchDigests: [String: LaunchDigest] = [:]
     /// Why a group lacks machines, if the cloud has given a reason.
     package var launchFailures: [String: String] = [:]
 

@@ -20,7 +20,7 @@ package struct GroupLaunch: Sendable, Equatable {
     /// `nil` before the keyring is created.
     package let keys: RoleKeys?
     /// What machines cannot change once they are launched, other than the image, by instance group.
-    package var templates: [String: [String: String]] = [:]
+    package var launchDigests: [String: LaunchDigest] = [:]
     /// Whether an earlier run has published the same specs, and may have ended in the middle of a creation.
     package var isRerun = false
     /// The trusted keys of service accounts as JSON Web Keys; empty unless they exist and are to be published.

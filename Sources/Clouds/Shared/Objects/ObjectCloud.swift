@@ -31,6 +31,8 @@ package protocol ObjectCloud: SharedAccount {
         of desired: DesiredCloud,
         beside found: Snapshot<Account>
     ) async throws -> [PlanEntry]
+    /// The account with what the kinds need besides their objects to establish `desired`.
+    func readying(_ account: Account, for desired: DesiredCloud) throws -> Account
     /// Throws if others depend on the found objects.
     func checkDeletion(of found: Snapshot<Account>) async throws
     /// A module without resources.
@@ -38,6 +40,8 @@ package protocol ObjectCloud: SharedAccount {
 }
 
 extension ObjectCloud {
+    package func readying(_ account: Account, for desired: DesiredCloud) throws -> Account { account }
+
     package func snapshot(of clusterName: String) async throws -> any CloudSnapshot { try await look(at: clusterName) }
 
     package func apply(
@@ -46,7 +50,8 @@ extension ObjectCloud {
         progress: @Sendable (PlanEntry) -> Void
     ) async throws {
         let snapshot = try await look(at: desired.clusterName)
-        let (work, account) = (try await snapshot.work(for: desired), snapshot.found.account)
+        let work = try await snapshot.work(for: desired)
+        let account = try readying(snapshot.found.account, for: desired)
         try await work.target.apply(
             on: account,
             reader: account,

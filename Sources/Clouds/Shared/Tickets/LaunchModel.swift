@@ -3,6 +3,7 @@ import CloudClients
 package import CloudObjects
 package import ClusterAPI
 import Core
+package import FoundationEssentials
 
 /// What a cluster needs of a cloud that launches with tickets, beside what has been found there.
 package struct LaunchModel {
@@ -14,19 +15,21 @@ package struct LaunchModel {
 
     package var spec: ClusterSpec { cluster.cluster.spec }
 
-    package init(_ desired: DesiredCloud, beside found: [Resource]) throws {
-        guard let tickets = desired.tickets else {
+    /// Takes the time from `now` when a ticket is issued.
+    package init(_ desired: DesiredCloud, beside found: [Resource], now: @escaping @Sendable () -> Date) throws {
+        guard case .withTickets(let launch) = desired.launch else {
             throw Failure.cloudRefused("\(desired.clusterName) is not declared for this cloud")
         }
-        (cluster, volumes) = (tickets.cluster, desired.volumes)
+        (cluster, volumes) = (launch.cluster, desired.volumes)
         existing = Dictionary(found.map { ($0.reference, $0) }) { first, _ in first }
         orders = desired.machines.compactMap { machine in
-            tickets.cluster.groups.first { $0.metadata.name == machine.instanceGroup }.map { group in
+            launch.cluster.groups.first { $0.metadata.name == machine.instanceGroup }.map { group in
                 MachineOrder(
                     machine: machine,
                     group: group,
                     volumes: desired.volumes.filter { $0.machine == machine.name },
-                    tickets: tickets
+                    launch: launch,
+                    now: now
                 )
             }
         }
@@ -46,7 +49,9 @@ package struct LaunchModel {
     }
 
     /// Whether a machine has yet to be launched.
-    package func isNew(_ machine: String) -> Bool { found(machine: machine).map { $0["failed"] == "true" } ?? true }
+    package func isNew(_ machine: String) -> Bool {
+        found(machine: machine).map { $0.launchedMachine?.state == .failed } ?? true
+    }
 
     /// The machines as objects, with the cloud's own attributes; what they were launched from is left to rolling updates.
     package func machines(
@@ -60,7 +65,7 @@ package struct LaunchModel {
                 name: order.machine.name,
                 attributes: try attributes(order)
             )
-            if old?["failed"] == "true" { machine.attributes["failed"] = .flag(false) }
+            if old?.launchedMachine?.state == .failed { machine.attributes["failed"] = .flag(false) }
             machine.attributes["launched"] = .flag(true)
             if !order.volumes.isEmpty {
                 // No volume is taken from a machine that runs.
@@ -69,7 +74,7 @@ package struct LaunchModel {
                     order.volumes.map { .reference(ResourceReference(kind: "volume", name: $0.name)) } + attached
                 )
             }
-            (machine.details, machine.prerequisites) = (order, others.map(\.reference))
+            machine.prerequisites = others.map(\.reference)
             return machine
         }
         let staying = controlPlanes.filter { plane in !ordered.contains { $0.name == plane.name } }

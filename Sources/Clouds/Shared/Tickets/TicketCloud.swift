@@ -2,12 +2,13 @@
 package import CloudClients
 package import CloudObjects
 import ClusterAPI
-package import Core
+import Core
+import ObjectStores
 
 /// A cloud without groups, in which an update names, counts and launches the machines, and attaches their volumes.
 ///
 /// Its machines are of the kind `machine` and described by ``LaunchedMachine``, and its volumes of the kind `volume`.
-package protocol TicketCloud: ObjectCloud, MachineDeleting, APIAddressing {
+package protocol TicketCloud: ObjectCloud, MachineDeleting, APIAddressing where Account: TicketAccount {
     /// The size of the largest user-data in bytes.
     var userDataLimit: Int { get }
 
@@ -44,13 +45,23 @@ extension TicketCloud {
         for desired: DesiredCloud,
         beside found: Snapshot<Account>
     ) async throws -> (declared: [Resource], spared: [Resource]) {
-        let model = try LaunchModel(desired, beside: found.own + found.others)
+        let model = try self.model(of: desired, beside: found.own + found.others)
         // A control plane that is being replaced keeps its addresses.
         let kept = desired.retained.union(model.cluster.machines.filter { $0.role == .controlPlane }.map(\.name))
             .subtracting(desired.machines.map(\.name))
 
         let spared = found.own.filter { $0.owner.map(kept.contains) ?? ($0.kind == "volume") }
         return (try await objects(of: model, in: found.account), spared)
+    }
+
+    package func readying(_ account: Account, for desired: DesiredCloud) throws -> Account {
+        var account = account
+        account.orders = try model(of: desired, beside: []).orders
+        return account
+    }
+
+    private func model(of desired: DesiredCloud, beside found: [Resource]) throws -> LaunchModel {
+        try LaunchModel(desired, beside: found, now: context.requests.now)
     }
 
     package func checking(
@@ -60,12 +71,12 @@ extension TicketCloud {
         beside found: Snapshot<Account>
     ) async throws -> [PlanEntry] {
         var changes = changes
-        let orders = try LaunchModel(desired, beside: found.own).orders
+        let orders = try model(of: desired, beside: found.own).orders
         for index in changes.indices
         where changes[index].kind == LaunchedMachine.kind && changes[index].action == .create {
             guard let order = orders.first(where: { $0.machine.name == changes[index].name }) else { continue }
             changes[index].notes.append(try await checked(order, in: found.account))
-            do { try order.tickets.check(order.machine) } catch  where context.isPreview || !context.checksAccount {
+            do { try order.requireTicket() } catch  where context.isPreview || !context.checksAccount {
                 changes[index].notes.append("warning: it cannot be launched yet: \(error)")
             }
         }
@@ -74,9 +85,9 @@ extension TicketCloud {
 
     package func prepare(_ desired: DesiredCloud) async throws -> [String: String] {
         let account = try await connect(to: desired.clusterName)
-        for order in try LaunchModel(desired, beside: []).orders {
+        for order in try model(of: desired, beside: []).orders {
             _ = try await checked(order, in: account)
-            try order.tickets.check(order.machine)
+            try order.requireTicket()
         }
         return [:]
     }
@@ -109,13 +120,6 @@ extension TicketCloud {
     }
 }
 
-extension MachineOrder {
-    /// The refusal of a field of the machine's group.
-    package func refusal(of field: String, _ message: String, hint: String) -> Failure {
-        .cloudRefused("InstanceGroup \(group.metadata.name): spec.\(field): \(message)", hint: hint)
-    }
-}
-
 extension CloudKind {
     /// Makes the call that creates a machine.
     ///
@@ -142,7 +146,7 @@ extension CloudKind {
     ) async throws -> Resource {
         let settled = try await calls.wait(upTo: .seconds(900)) {
             try await read(machine, in: account).flatMap {
-                $0.machine?.state == LaunchedMachine.State.launching.rawValue ? nil : $0
+                $0.launchedMachine?.state == .launching ? nil : $0
             }
         }
         guard let settled else {
@@ -151,7 +155,7 @@ extension CloudKind {
                 hint: "look at it in the cloud, and run the update again"
             )
         }
-        guard settled.machine?.state == LaunchedMachine.State.failed.rawValue else { return settled }
+        guard settled.launchedMachine?.state == .failed else { return settled }
         try await delete(settled, in: account)
         throw Failure.cloudRefused(
             "its launch has failed, and it has been deleted: \(reason(settled))",

@@ -7,10 +7,11 @@ import Core
 import ObjectStores
 
 /// One cluster's part of a datacenter.
-struct Datacenter: CloudAccount {
+struct Datacenter: TicketAccount {
     static let allowsNamesakes = true
 
     let ids = IDTable()
+    var orders: [MachineOrder] = []
     let client: VSphereClient
     let cluster, store: String
     /// Its inventory path, and the name of the datastore with etcd's disks.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 
 extension UserData {
     /// The script, run again at each boot until it has once reached its end.

@@ -4,7 +4,7 @@ import KubeAPI
 
 /// The namespace that holds everything that one run of `validate cluster --deep` creates.
 struct ProbeNamespace: Sendable {
-    static let label = "kopslite.io/validate"
+    static let label = TrafficOptions.namespaceLabel
 
     let api: any KubernetesAPI
     let world: any World

@@ -38,7 +38,7 @@ struct AutoscalingGroup: AWSObject {
     /// The version of the template that it launches.
     var version = Self.latest
 
-    /// Whether the ``TemplateTag`` names a key that is yet to be created.
+    /// Whether the ``LaunchTag`` names a key that is yet to be created.
     var awaitsKeys = false
 
     /// Retiring a machine lowers it.
@@ -47,7 +47,7 @@ struct AutoscalingGroup: AWSObject {
     var attributes: [String: AttributeValue] {
         [
             "min-size": .text("\(minSize)"), "max-size": .text("\(maxSize)"),
-            "tags": awaitsKeys ? TemplateTag.opening(in: tags) : tags.attribute,
+            "tags": awaitsKeys ? LaunchTag.opening(in: tags) : tags.attribute,
             "template": LaunchTemplate.reference(template), "template-version": .text(version),
             "subnets": subnets.attribute,
             "load-balancers": .stated(["target-groups": targetGroups.attribute, "classic": .set(loadBalancers)]),

@@ -149,7 +149,7 @@ extension AWSModel {
             protectsMachines: settings.flag("instanceProtection") ?? false,
             lifetime: settings.seconds("maxInstanceLifetime") ?? 0,
             tags: tags.adding(
-                group.spec.role.isBastion ? [:] : TemplateTag.tags(for: declaration.template(of: group, images: images))
+                group.spec.role.isBastion ? [:] : LaunchTag.tags(for: declaration.digest(of: group, images: images))
             )
         )
     }

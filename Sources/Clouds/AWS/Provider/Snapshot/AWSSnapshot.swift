@@ -131,7 +131,7 @@ struct AWSSnapshot: CloudSnapshot {
     func work(
         for desired: DesiredCloud
     ) async throws -> (target: Target, files: TemplateFiles?, groups: [AutoscalingGroup]) {
-        guard var declaration = desired.launch else {
+        guard case .byGroups(var declaration) = desired.launch else {
             throw Failure(.permanent, code: "cloud-mismatch", "\(desired.clusterName) is not declared for AWS")
         }
         try ownership.check(store: cloud.store, target: cloud.target)
@@ -189,7 +189,7 @@ extension CloudInventory.Machine {
             launched: instance.isRunning ? try? Date(instance.launched.prefix(19) + "Z", strategy: .iso8601) : nil
         )
         publicAddress = instance.publicAddress
-        template = TemplateTag.template(in: instance.tags)
+        launchDigest = LaunchTag.digest(in: instance.tags)
         isDetached = instance.tags[DetachedInstance.tag] != nil && instance.tags[DetachedInstance.memberTag] == nil
     }
 }

@@ -47,7 +47,7 @@ extension DigitalOceanKind {
 
     /// The request, with what the model has added to the attributes.
     static func whole(_ resource: Resource) -> JSONValue {
-        .object((resource.document.object ?? [:]).merging(resource.details as? [String: JSONValue] ?? [:]) { $1 })
+        .object((resource.document.object ?? [:]).merging(resource.creationMembers) { $1 })
     }
 
     /// An object whose region is its slug, as in requests.

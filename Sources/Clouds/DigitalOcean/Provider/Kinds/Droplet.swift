@@ -26,7 +26,6 @@ enum Droplet: CloudKind {
 
     /// Without `volumes`, the cluster's own are those that have been seen before.
     private static func droplets(
-
         volumes: [String]?,
         in account: DigitalOceanAccount
     ) async throws -> [Resource] {
@@ -77,7 +76,7 @@ enum Droplet: CloudKind {
     }
 
     static func create(_ resource: Resource, in account: DigitalOceanAccount) async throws {
-        let order = try resource.order()
+        let order = try account.order(of: resource)
         let (size, image, region) = (
             order.group.spec.machineType ?? "", order.group.spec.image ?? "", order.machine.zone
         )
@@ -86,7 +85,7 @@ enum Droplet: CloudKind {
             region: region,
             instanceType: size
         )
-        let userData = try await order.userData(at: placement) {
+        let userData = try await order.issueTicket(at: placement) {
             $0.device = "/dev/disk/by-id/scsi-0DO_Volume_\(account.names.volume($0.name))"
         }
         let body: JSONValue = [

@@ -90,12 +90,12 @@ extension GCEModel {
             let reason = "the user-data would have \(userData.utf8.count) bytes, but GCE allows \(Self.userDataLimit)"
             throw group.refusal(of: "additionalUserData", reason, hint: "move files to spec.fileAssets")
         }
-        let template = try JSONValue.object(launch.template(of: group, images: images).mapValues(JSONValue.string))
+        let digest = try JSONValue.object(launch.digest(of: group, images: images).parts.mapValues(JSONValue.string))
             .encoded(pretty: false)
         var metadata: [String: AttributeValue] = [
             "cluster-name": .text(cluster.name), InstanceTemplate.groupKey: .text(group.metadata.name),
             InstanceTemplate.launchKey: launch.unknown.contains(.keys)
-                ? .pending : .text(String(decoding: template, as: UTF8.self)),
+                ? .pending : .text(String(decoding: digest, as: UTF8.self)),
             spec.cloudSettings.usesStartupScript ? "startup-script" : "user-data": launch.unknown.contains(.userData)
                 ? .pending : .file(userData),
         ]
@@ -109,10 +109,10 @@ extension GCEModel {
 
 extension GroupLaunch {
     /// What a group's machines cannot change once they are launched, with the image that its spec stands for.
-    func template(of group: InstanceGroup, images: [String: Image]) -> [String: String] {
-        var template = templates[group.metadata.name, default: [:]]
-        template["image"] = images[group.spec.image ?? ""]?.path.resourceName
-        return template
+    func digest(of group: InstanceGroup, images: [String: Image]) -> LaunchDigest {
+        var digest = launchDigests[group.metadata.name] ?? LaunchDigest()
+        digest[.image] = images[group.spec.image ?? ""]?.path.resourceName
+        return digest
     }
 }
 

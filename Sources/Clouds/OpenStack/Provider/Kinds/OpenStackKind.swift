@@ -68,7 +68,7 @@ extension OpenStackKind {
         in project: OpenStackProject
     ) async throws -> JSONValue {
         var document = JSONValue.object(
-            (document.object ?? [:]).merging(resource.details as? [String: JSONValue] ?? [:]) { $1 }
+            (document.object ?? [:]).merging(resource.creationMembers) { $1 }
         )
         document["description"] =
             document["description"] ?? .string(OwnerMark(project.cluster, resource.name).description)

@@ -45,7 +45,8 @@ enum RecordSet: CloudKind {
             "\(resource.name).", "A",
             .string(OwnerMark(project.cluster, resource.name).description.prefix(160).description)
         )
-        try await project.client.call(.dns, "POST", "zones/\(resource.details as? String ?? "")/recordsets", body: set)
+        let zone = resource.creationMembers["zone_id"]?.string ?? ""
+        try await project.client.call(.dns, "POST", "zones/\(zone)/recordsets", body: set)
     }
 
     static func update(

@@ -115,7 +115,7 @@ enum Server: OpenStackKind {
     }
 
     private static func request(for resource: Resource, in project: OpenStackProject) async throws -> JSONValue {
-        let order = try resource.order()
+        let order = try project.order(of: resource)
         let (machine, flavor, image) = try await (order.machine, project.flavor(of: order), project.image(of: order))
         let placement = MachinePlacement(
             providerID: "openstack:///\(JoinDocument.instanceID)",
@@ -123,7 +123,7 @@ enum Server: OpenStackKind {
             zone: machine.zone,
             instanceType: flavor.text("name").asLabelValue
         )
-        let userData = try await order.userData(at: placement) {
+        let userData = try await order.issueTicket(at: placement) {
             $0.serial = try project.id(of: Volume.reference($0.name))
         }
         var server: JSONValue = [

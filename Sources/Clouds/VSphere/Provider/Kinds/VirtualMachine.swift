@@ -36,7 +36,7 @@ enum VirtualMachine: CloudKind {
     }
 
     static func create(_ resource: Resource, in center: Datacenter) async throws {
-        let order = try resource.order()
+        let order = try center.order(of: resource)
         let (uuid, size) = (
             center.uuid(of: resource.name), MachineSize(order.group.spec.machineType ?? "") ?? .standard
         )
@@ -79,7 +79,7 @@ enum VirtualMachine: CloudKind {
         in center: Datacenter
     ) async throws {
         let (order, files) = (
-            try resource.order(), try (resource.attributes["volumes"]?.referenced ?? []).map(center.id)
+            try center.order(of: resource), try (resource.attributes["volumes"]?.referenced ?? []).map(center.id)
         )
         try await center.client.calls.repeating {
             var machine = try await configuration(of: found, in: center)
@@ -134,7 +134,7 @@ enum VirtualMachine: CloudKind {
         in center: Datacenter
     ) async throws -> [Element] {
         let uuid = center.uuid(of: order.machine.name)
-        let userData = try await order.userData(
+        let userData = try await order.issueTicket(
             at: MachinePlacement(providerID: "vsphere://\(uuid)", instanceType: order.group.spec.machineType)
         ) { volume in
             let file = try center.id(of: Disk.reference(volume.name))

@@ -5,11 +5,12 @@ import Foundation
 import PKI
 import StateStore
 
-extension ClusterUpdate {
+extension ResolvedCluster {
     /// The keys for discovery stores: all that API servers accept, so that each is known there before it signs.
-    func tokenKeys(_ keyring: Keyring?) async throws -> [JSONValue] {
-        guard let keyring, cluster.facts.launch == .byGroup, cluster.tokenIssuers.count > 1 else { return [] }
+    func publishedTokenKeys(in store: any StateStore, _ keyring: Keyring?) async throws -> [JSONValue] {
+        guard let keyring, tokenIssuers.count > 1 else { return [] }
         do {
+            let layout = ClusterLayout(clusterName: name)
             let secrets = try await ClusterSecrets(store: store, layout: layout, keyring: keyring)
             let keyset = try await secrets.keyset(KeysetName.serviceAccount).keyset.publicPart
             return try keyset.trustedPairs.map { try $0.webKey() }

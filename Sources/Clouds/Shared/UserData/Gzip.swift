@@ -3,13 +3,13 @@
 /// Compresses small texts in the format of gzip (RFC 1952), as one block with fixed codes (RFC 1951).
 ///
 /// zlib's output differs between its builds, and each operator would then plan another launch template.
-struct Gzip {
+package struct Gzip {
     /// Deflate, without a name or a time, from an unknown system.
     private var output: [UInt8] = [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 0xFF]
     /// How many bits of the last byte are used; 0 if all are.
     private var used = 0
 
-    static func compress(_ input: [UInt8]) -> [UInt8] {
+    package static func compress(_ input: [UInt8]) -> [UInt8] {
         var gzip = Gzip()
         gzip.put(0b011, bits: 3)
         gzip.deflate(input)

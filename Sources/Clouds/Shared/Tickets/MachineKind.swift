@@ -3,39 +3,19 @@ import CloudClients
 package import CloudObjects
 import ClusterAPI
 import Core
-package import FoundationEssentials
 
-/// A machine as its cloud lists it, in the same terms for all clouds that launch with tickets.
-package struct LaunchedMachine: Sendable {
-    package enum State: String, Sendable {
-        case launching, running, stopped
-        /// It will never run, so that an update replaces it.
-        case failed
-    }
-
+/// What the kinds of machine have in common in all clouds that launch with tickets.
+extension LaunchedMachine {
     package static let kind = "machine"
 
-    /// The parts of a template in the order in which their digests are stored; new ones go to the end.
-    private static let templateParts = [
-        "additionalUserData", "disk", "image", "machine type", "nodeup", "reader key", "setting", "SSH key", "zone",
+    /// The parts of a digest in the order in which a mark has them; new ones go to the end.
+    private static let markedParts: [LaunchDigest.Part] = [
+        .additionalUserData, .disk, .image, .machineType, .nodeup, .readerKey, .setting, .sshKey, .zone,
     ]
 
-    private let name: String
-    /// What ``mark(of:)`` has returned when it was launched.
-    private let mark: String
-    package var state = State.launching
-    package var zone = ""
-    package var address: String?
-    package var publicAddress: String?
-    package var created: Date?
-    /// The IDs of the cluster's volumes that are attached to it.
-    package var volumes: [String] = []
-
-    package init(_ name: String, mark: String) { (self.name, self.mark) = (name, mark) }
-
-    /// A machine's role and template, in letters, digits, dashes and a colon.
+    /// A machine's role and digest, in letters, digits, dashes and a colon, which every cloud can store.
     package static func mark(of machine: DesiredMachine) -> String {
-        "\(machine.role.rawValue):" + templateParts.map { machine.template[$0] ?? "" }.joined(separator: "-")
+        "\(machine.role.rawValue):" + markedParts.map { machine.launchDigest[$0] ?? "" }.joined(separator: "-")
     }
 
     /// The kind of a cloud's machines, given the attributes that only that cloud has.
@@ -54,12 +34,21 @@ package struct LaunchedMachine: Sendable {
 
     /// A found object of that kind as this machine.
     package func describing(_ resource: Resource) -> Resource {
-        var resource = resource.belonging(to: name)
+        var machine = self
         // A machine is of no use before it has its address.
-        let state = state == .running && address == nil ? .launching : state
-        resource.document["kopslite"]?["failed"] = .bool(state == .failed)
-        resource.document["kopslite"]?["launched"] = .bool(state == .running || state == .stopped)
-        resource.document["kopslite"]?["volumes"] = .array(volumes.map(JSONValue.string))
+        if state == .running, address == nil { machine.state = .launching }
+        var resource = resource.belonging(to: name)
+        resource.launchedMachine = machine
+        // A plan compares attributes, and those are read from the document.
+        resource.document["kopslite"] = [
+            "failed": .bool(machine.state == .failed),
+            "launched": .bool(machine.state == .running || machine.state == .stopped),
+            "volumes": .array(volumes.map(JSONValue.string)),
+        ]
+        return resource
+    }
+
+    fileprivate var inInventory: CloudInventory.Machine {
         var machine = CloudInventory.Machine(
             name: name,
             instanceGroup: ResolvedMachine.group(ofName: name) ?? "",
@@ -69,35 +58,21 @@ package struct LaunchedMachine: Sendable {
             state: state.rawValue,
             launched: state == .running ? created : nil
         )
-        let digests = mark.drop { $0 != ":" }.dropFirst().split(separator: "-", omittingEmptySubsequences: false).map(
-            String.init
-        )
-        (machine.template, machine.publicAddress) = (
-            Dictionary(uniqueKeysWithValues: zip(Self.templateParts, digests)), publicAddress
-        )
-        resource.details = machine
-        return resource
+        machine.publicAddress = publicAddress
+        let digests = mark.drop { $0 != ":" }.dropFirst().split(separator: "-", omittingEmptySubsequences: false)
+        for (part, digest) in zip(Self.markedParts, digests) { machine.launchDigest[part] = String(digest) }
+        return machine
     }
 }
 
 extension Resource {
-    /// The machine that a found object is.
-    package var machine: CloudInventory.Machine? { details as? CloudInventory.Machine }
+    /// The machine that a found object is, as an inventory has it.
+    package var machine: CloudInventory.Machine? { launchedMachine?.inInventory }
 
-    /// What a declared machine is launched from.
-    package func order() throws -> MachineOrder {
-        guard let order = details as? MachineOrder else {
-            throw Failure.cloudRefused("it is gone", hint: "run the update again")
-        }
-        return order
-    }
-
-    /// The name of the machine that a found object is deleted with.
-    package var owner: String? { document["kopslite"]?["machine"]?.string }
-
+    /// This found object as one that is deleted with a machine.
     package func belonging(to machine: String) -> Resource {
         var resource = self
-        resource.document["kopslite"] = ["machine": .string(machine)]
+        resource.owner = machine
         return resource
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import Foundation
 import Testing
 
 @testable import CommandTesting
 @testable import KopsLite
-@testable import Operations
 
 @Suite struct GzipTests {
     /// What the system's gzip makes of the bytes.

@@ -77,9 +77,7 @@ extension AssetLock {
         let inventory = AssetInventory(cluster: cluster, world: world)
         let lock = try await inventory.lock()
         let commands = UpdateCommands(clusterName: cluster.name, leavesMachines: true)
-        _ = try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(
-            for: UpdateRequest(repository: repository, cluster: cluster)
-        )
+        _ = try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(in: repository)
         return AssetLock(assets: lock.assets + (try await Entry.ofAddons(of: cluster, in: repository, world)))
     }
 

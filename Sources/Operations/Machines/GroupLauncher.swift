@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import StateStore
+
+/// Leaves the launching to groups of the cloud, whose machines all get the same user-data.
+struct GroupLauncher: Launcher {
+    let namesMachines = false
+    let launchesSuccessors = true
+    let entersMachines = false
+    let defaultSurge = 1
+    let comeback = "its group has launched another machine"
+
+    func machines(_ machines: [ResolvedMachine], from renderer: MachineRenderer) -> [DesiredMachine] { [] }
+
+    func launch(
+        of machines: [DesiredMachine],
+        from renderer: MachineRenderer,
+        in context: LaunchContext
+    ) async throws -> MachineLaunch {
+        let cluster = renderer.cluster
+        let tokenKeys = try await cluster.publishedTokenKeys(in: context.store, renderer.keyring)
+        var launch = GroupLaunch(
+            cluster: cluster,
+            userData: try userData(from: renderer),
+            keys: try renderer.keyring.map { try RoleKeys($0) }
+        )
+        launch.launchDigests = try digests(from: renderer)
+        launch.tokenKeys = tokenKeys
+        launch.retired = context.retired
+        launch.unknown = context.unknown
+        launch.isRerun = context.isRerun
+        return .byGroups(launch)
+    }
+
+    func launched(of cluster: String, in cloud: any Cloud) async throws -> [CloudInventory.Machine] {
+        try await groups(of: cluster, in: cloud).machines
+    }
+
+    func groups(of cluster: String, in cloud: any Cloud) async throws -> AutoscaledGroups {
+        try await autoscaling(cloud).groups(of: cluster)
+    }
+
+    func digests(ofGroupsIn desired: DesiredCloud, in cloud: any Cloud) async throws -> [String: LaunchDigest] {
+        try await autoscaling(cloud).launchDigests(for: desired)
+    }
+
+    /// Only a group knows which image its spec stood for at the last update.
+    func digests(of groups: AutoscaledGroups, from renderer: MachineRenderer) throws -> [String: LaunchDigest] {
+        groups.launchDigests.merging(try digests(from: renderer)) { found, declared in
+            LaunchDigest(found.parts.merging(declared.parts) { $1 })
+        }
+    }
+
+    func withdraw(_ withdrawal: GroupWithdrawal, of cluster: String, in cloud: any Cloud) async throws {
+        let cloud = try autoscaling(cloud)
+        switch withdrawal {
+        case .detach(let machine): try await cloud.detach(machine: machine, of: cluster)
+        case .retire(let machine): try await cloud.retire(machine: machine, of: cluster)
+        case .discard(let instances): try await cloud.discard(warmed: instances, of: cluster)
+        }
+    }
+
+    private func autoscaling(_ cloud: any Cloud) throws -> any Autoscaling {
+        guard let cloud = cloud as? any Autoscaling else {
+            throw CommandFailure("the cloud \(cloud.name) has no groups that launch machines")
+        }
+        return cloud
+    }
+
+    private func digests(from renderer: MachineRenderer) throws -> [String: LaunchDigest] {
+        try renderer.cluster.groups.reduce(into: [:]) { $0[$1.metadata.name] = try renderer.digest(of: $1) }
+    }
+
+    /// By instance group.
+    private func userData(from renderer: MachineRenderer) throws -> [String: String] {
+        let cluster = renderer.cluster
+        var userData: [String: String] = [:]
+        for group in cluster.groups {
+            let script = try renderer.script(
+                for: group.metadata.name,
+                keepsTrying: true,
+                hasWarmPool: WarmPool(of: group.spec, in: cluster.cluster.spec) != nil
+            )
+            userData[group.metadata.name] = UserData.combining(
+                try fetchingNodeup(before: script, renderer),
+                with: group.spec.additionalUserData,
+                compressing: group.spec.compressUserData
+            )
+        }
+        for group in cluster.bastions where !group.spec.additionalUserData.isEmpty {
+            userData[group.metadata.name] = UserData.combining("#!/bin/sh\n", with: group.spec.additionalUserData)
+        }
+        return userData
+    }
+
+    /// If nodeup is in the store, the script first gets it from there, and then finds it in place.
+    private func fetchingNodeup(before script: String, _ renderer: MachineRenderer) throws -> String {
+        let nodeup = try renderer.requiredNodeup.asset
+        let cluster = renderer.cluster.cluster
+        guard nodeup.isInStore, let reader = cluster.provider?.nodeupReader(for: cluster) else { return script }
+        let folder = try renderer.layout.agent(nodeup.sha256)
+        let arguments = ([renderer.store, "\(folder)", "\(nodeup.size ?? 0)"] + reader.arguments).map(\.shellQuoted)
+        let program = String(decoding: reader.program, as: UTF8.self)
+        let command = "python3 - \(arguments.joined(separator: " ")) <<'PYTHON'\n\(program)PYTHON\n"
+        return script.replacing(
+            "\nnodeup=/usr/local/bin/nodeup\n",
+            with: "\n\(command)\nnodeup=/usr/local/bin/nodeup\n"
+        )
+    }
+}

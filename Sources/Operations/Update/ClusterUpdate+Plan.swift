@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Convergence
+import Core
+import EtcdManager
+import StateStore
+
+/// The phases in which an update is planned; none of them changes anything.
+extension ClusterUpdate {
+    /// What the store has of the cluster.
+    private struct Stored {
+        let board: StatusBoard
+        let standing: GenerationHealth
+        /// The operator's keyring as its file has it, and as the store's newest keys complete it.
+        let ownKeyring, keyring: Keyring?
+        let secrets: ClusterSecrets?
+        /// The keys and secrets still to create.
+        let missing: [String]
+        let etcdRecords: [String: ClusterRecord]
+    }
+
+    /// What is about to be published, once it has passed its checks.
+    private struct Checked {
+        let versionChanges: [PlanEntry]
+        let lock: AssetLock
+        let acceptedDigests: [String]
+        /// The store's specs; `nil` if the request brings its own.
+        let specs: [String: StoredObject]?
+    }
+
+    /// Plans beside what the cloud has; `found` is `nil` if the request leaves the cloud alone.
+    func plan(beside found: (any CloudSnapshot)?) async throws -> UpdatePlan {
+        let stored = try await readStore()
+        let checked = try await checkSources(beside: stored)
+        let location = await found?.location()
+        let addons = try await resolveAddons(over: stored.standing, account: location?.account)
+        return try await including(addons).plan(checked, beside: stored, found, at: location)
+    }
+
+    private func plan(
+        _ checked: Checked,
+        beside stored: Stored,
+        _ found: (any CloudSnapshot)?,
+        at location: CloudLocation?
+    ) async throws -> UpdatePlan {
+        let launched = found?.inventory.machines ?? []
+        let declared = request.past?.declared ?? request.edit?.declared ?? checked.specs?.mapValues(\.bytes) ?? [:]
+        var desired = try await desired(declared, checked.lock, stored.secrets)
+        var changes = try await storeChanges(publishing: desired.objects, checked, beside: stored)
+
+        let removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
+        try await refuseEncryptionBesideOlderMachines()
+        changes += try await rollbackChanges(publishing: desired.objects, checked, beside: stored)
+
+        desired.cloud.launch = try await launch(of: desired.cloud.machines, after: changes, removal, checked, stored)
+        changes += try await found?.plan(desired.cloud) ?? []
+        changes += try await addressChanges(of: launched)
+        return UpdatePlan(
+            changes: changes,
+            acceptedDigests: checked.acceptedDigests,
+            addonWarnings: try await addonWarnings(about: desired.objects, over: stored.standing),
+            addons: addons,
+            missing: stored.missing,
+            lock: checked.lock,
+            standing: stored.standing,
+            board: stored.board,
+            view: repository,
+            desired: desired,
+            removal: removal,
+            found: found,
+            location: location,
+            scope: request.scope
+        )
+    }
+
+    private func readStore() async throws -> Stored {
+        let own = try await provisioner.keyring()
+        // Before anything else pins the head, which would look like a rollback beside reports that are newer.
+        let board = try await StatusBoard.read(of: cluster.name, in: store)
+        let standing = try await repository.standing(of: cluster.name, beside: board)
+        var secrets: ClusterSecrets? = if let own { try await provisioner.secrets(own) } else { nil }
+        let missing = try await provisioner.missing(among: secrets)
+        let keyring: Keyring? =
+            if own != nil { try await repository.currentKeyring(of: cluster.name, isPreview: true) } else { nil }
+        if let keyring { secrets?.keyring = keyring }
+        return Stored(
+            board: board,
+            standing: standing,
+            ownKeyring: own,
+            keyring: keyring,
+            secrets: secrets,
+            missing: missing,
+            etcdRecords: await etcdRecords()
+        )
+    }
+
+    /// Checks the releases, the downloads and the specs.
+    private func checkSources(beside stored: Stored) async throws -> Checked {
+        if let current = stored.standing.generation {
+            let check = EtcdVersionCheck(cluster: cluster, store: store, records: stored.etcdRecords)
+            try await check.run(against: current)
+        }
+        let versionChanges = try await VersionCheck(
+            cluster: cluster,
+            repository: repository,
+            world: world,
+            commands: commands,
+            allowsDowngrade: request.allowsDowngrade
+        ).run()
+        let assets = AssetInventory(cluster: cluster, world: world)
+        let lock = if let past = request.past { past.lock } else { try await assets.lock() }
+        var accepted: [String] = []
+        // The files of an earlier generation have passed before.
+        if request.past == nil {
+            accepted = try await DigestCheck(lock: lock, inventory: assets, commands: commands)
+                .run(in: repository, accepting: request.acceptsNewDigests, expecting: request.expectedDigests)
+        }
+        let specs = try await validatedSpecs()
+        return Checked(versionChanges: versionChanges, lock: lock, acceptedDigests: accepted, specs: specs)
+    }
+
+    /// The keys, the generation, the specs and the agents that are written to the store.
+    private func storeChanges(
+        publishing objects: [String: [UInt8]],
+        _ checked: Checked,
+        beside stored: Stored
+    ) async throws -> [PlanEntry] {
+        var changes = stored.missing.map { PlanEntry(.create, $0) } + checked.versionChanges
+        if let change = try await generationChange(objects, stored.standing, stored.keyring) { changes.append(change) }
+        if changes.publishes, let zone = await abandonedZone(by: objects) {
+            changes.append(PlanEntry(.delete, PlanEntry.dnsRecordsKind, zone.names.zone))
+        }
+        if let change = try await declarationChange(beside: changes) { changes.append(change) }
+        changes += request.past?.losses ?? []
+        return changes + (try await agentChanges(for: checked.lock))
+    }
+
+    /// Refuses older copies of the store's objects, or lists them if the request accepts them.
+    private func rollbackChanges(
+        publishing objects: [String: [UInt8]],
+        _ checked: Checked,
+        beside stored: Stored
+    ) async throws -> [PlanEntry] {
+        guard request.acceptsRollback else {
+            let check = ReplayCheck(commands, specs: request.edit?.replaced ?? checked.specs, in: repository)
+            try await check.run(publishing: objects, over: stored.standing)
+            return []
+        }
+        let older = try await repository.superseded(in: cluster.name).keys.sorted().map { Change("+", "\($0)") }
+        return older.isEmpty ? [] : [PlanEntry(.modify, "accepted older copies", changes: older)]
+    }
+
+    /// How the cloud will launch machines once the store has some changes.
+    private func launch(
+        of listed: [DesiredMachine],
+        after changes: [PlanEntry],
+        _ removal: MachineRemoval,
+        _ checked: Checked,
+        _ stored: Stored
+    ) async throws -> MachineLaunch {
+        // User-data names the generation, so it changes with it.
+        var renderer = machines(checked.lock, stored.keyring)
+        renderer.generation = stored.standing.place.number + (changes.publishes ? 1 : 0)
+        var context = LaunchContext(store: store, retired: Set(removal.retired))
+        if changes.publishes { context.unknown.insert(.userData) }
+        if !stored.missing.isEmpty { context.unknown.formUnion([.userData, .tokenKeys]) }
+        if stored.ownKeyring?.isRecovering != false { context.unknown.formUnion([.userData, .keys]) }
+        return try await cluster.launcher.launch(of: listed, from: renderer, in: context)
+    }
+
+    /// The one copy of the store's specs that is checked and published; `nil` if the request brings its own.
+    private func validatedSpecs() async throws -> [String: StoredObject]? {
+        guard request.past == nil, request.edit == nil else { return nil }
+        let specs = try await repository.authenticSpecs(cluster.name)
+        let again = try await PastGeneration.resolved(specs.mapValues(\.bytes), cluster.name, store: store.url)
+        guard again.cluster == cluster.cluster, again.groups == cluster.groups, again.bastions == cluster.bastions,
+            again.sshCredential == cluster.sshCredential
+        else {
+            throw CommandFailure(
+                "the specs of \(cluster.name) changed while they were being read",
+                remedy: "review the changes with kopslite update cluster \(cluster.name)"
+            )
+        }
+        try await repository.refuseLostGroup(besides: repository.groups(of: cluster.name), of: cluster.name)
+        return specs
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+
+extension World {
+    /// The cloud for an update.
+    func cloud(for request: UpdateRequest) throws -> any Cloud {
+        let cluster = request.cluster
+        var context = context(for: request.repository)
+        context.target = request.cloudTarget ?? .direct
+        if let feature = context.target.feature, !cluster.rules.has(feature) {
+            throw CommandFailure(
+                "--target \(context.target.name) is only for \(KnownClouds.supported.titles(with: feature))"
+                    + (cluster.launcher.objectionToTemplates.map { "; on \(cluster.rules.title), \($0)" } ?? ""),
+                remedy: "remove it"
+            )
+        }
+        context.place =
+            CloudPlace(of: cluster.cluster.spec, by: cluster.rules)
+            ?? CloudPlace(region: "", settings: cluster.cluster.spec.cloudSettings)
+        // A plan that is only for others to read takes no permission to write.
+        (context.checksAccount, context.isPreview) = (!request.withholdsFreeText, request.isPreview)
+        return try cloud(named: cluster.rules.name, in: context)
+    }
+}

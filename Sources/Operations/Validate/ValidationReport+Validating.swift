@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+public import ClusterAPI
+import Core
+
+extension ValidationReport {
+    /// Checks a cluster's machines, nodes, agents and system pods.
+    ///
+    /// With `wait`, checks again until the cluster is valid and has applied the last update, only an operator can
+    /// help, or the time is up; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
+    /// all generations and backups. The cluster has to be valid `count` times in a row, `interval` apart, and up to
+    /// `maxUnreadyNodes` workers that are not ready are only a warning.
+    public static func validating(
+        _ cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        world: any World,
+        wait: Duration? = nil,
+        count: Int = 1,
+        interval: Duration = .seconds(5),
+        maxUnreadyNodes: Int = 0,
+        checksWholeStore: Bool = false,
+        note: (String) -> Void = { _ in }
+    ) async throws -> ValidationReport {
+        let elapsed = world.stopwatch()
+        let limit = wait ?? .zero
+        var (said, successes) = ("", 0)
+        while true {
+            let observation = try await ClusterObservation.take(of: cluster, repository: repository, world: world)
+            var report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
+            report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)
+            report.warnings += try await repository.rolloutWarnings(of: cluster.name)
+            let left = limit - elapsed()
+            successes = report.isValid ? successes + 1 : 0
+            if report.isValid, successes < count {
+                note("valid \(successes) of \(count) times")
+                try await world.clock.sleep(for: interval)
+                continue
+            }
+            guard report.mayImprove, left > .zero else {
+                let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore)
+                    .findings(beside: observation)
+                report.problems += findings.problems.map {
+                    Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
+                }
+                report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
+                report.warnings += await CarrierSurvey.warnings(
+                    of: cluster,
+                    reports: observation.board.reports,
+                    in: repository,
+                    world
+                )
+                return report
+            }
+            let names = Set(report.problems.map(\.subject)).sorted().joined(separator: ", ")
+            let line =
+                "waiting for \(names): \(Count.of(report.problems.count, "problem")), the first:"
+                + " \(report.problems[0].message)"
+            if line != said { note(line) }
+            said = line
+            try await world.clock.sleep(for: min(interval, left))
+        }
+    }
+}
+
+extension ClusterRepository {
+    /// What `validate` says about an unfinished rolling update.
+    func rolloutWarnings(of name: String) async throws -> [ValidationReport.Problem] {
+        guard let record = try await rollout(of: name)?.record else { return [] }
+        let message = "is not finished; \(record.state); see kopslite rolling-update cluster \(name)"
+        return [.init(kind: "RollingUpdate", name: name, message: message)]
+    }
+}
