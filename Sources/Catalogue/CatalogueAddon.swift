@@ -49,7 +49,10 @@ package struct CatalogueAddon: Sendable {
         files = entry.files(of: release).filter { used?.contains($0.name) ?? true }
         needs = AddonNeeds(part("needs"))
         fixed = part("fixed")?.object?.compactMapValues(\.scalarText) ?? [:]
-        (refusals, warnings, self.override, self.parse) = (remarks("refusals"), remarks("warnings"), override, parse)
+        refusals = remarks("refusals") + entry.refusals(of: needs, in: subject.rules)
+        warnings = remarks("warnings")
+        self.override = override
+        self.parse = parse
         var recipe: JSONValue = ["files": .array(files.map { [.string($0.url), .string($0.sha256 ?? "")] })]
         for name in ["chart", "namespace", "objects", "replace", "values"] { recipe[name] = part(name) }
         recipe["patches"] = .array((part("patches")?.array ?? []) + Self.access(for: needs, in: subject))

@@ -79,6 +79,19 @@ struct CatalogueEntry: Sendable {
         return Interpolator(parameters: ["version": .string(wanted)]).filled(document["otherReleases"])
     }
 
+    /// The refusals of its needs that a cloud cannot meet.
+    func refusals(of needs: AddonNeeds, in cloud: any CloudRules) -> [SpecProblem] {
+        guard cloud.has(.firewall), !cloud.has(.anyProtocol) else { return [] }
+        let alternative = document["withoutProtocols"]
+        return needs.ipProtocols.map { number in
+            SpecProblem(
+                alternative?["field"]?.string.map(path.key) ?? path,
+                "\(cloud.title)'s firewalls drop \(number == 4 ? "IP-in-IP" : "IP protocol \(number)")",
+                remedy: alternative?["remedy"]?.string ?? "use a pod network with VXLAN instead of \(name), such as flannel"
+            )
+        }
+    }
+
     /// Its releases, for a remedy.
     var offer: String {
         releases.map { "\($0["version"]?.string ?? "") for Kubernetes \($0["kubernetes"]?.string ?? "")" }.joined(

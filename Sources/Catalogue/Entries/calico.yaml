@@ -139,6 +139,7 @@ patches:
               $env:
                 TYPHA_PROMETHEUSMETRICSENABLED: ${settings.typhaPrometheusMetricsEnabled}
                 TYPHA_PROMETHEUSMETRICSPORT: ${settings.typhaPrometheusMetricsPort}
+withoutProtocols: {field: encapsulationMode, remedy: set it to vxlan}
 needs:
   ports:
   - {$if: let.isVXLAN, $then: udp/4789, $else: [tcp/179, ip/4]}

@@ -8,6 +8,8 @@ package struct FieldSupport: Sendable {
         case machineTypes
         /// `kubernetesApiAccess`, `sshAccess` and `nodePortAccess`.
         case firewall
+        /// The firewall can admit any protocol of IP, and not only TCP, UDP and ICMP.
+        case anyProtocol
         /// An `SSHCredential`.
         case sshKey
         /// Each cluster has a network of its own, and each subnet a part of it.

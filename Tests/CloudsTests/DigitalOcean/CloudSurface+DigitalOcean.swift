@@ -12,7 +12,7 @@ extension CloudSurface {
     static let digitalOcean = CloudSurface(
         values: ["subnets.[].zone": "fra1", "zones": ["nyc1"]],
         needs: ["api.loadBalancer.": ["api.loadBalancer.class": "Network"]],
-        fixed: ["cloudProvider", "networking.calico", "networking.calico.encapsulationMode"],
+        fixed: ["cloudProvider", "networking.calico", "networking.calico.encapsulationMode", "networking.kuberouter"],
         // All subnets are the one VPC.
         invisible: ticketsInvisible.union(["subnets", "subnets.[].name", "zones"]),
         resources: { cluster, _ in try lines(of: cluster) { DigitalOceanModel(model: $0, store: "").objects } }

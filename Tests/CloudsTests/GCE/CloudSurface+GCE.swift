@@ -35,6 +35,11 @@ extension CloudSurface {
             "api.loadBalancer.useForInternalApi", "dnsZone", "maxSize",
         ],
         resources: { cluster, userData in
+            try gceObjects(of: cluster, userData).map { "\($0.reference) \(AttributeValue.map($0.attributes))" }
+        }
+    )
+
+    static func gceObjects(of cluster: ResolvedCluster, _ userData: [String: String]) throws -> [Resource] {
             let (names, requests) = (GCENames(cluster.name), StoreContext(http: RepositoryHTTP(), environment: [:]))
             let settings = cluster.cluster.spec.cloudSettings
             let client = GoogleClient(
@@ -66,7 +71,6 @@ extension CloudSurface {
                 },
                 sizes: GroupSizes(names: names)
             )
-            return try model.objects().map { "\($0.reference) \(AttributeValue.map($0.attributes))" }
-        }
-    )
+        return try model.objects()
+    }
 }

@@ -13,7 +13,7 @@ import Foundation
 
 /// Everything that machines and the cloud get from a cluster's specs, found without any server.
 struct ClusterOutput {
-    private var resolved: ResolvedCluster
+    private(set) var resolved: ResolvedCluster
     private let addons: [CatalogueAddon]
 
     init(_ cluster: JSONValue, _ groups: [JSONValue]) throws {
@@ -60,6 +60,10 @@ struct ClusterOutput {
 
     /// The attributes that a plan compares.
     private func awsResources() throws -> [String] {
+        try awsModel().resources().map { "\($0.name) \(AttributeValue.map($0.attributes))" }
+    }
+
+    func awsModel() -> AWSModel {
         var scripts: [String: String] = [:]
         var images: [String: AWSOffers.Image] = [:]
         for group in resolved.groups {
@@ -67,7 +71,7 @@ struct ClusterOutput {
             scripts[group.metadata.name] = userData(of: group)
             images[image] = AWSOffers.Image(id: image, rootDevice: "/dev/xvda")
         }
-        let model = AWSModel(
+        return AWSModel(
             declaration: GroupLaunch(cluster: resolved, userData: scripts, keys: nil),
             images: images,
             region: "us-east-1",
@@ -75,7 +79,6 @@ struct ClusterOutput {
             store: nil,
             sharedResources: SharedResources()
         )
-        return try model.resources().map { "\($0.name) \(AttributeValue.map($0.attributes))" }
     }
 
     private func userData(of group: InstanceGroup) -> String {

@@ -61,15 +61,6 @@ package struct DigitalOceanProvider: TicketProvider {
                 SpecProblem(top.key("networkCIDR"), "cannot be a VPC", remedy: "use a prefix length from 16 to 28")
             )
         }
-        if let calico = spec.networking?.addonSettings.part("calico"), calico.text("encapsulationMode") != "vxlan" {
-            problems.append(
-                SpecProblem(
-                    top.key("networking").key("calico").key("encapsulationMode"),
-                    "DigitalOcean's firewalls drop IP-in-IP",
-                    remedy: "set it to vxlan"
-                )
-            )
-        }
         return problems
     }
 

@@ -40,7 +40,7 @@ package struct GCEProvider: CloudProvider {
     }
     package let support = FieldSupport(
         features: [
-            .machineTypes, .firewall, .sshKey, .ownNetwork, .regionalSubnets, .privateTopology, .loadBalancer, .dnsZone,
+            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .regionalSubnets, .privateTopology, .loadBalancer, .dnsZone,
             .terraform,
         ],
         cluster: [

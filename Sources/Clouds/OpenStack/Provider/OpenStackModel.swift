@@ -89,16 +89,11 @@ struct OpenStackModel {
     }
 
     private func firewall(of role: InstanceRole) -> Resource {
-        var rules = model.firewall(of: role)
-        // Calico's tunnel.
-        rules +=
-            model.cluster.network.podNetworkName == "calico"
-            ? [FirewallRule("4", from: model.cluster.networkCIDR.description)] : []
-        return SecurityGroup.declared(
+        SecurityGroup.declared(
             role.rawValue,
             [
                 "name": .text("\(role == .node ? "nodes" : "masters").\(name)"),
-                "rules": .texts(rules.map(SecurityGroup.text)),
+                "rules": .texts(model.firewall(of: role).map(SecurityGroup.text)),
             ]
         )
     }

@@ -34,7 +34,7 @@ package struct OpenStackProvider: TicketProvider {
 
     package let support = FieldSupport(
         features: [
-            .machineTypes, .firewall, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone, .balancerNames,
+            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone, .balancerNames,
         ],
         cluster: [
             "cloudConfig": .fields([

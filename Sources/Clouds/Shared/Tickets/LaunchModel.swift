@@ -90,6 +90,7 @@ package struct LaunchModel {
     package func firewall(of role: InstanceRole) -> [FirewallRule] {
         let network = cluster.networkCIDR.description
         var rules = spec.sshAccess.map { FirewallRule("tcp", 22...22, from: $0) }
+        rules += cluster.neededProtocols.map { FirewallRule("\($0)", from: network) }
         guard role == .controlPlane else {
             let ends =
                 spec.kubeAPIServer["serviceNodePortRange"]?.argument.split(separator: "-").compactMap { Int($0) } ?? []
@@ -116,6 +117,7 @@ package struct LaunchModel {
 
 /// Traffic that a firewall admits.
 package struct FirewallRule: Sendable {
+    /// `tcp`, `udp`, `icmp`, or the number of a protocol of IP.
     package let transport: String
     /// `nil` for all.
     package let ports: ClosedRange<Int>?

@@ -45,11 +45,11 @@ extension GCEModel {
     }
 
     var firewalls: [Resource] {
-        let (everything, api) = (
-            Dictionary(
-                uniqueKeysWithValues: ["tcp", "udp", "icmp", "esp", "ah", "sctp", "ipip"].map { ($0, [String]()) }
-            ), ["tcp": ["\(cluster.network.apiPort)"]]
-        )
+        // Those that kops admits between machines, and any other that an add-on needs; GCE takes the rest by number.
+        let named = [6: "tcp", 17: "udp", 1: "icmp", 50: "esp", 51: "ah", 132: "sctp", 4: "ipip"]
+        let transports = Set(named.values).union(cluster.neededProtocols.map { named[$0] ?? "\($0)" })
+        let everything = Dictionary(uniqueKeysWithValues: transports.map { ($0, [String]()) })
+        let api = ["tcp": ["\(cluster.network.apiPort)"]]
         // Workers may reach all but etcd, since pods on either may serve pods on the other.
         let ports = cluster.etcdClusters.flatMap { [$0.clientPort, $0.peerPort] }
         let withoutEtcd = everything.merging([
