@@ -24,7 +24,11 @@ extension Catalogue {
         ]
         return try zip(Self.builtInNames, texts).compactMap { name, text in
             guard let text, spec.override(of: name)?.managed != false else { return nil }
-            let objects = documents(in: text, named: name).compactMap(interpolator.filled)
+            let documents = try documents(in: text, named: name).get()
+            if let fault = NotationCheck(parameters: interpolator.parameters).faults(in: .array(documents)).first {
+                throw Failure(invalidAddon: "the built-in add-on \(name): \(fault)", hint: "use another build of kopslite")
+            }
+            let objects = documents.compactMap(interpolator.filled)
             var addon = Addon(
                 name: name,
                 objects: try spec.override(of: name)?.patching(objects, parse: parse) ?? objects
@@ -57,9 +61,13 @@ extension Catalogue {
             "configuration": try kubeProxy.configuration(), "kubeconfig": kubeProxy.kubeconfig,
             "resources": ContainerResources(of: .proxy, in: config).document,
         ]
-        proxy["verbosity"] = config.flags["kube-proxy"]?["v"].map(JSONValue.string)
-        proxy["server"] = config.network.apiAddress.map { "https://\($0):\(config.network.apiPort)" }
-        if config.facts.apiAddress == .perMachine { proxy["hosts"] = .string(NodePaths.hostsCopy.string) }
+        // A parameter that is not set is null, so that it can be told from one that is misspelt.
+        let optional: [String: String?] = [
+            "verbosity": config.flags["kube-proxy"]?["v"],
+            "server": config.network.apiAddress.map { "https://\($0):\(config.network.apiPort)" },
+            "hosts": config.facts.apiAddress == .perMachine ? NodePaths.hostsCopy.string : nil,
+        ]
+        for (name, text) in optional { proxy[name] = text.map(JSONValue.string) ?? JSONValue.null }
         return Interpolator(parameters: [
             "spec": spec.document, "alwaysAllow": .bool(spec.authorization?.alwaysAllow != nil), "dns": dns,
             "proxy": proxy,

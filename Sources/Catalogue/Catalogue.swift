@@ -13,24 +13,36 @@ package final class Catalogue: Sendable {
     let parse: ManifestParser
     private let texts: [[UInt8]]
     /// Most commands need none of the files, so each is parsed at its first use.
-    private let parsed = Mutex<[String: [JSONValue]]>([:])
+    private let parsed = Mutex<[String: Result<[JSONValue], any Error>]>([:])
 
     /// The catalogue of this release, or one with other entries.
     package init(entries: [[UInt8]]? = nil, parse: @escaping ManifestParser) {
         (texts, self.parse) = (entries ?? Self.shipped, parse)
     }
 
-    var entries: [CatalogueEntry] {
-        texts.enumerated().flatMap { documents(in: $1, named: "entry \($0)") }.map(CatalogueEntry.init)
+    /// Those that can be read; while there are ``unreadableEntries``, no spec with add-ons is accepted.
+    var entries: [CatalogueEntry] { parsedEntries.flatMap { (try? $0.get()) ?? [] }.map(CatalogueEntry.init) }
+
+    /// Why some files give no entry.
+    var unreadableEntries: [String] {
+        parsedEntries.compactMap { if case .failure(let error) = $0 { "\(error)" } else { nil } }
     }
 
-    /// The documents of one of this program's own files, which the tests have read.
-    func documents(in text: [UInt8], named name: String) -> [JSONValue] {
+    private var parsedEntries: [Result<[JSONValue], any Error>] {
+        texts.enumerated().map { documents(in: $1, named: "entry \($0 + 1) of the catalogue") }
+    }
+
+    /// The documents of one of this program's own files.
+    func documents(in text: [UInt8], named name: String) -> Result<[JSONValue], any Error> {
         parsed.withLock { parsed in
-            if parsed[name] == nil {
-                parsed[name] = (try? parse(String(decoding: text, as: UTF8.self), name)) ?? []
+            if let known = parsed[name] { return known }
+            let result = Result {
+                let documents = try parse(String(decoding: text, as: UTF8.self), name)
+                if documents.isEmpty { throw Misfit(description: "\(name) is empty") }
+                return documents
             }
-            return parsed[name] ?? []
+            parsed[name] = result
+            return result
         }
     }
 

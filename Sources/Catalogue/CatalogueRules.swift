@@ -9,7 +9,10 @@ extension Catalogue: AddonRules {
         let refusals = chosen(for: subject) { _ in false }.flatMap { entry, addon in
             addon?.refusals ?? [Self.missingRelease(of: entry, for: subject)]
         }
-        return settingProblems(of: subject) + refusals + overrideProblems(of: subject)
+        let unreadable = unreadableEntries.map {
+            SpecProblem(SpecPath("spec"), "cannot be checked: \($0)", remedy: "use another build of kopslite")
+        }
+        return unreadable + settingProblems(of: subject) + refusals + overrideProblems(of: subject)
     }
 
     package func warnings(in check: ClusterCheck) -> [SpecProblem] {

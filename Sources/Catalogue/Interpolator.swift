@@ -4,7 +4,7 @@ import Core
 
 /// Fills parameters into a document that has been parsed, so that no value can change its structure.
 ///
-/// The notation is described in `Documentation.docc/Catalogue.md`.
+/// The notation is described in `Documentation.docc/Catalogue.md`; ``NotationCheck`` finds the mistakes in it.
 struct Interpolator {
     var parameters: JSONValue
 
@@ -55,28 +55,26 @@ struct Interpolator {
     }
 
     private func substituted(_ text: String) -> JSONValue? {
-        var (result, rest) = ("", text[...])
-        while let start = rest.firstRange(of: "${"), let end = rest[start.upperBound...].firstIndex(of: "}") {
-            guard let found = evaluated(rest[start.upperBound..<end]) else { return .none }
-            if start.lowerBound == text.startIndex, text.index(after: end) == text.endIndex { return found }
-            result += rest[..<start.lowerBound] + Self.text(of: found)
-            rest = rest[text.index(after: end)...]
+        var result = ""
+        var rest = text[...]
+        while let (range, content) = Placeholder.first(in: rest) {
+            guard let placeholder = try? Placeholder(content), let found = value(of: placeholder) else { return .none }
+            // A placeholder that stands alone keeps the type of its value.
+            if range == text.startIndex..<text.endIndex { return found }
+            result += rest[..<range.lowerBound] + Self.text(of: found)
+            rest = rest[range.upperBound...]
         }
         return .string(result + rest)
     }
 
-    /// Parameters of which the first that is set counts, as in `a ?? b`, and then a filter.
-    private func evaluated(_ expression: Substring) -> JSONValue? {
-        let parts = expression.split(separator: " | ")
-        guard let found = parts.first?.split(separator: " ?? ").lazy.compactMap({ value(at: $0) }).first else {
-            return .none
-        }
-        switch parts.dropFirst().first {
-        case "text": return .string(Self.text(of: found))
-        case "json": return .string(Self.json(found, pretty: false))
-        case "prettyJSON": return .string(Self.json(found, pretty: true))
-        case "not": return .bool(found != .bool(true))
-        default: return found
+    private func value(of placeholder: Placeholder) -> JSONValue? {
+        guard let found = placeholder.paths.lazy.compactMap({ value(at: $0) }).first else { return .none }
+        switch placeholder.filter {
+        case .text?: return .string(Self.text(of: found))
+        case .json?: return .string(Self.json(found, pretty: false))
+        case .prettyJSON?: return .string(Self.json(found, pretty: true))
+        case .not?: return .bool(found != .bool(true))
+        case nil: return found
         }
     }
 
@@ -90,22 +88,17 @@ struct Interpolator {
         String(decoding: (try? value.encoded(pretty: pretty)) ?? [], as: UTF8.self)
     }
 
-    private func holds(_ condition: String) -> Bool {
-        condition.split(separator: " || ").contains { $0.split(separator: " && ").allSatisfy(holds) }
+    private func holds(_ text: String) -> Bool {
+        (try? Condition(text))?.alternatives.contains { $0.allSatisfy { passes($0.test, value(at: $0.path)) } } == true
     }
 
-    private func holds(_ test: Substring) -> Bool {
-        let words = test.split(separator: " ")
-        guard words.count == 3 else {
-            let found = value(at: test.drop { $0 == "!" }) ?? false
-            return [false, 0, "", [], [:]].contains(found) == test.hasPrefix("!")
-        }
-        let found = value(at: words[0])?.scalarText
-        switch words[1] {
-        case "==": return found == String(words[2])
-        case "!=": return found != String(words[2])
-        case "<": return Int(found ?? "") ?? 0 < Int(words[2]) ?? 0
-        default: return Int(found ?? "") ?? 0 >= Int(words[2]) ?? 0
+    private func passes(_ test: Condition.Test, _ found: JSONValue?) -> Bool {
+        switch test {
+        case .isSet(let wanted):
+            let empty: [JSONValue] = [false, 0, "", [], [:]]
+            return empty.contains(found ?? false) != wanted
+        case .equals(let text, let wanted): return (found?.scalarText == text) == wanted
+        case .isLess(let limit, let wanted): return ((Int(found?.scalarText ?? "") ?? 0) < limit) == wanted
         }
     }
 

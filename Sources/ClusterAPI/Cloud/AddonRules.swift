@@ -21,6 +21,12 @@ package struct AddonNeeds: Sendable, Equatable {
         }
     }
 
+    /// The names that an entry may have below `needs`.
+    package static let members: Set<String> = [
+        "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions", "ports",
+        "serviceAccount", "sysctls", "workload",
+    ]
+
     private let needs: CloudSettings
 
     package init(_ document: JSONValue?) { needs = CloudSettings(document?.object ?? [:]) }

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+
+/// Finds the mistakes in a document of the catalogue, in all its branches.
+///
+/// Filling it in would not show them, since a parameter that is misspelt looks like one that is not set.
+struct NotationCheck {
+    /// Those of ``Interpolator``, and those that a strategic merge patch has.
+    private static let directives: Set<String> = [
+        "$if", "$then", "$else", "$each", "$env", "$lines", "$merge", "$patch",
+    ]
+
+    /// Every parameter that there is, with any value; those below `spec` are known from kops' schema.
+    var parameters: JSONValue
+    private var hasItem = false
+
+    init(parameters: JSONValue) { self.parameters = parameters }
+
+    func faults(in value: JSONValue) -> [String] {
+        switch value {
+        case .string(let text): faults(inText: text)
+        case .array(let elements): elements.flatMap(faults)
+        case .object(let members):
+            members.sorted { $0.key < $1.key }.flatMap { faults(inMember: $0.key, $0.value, beside: members) }
+        default: []
+        }
+    }
+
+    private func faults(inMember name: String, _ value: JSONValue, beside members: [String: JSONValue]) -> [String] {
+        if name.hasPrefix("$"), !Self.directives.contains(name) { return ["there is no directive \(name)"] }
+        switch name {
+        case "$if":
+            do {
+                return try Condition(value.string ?? "").alternatives.joined().flatMap { faults(inPath: $0.path) }
+            } catch {
+                return ["\(error)"]
+            }
+        case "$each": return faults(inPath: (value.string ?? "")[...])
+        case "$else" where members["$if"] == .none: return ["$else has no $if"]
+        default:
+            var inner = self
+            inner.hasItem = hasItem || name == "$then" && members["$each"] != .none
+            return inner.faults(in: value)
+        }
+    }
+
+    private func faults(inText text: String) -> [String] {
+        var found: [String] = []
+        var rest = text[...]
+        while let (range, content) = Placeholder.first(in: rest) {
+            do {
+                found += try Placeholder(content).paths.flatMap(faults(inPath:))
+            } catch {
+                found.append("\(error)")
+            }
+            rest = rest[range.upperBound...]
+        }
+        return rest.contains("${") ? found + ["\(rest) has no closing brace"] : found
+    }
+
+    private func faults(inPath path: Substring) -> [String] {
+        exists(path.split(separator: ".").map(String.init)) ? [] : ["there is no parameter \(path)"]
+    }
+
+    private func exists(_ path: [String]) -> Bool {
+        switch path.first {
+        case nil: return false
+        case "item": return hasItem
+        case "spec":
+            var type: String? = "cluster"
+            for name in path.dropFirst() { type = type.flatMap { Schema.kops.types[$0]?[name]?.type } }
+            return type != nil
+        default:
+            var found: JSONValue? = parameters
+            for name in path { found = found?.object?[name] }
+            return found != .none
+        }
+    }
+}
+
+extension CatalogueEntry {
+    /// The members that are taken as they are, and those that are filled in.
+    private static let fixedMembers: Set<String> = [
+        "choices", "clouds", "default", "field", "files", "name", "releases", "settings", "source", "withoutProtocols",
+    ]
+    private static let filledMembers: Set<String> = [
+        "chart", "fixed", "namespace", "needs", "objects", "patches", "refusals", "replace", "use", "values", "warnings",
+    ]
+
+    /// Its mistakes, given the parameters that all entries share.
+    func faults(with shared: JSONValue) -> [String] {
+        var check = NotationCheck(parameters: shared)
+        check.parameters["settings"] = settings(in: [:])
+        let releases = (document["releases"]?.array ?? []) + [document["otherReleases"] ?? [:]]
+        check.parameters["release"] = .object(releases.reduce(into: [:]) { $0.merge($1.object ?? [:]) { $1 } })
+        // One member of `let` cannot use another.
+        var found = check.faults(in: document["let"] ?? [:])
+        check.parameters["let"] = document["let"]
+        found += NotationCheck(parameters: ["version": ""]).faults(in: document["otherReleases"] ?? [:])
+        for (member, value) in (document.object ?? [:]).sorted(by: { $0.key < $1.key }) {
+            if Self.filledMembers.contains(member) {
+                found += check.faults(in: value)
+            } else if !Self.fixedMembers.contains(member), member != "let", member != "otherReleases" {
+                found.append("an entry has no member \(member)")
+            }
+        }
+        let needs = document["needs"]?.object?.keys.filter { !AddonNeeds.members.contains($0) } ?? []
+        found += needs.sorted().map { "there is no need \($0)" }
+        if name.isEmpty || field.isEmpty { found.append("an entry needs a name and a field") }
+        return found.map { "\(name): \($0)" }
+    }
+}
