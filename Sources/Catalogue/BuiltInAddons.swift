@@ -15,7 +15,8 @@ extension Catalogue {
     ///
     /// - Throws: ``Failure`` if a patch does not fit, or a flag of kube-proxy has no field in its configuration.
     package func builtInAddons(of cluster: ResolvedCluster, controlPlane config: NodeConfig) throws -> [Addon] {
-        let (spec, interpolator) = (cluster.cluster.spec, try Self.interpolator(of: cluster, config))
+        let spec = cluster.cluster.spec
+        let interpolator = try Self.interpolator(of: cluster, config)
         let texts: [[UInt8]?] = [
             PackageResources.bootstrap_yaml,
             spec.omitsKubeProxy ? nil : PackageResources.kube_proxy_yaml,
@@ -39,8 +40,10 @@ extension Catalogue {
     }
 
     private static func interpolator(of cluster: ResolvedCluster, _ config: NodeConfig) throws -> Interpolator {
-        let (spec, release) = (cluster.cluster.spec, try KubernetesRelease(config.kubernetesVersion))
-        let (replicas, servers) = (spec.kubeDNS?.replicas ?? 2, spec.kubeDNS?.upstreamNameservers ?? [])
+        let spec = cluster.cluster.spec
+        let release = try KubernetesRelease(config.kubernetesVersion)
+        let replicas = spec.kubeDNS?.replicas ?? 2
+        let servers = spec.kubeDNS?.upstreamNameservers ?? []
         let dns: JSONValue = [
             "image": .string(config.image(of: "kube-dns", in: release)),
             // A file repository with an image for DNS may be all that the machines reach.

@@ -17,7 +17,8 @@ package final class Catalogue: Sendable {
 
     /// The catalogue of this release, or one with other entries.
     package init(entries: [[UInt8]]? = nil, parse: @escaping ManifestParser) {
-        (texts, self.parse) = (entries ?? Self.shipped, parse)
+        texts = entries ?? Self.shipped
+        self.parse = parse
     }
 
     /// Those that can be read; while there are ``unreadableEntries``, no spec with add-ons is accepted.

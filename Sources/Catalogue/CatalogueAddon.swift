@@ -27,7 +27,8 @@ package struct CatalogueAddon: Sendable {
     /// Returns `nil` if the entry has no release for the cluster.
     init?(_ entry: CatalogueEntry, for subject: AddonSubject, _ parameters: JSONValue, parse: @escaping ManifestParser)
     {
-        let (settings, override) = (entry.settings(in: subject.spec), subject.cluster.spec.override(of: entry.name))
+        let settings = entry.settings(in: subject.spec)
+        let override = subject.cluster.spec.override(of: entry.name)
         let stated = entry.document["otherReleases"] == nil ? nil : settings["version"]?.scalarText
         guard let release = entry.release(override?.version ?? stated, for: subject.kubernetes) else { return nil }
         var interpolator = Interpolator(parameters: parameters)
@@ -40,9 +41,10 @@ package struct CatalogueAddon: Sendable {
                 return SpecProblem(path, remark["message"]?.string ?? "", remedy: remark["remedy"]?.string)
             }
         }
-        (name, version, field, isPodNetwork) = (
-            entry.name, release["version"]?.string ?? "", entry.path, entry.isPodNetwork
-        )
+        name = entry.name
+        version = release["version"]?.string ?? ""
+        field = entry.path
+        isPodNetwork = entry.isPodNetwork
         isStated = entry.isChosen(in: subject.spec, override) == true
         isManaged = override?.managed ?? (settings["managed"] != .bool(false))
         let used = part("use")?.array?.compactMap(\.string)

@@ -30,7 +30,8 @@ struct CatalogueEntry: Sendable {
     func settings(in spec: JSONValue) -> JSONValue {
         var settings: JSONValue = [:]
         for (name, value) in defaults {
-            let (parts, stated) = (name.split(separator: ".").map(String.init), spec.member(at: "\(field).\(name)"))
+            let parts = name.split(separator: ".").map(String.init)
+            let stated = spec.member(at: "\(field).\(name)")
             if parts.count > 1, settings[parts[0]]?.object == nil { settings[parts[0]] = [:] }
             if parts.count > 1 {
                 settings[parts[0]]?[parts[1]] = stated ?? value
@@ -101,9 +102,8 @@ struct CatalogueEntry: Sendable {
 
     /// The files of a release.
     func files(of release: JSONValue) -> [AddonFile] {
-        let (source, version) = (
-            (release["source"] ?? document["source"])?.string ?? "", release["version"]?.string ?? ""
-        )
+        let source = (release["source"] ?? document["source"])?.string ?? ""
+        let version = release["version"]?.string ?? ""
         let listed = release["files"] ?? document["files"]
         let digests =
             listed?.object ?? Dictionary(uniqueKeysWithValues: (listed?.array ?? []).map { ($0.string ?? "", .null) })

@@ -66,9 +66,8 @@ package struct Helm: Sendable {
 
     /// The difference itself is likely to be a key.
     private static func template(whereTheyDiffer first: String, _ second: String) -> Substring {
-        let (mark, common) = (
-            "# Source: ", zip(first.split(separator: "\n"), second.split(separator: "\n")).prefix { $0 == $1 }
-        )
+        let mark = "# Source: "
+        let common = zip(first.split(separator: "\n"), second.split(separator: "\n")).prefix { $0 == $1 }
         return common.map(\.0).last { $0.hasPrefix(mark) }?.dropFirst(mark.count) ?? "its output"
     }
 

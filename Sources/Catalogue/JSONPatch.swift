@@ -6,7 +6,8 @@ enum JSONPatch {
     static func apply(_ operations: [JSONValue], to document: JSONValue) throws(Misfit) -> JSONValue {
         var document = document
         for operation in operations {
-            let (name, path) = (operation["op"]?.string ?? "", try pointer(operation, "path"))
+            let name = operation["op"]?.string ?? ""
+            let path = try pointer(operation, "path")
             var value = operation["value"]
             if name == "copy" || name == "move" {
                 let origin = try pointer(operation, "from")

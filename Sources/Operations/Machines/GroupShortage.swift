@@ -22,7 +22,8 @@ package struct GroupShortage: Sendable, Equatable {
         guard !short.isEmpty, let cloud, let found = try? await cluster.launcher.groups(of: cluster.name, in: cloud)
         else { return [] }
         return short.compactMap { group in
-            let (name, least) = (group.metadata.name, group.spec.minSize ?? 0)
+            let name = group.metadata.name
+            let least = group.spec.minSize ?? 0
             // Otherwise it takes an update.
             guard found.launchFailures[name] != nil || found.capacities[name] ?? 0 >= least else { return nil }
             return Self(group: name, role: group.spec.role.role, failure: found.launchFailures[name])

@@ -34,7 +34,8 @@ struct DigitalOceanAccount: TicketAccount {
                 hint: "put an API token into DIGITALOCEAN_ACCESS_TOKEN"
             )
         }
-        (self.token, self.cluster) = (token, cluster)
+        self.token = token
+        self.cluster = cluster
         endpoint = (context.variable("DIGITALOCEAN_API_URL") ?? "https://api.digitalocean.com").replacing(
             /\/+$/,
             with: ""
@@ -86,9 +87,9 @@ struct DigitalOceanAccount: TicketAccount {
 
     /// Throws unless a machine's size and image can be had in its region.
     func verify(_ order: MachineOrder) async throws {
-        let (size, image, region) = (
-            order.group.spec.machineType ?? "", order.group.spec.image ?? "", order.machine.zone
-        )
+        let size = order.group.spec.machineType ?? ""
+        let image = order.group.spec.image ?? ""
+        let region = order.machine.zone
         let offered = try await sizes.value { try await list("sizes", "sizes") }.filter {
             $0["available"] == true && $0.list("regions").contains(.string(region))
         }

@@ -81,7 +81,8 @@ struct DigitalOceanModel {
 
     private var balancer: [Resource] {
         guard let stated = spec.api?.loadBalancer else { return [] }
-        let (name, port) = ("api-\(names.dashed)", AttributeValue.number(model.cluster.network.apiPort))
+        let name = "api-\(names.dashed)"
+        let port = AttributeValue.number(model.cluster.network.apiPort)
         let sources =
             spec.kubernetesApiAccess.contains("0.0.0.0/0")
             ? [] : spec.kubernetesApiAccess.filter { IPv4CIDR($0) != nil } + [model.cluster.networkCIDR.description]

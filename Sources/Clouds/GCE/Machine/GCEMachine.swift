@@ -22,7 +22,9 @@ struct GCEMachine {
             tokens: GoogleTokens(context),
             attempts: 2
         )
-        (self.boot, metadata, names) = (boot, MetadataServer(context: context), GCENames(boot.clusterName))
+        self.boot = boot
+        metadata = MetadataServer(context: context)
+        names = GCENames(boot.clusterName)
     }
 
     private var zone: String { "projects/\(client.project)/zones/\(boot.placement?.zone ?? "")" }
@@ -76,7 +78,8 @@ extension GCEMachine: InstanceListing, Attestation {
                 isRunning: found.isRunning
             )
             // A group repairs a machine by creating a new one with the same name.
-            (instance.created, instance.details) = (found.document.time("creationTimestamp"), ["path": found.path])
+            instance.created = found.document.time("creationTimestamp")
+            instance.details = ["path": found.path]
             instance.publicAddress = found.publicAddress
             return instance
         }

@@ -34,7 +34,8 @@ package struct GCEPlatform: MachinePlatform {
     package func services(for boot: BootConfig) -> CloudServices {
         let machine = GCEMachine(boot: boot, context: .live)
         var services = CloudServices()
-        (services.volumes, services.admission) = (machine, machine)
+        services.volumes = machine
+        services.admission = machine
         services.dnsZone = { CloudDNSZone(id: $0, name: $1, client: machine.client) }
         return services
     }

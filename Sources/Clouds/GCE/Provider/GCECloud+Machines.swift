@@ -9,7 +9,8 @@ import GCEMachine
 /// Single machines, for rolling updates and for looking at a cluster.
 extension GCECloud: Autoscaling, APIAddressing, MachineConsole {
     func groups(of clusterName: String) async throws -> AutoscaledGroups {
-        let (client, names) = (try await client(for: clusterName), GCENames(clusterName))
+        let client = try await client(for: clusterName)
+        let names = GCENames(clusterName)
         var found = AutoscaledGroups(machines: try await machines(of: clusterName))
         let filter = ["filter": "description = \"\(names.mark)\""]
         let templates = try await client.list(

@@ -80,9 +80,9 @@ struct GCECloud: ObjectCloud {
         guard case .byGroups(let launch) = desired.launch else {
             throw Failure.cloudRefused("\(desired.clusterName) is not declared for GCE")
         }
-        let (project, machines, managers) = (
-            found.account, inventory(of: found).machines, found.all(InstanceGroupManager.self)
-        )
+        let project = found.account
+        let machines = inventory(of: found).machines
+        let managers = found.all(InstanceGroupManager.self)
         var sizes = GroupSizes(
             names: project.names,
             machines: machines,
@@ -129,10 +129,8 @@ struct GCECloud: ObjectCloud {
             throw subnet.refusal(of: "spec.subnets[0].name", from: subnet.name, to: model.subnetName)
         }
         for machine in found.all(Instance.self) {
-            let (old, new) = (
-                machine.document["serviceAccounts"]?[0]?.text("email") ?? "",
-                model.project.email(of: GCEInstance(machine.document).role)
-            )
+            let old = machine.document["serviceAccounts"]?[0]?.text("email") ?? ""
+            let new = model.project.email(of: GCEInstance(machine.document).role)
             if old != new { throw machine.refusal(of: "spec.cloudConfig.gceServiceAccount", from: old, to: new) }
         }
     }

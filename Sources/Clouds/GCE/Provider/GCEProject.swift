@@ -39,7 +39,9 @@ package struct GCEProject: CloudAccount {
 extension GCEProject {
     /// Throws if the project or the region does not exist.
     init(client: GoogleClient, cluster: String, place: CloudPlace, store: String) async throws {
-        (self.client, names, region) = (client, GCENames(cluster), place.region)
+        self.client = client
+        names = GCENames(cluster)
+        region = place.region
         bucket = BucketLocation(url: store).flatMap { $0.scheme == "gs" ? $0.bucket : nil }
         guard
             let project = try await unlessAbsent({

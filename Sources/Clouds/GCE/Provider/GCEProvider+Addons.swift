@@ -19,7 +19,8 @@ extension GCEProvider {
 
     /// Each zone has a managed group, and an equal share of the limits.
     package func scalingGroups(of group: InstanceGroup, in cluster: Cluster) -> [ScalingGroup] {
-        let (zones, project) = (group.spec.zones, cluster.spec.cloudSettings.text("project") ?? "")
+        let zones = group.spec.zones
+        let project = cluster.spec.cloudSettings.text("project") ?? ""
         return zones.enumerated().map { number, zone in
             func share(_ total: Int?) -> Int { ((total ?? 0) + zones.count - 1 - number) / zones.count }
             let name = GCENames(cluster.metadata.name).manager(of: group.metadata.name, in: zone)

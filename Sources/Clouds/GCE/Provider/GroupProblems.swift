@@ -7,7 +7,8 @@ import GCEMachine
 /// What GCE does not allow an instance group.
 extension GCEProvider {
     package func problems(in check: GroupCheck) -> [SpecProblem] {
-        let (name, cluster) = (check.group.metadata.name, check.cluster.spec)
+        let name = check.group.metadata.name
+        let cluster = check.cluster.spec
         let group = check.group.completed(in: check.cluster, by: self).spec
         var problems =
             labelProblems(group.cloudLabels) + zoneProblems(of: group) + launchProblems(of: group, in: cluster)
@@ -43,9 +44,9 @@ extension GCEProvider {
     }
 
     private func launchProblems(of group: InstanceGroupSpec, in cluster: ClusterSpec) -> [SpecProblem] {
-        let (isScript, image, type) = (
-            cluster.cloudSettings.usesStartupScript, group.image ?? "", group.machineType ?? ""
-        )
+        let isScript = cluster.cloudSettings.usesStartupScript
+        let image = group.image ?? ""
+        let type = group.machineType ?? ""
         let isSpot = group.cloudSettings.text("gcpProvisioningModel") == "SPOT"
         let unset = "remove it, or the cluster's spec.cloudConfig.gceUseStartupScript"
         let rules: [(field: String, isBroken: Bool, message: String, remedy: String)] = [
@@ -78,7 +79,8 @@ extension GCEProvider {
     /// A control plane that cannot attach etcd's disks would only show after its predecessor is gone.
     private func diskProblems(of group: InstanceGroupSpec, named name: String, in cluster: ClusterSpec) -> [SpecProblem]
     {
-        let (type, possible) = (group.machineType ?? "", MachineSeries(of: group.machineType).diskTypes)
+        let type = group.machineType ?? ""
+        let possible = MachineSeries(of: group.machineType).diskTypes
         let members = cluster.etcdClusters.flatMap(\.etcdMembers).filter { $0.instanceGroup == name }
         let choices = possible.joined(separator: " or ")
         var problems: [SpecProblem] = []

@@ -43,7 +43,8 @@ struct PlanCheck {
             context.requests.variable("KOPSLITE_SKIP_GCE_CHECKS") != "1"
         else { return changes }
         let created = changes.filter { $0.action == .create }
-        let (missing, excesses) = (try await missingPermissions(for: created), excesses(of: created, cores: cores))
+        let missing = try await missingPermissions(for: created)
+        let excesses = excesses(of: created, cores: cores)
         let lack = "the caller lacks \(missing.map(GoogleRole.explaining).joined(separator: "; "))"
         if !context.isPreview, !missing.isEmpty {
             throw Failure.cloudDenied(lack, hint: "grant that in \(project.client.project); nothing has been changed")
@@ -56,7 +57,8 @@ struct PlanCheck {
 
     /// Checks the zones and machine types, and returns the number of CPUs of each type.
     private func machineTypes() async throws -> [String: Int] {
-        var (cores, checked) = ([String: Int](), Set<String>())
+        var cores = [String: Int]()
+        var checked = Set<String>()
         for group in groups {
             let type = group.spec.machineType ?? ""
             for zone in group.spec.zones where checked.insert("\(zone)/\(type)").inserted {
@@ -147,9 +149,8 @@ struct PlanCheck {
                 let template = manager.attributes["version.instance_template"]?.references.first.flatMap({ objects[$0] }
                 )
             else { continue }
-            let (added, field) = (
-                size - sizes[manager.name, default: 0], "InstanceGroup \(manager["base_instance_name"]): spec.minSize"
-            )
+            let added = size - sizes[manager.name, default: 0]
+            let field = "InstanceGroup \(manager["base_instance_name"]): spec.minSize"
             need(
                 added * (Int(template["disk.disk_size_gb"]) ?? 0),
                 of: metric(ofDisk: template["disk.disk_type"]),

@@ -9,7 +9,8 @@ extension GCEProvider {
     static let spec = SpecPath("spec")
 
     package func problems(in check: ClusterCheck) -> [SpecProblem] {
-        let (full, names) = (check.full, GCENames(check.cluster.metadata.name))
+        let full = check.full
+        let names = GCENames(check.cluster.metadata.name)
         var problems = labelProblems(full.cloudLabels) + subnetProblems(of: full) + balancerProblems(of: full)
         if full.cloudSettings.text("project") == nil {
             problems.append(
@@ -52,7 +53,8 @@ extension GCEProvider {
     }
 
     package func warnings(in check: ClusterCheck) -> [SpecProblem] {
-        let (full, path) = (check.full, Self.spec.key("api").key("loadBalancer"))
+        let full = check.full
+        let path = Self.spec.key("api").key("loadBalancer")
         var warnings: [SpecProblem] = []
         if full.cloudSettings.sharedAccount != nil {
             let message = "gives workers the control plane's access to the state store, including etcd's backups"
@@ -156,7 +158,8 @@ extension GCEProvider {
     func labelProblems(_ labels: [String: String]) -> [SpecProblem] {
         let keys = labels.keys.sorted()
         return keys.enumerated().compactMap { number, key in
-            let (path, value) = (Self.spec.key("cloudLabels").key(key), labels[key, default: ""])
+            let path = Self.spec.key("cloudLabels").key(key)
+            let value = labels[key, default: ""]
             if ["k8s-io-", "kopslite-", "goog-"].contains(where: key.lowercased().hasPrefix) {
                 return SpecProblem(path, "is a reserved label", remedy: "use another key")
             }

@@ -26,7 +26,8 @@ struct OpenStackClient: Sendable {
 
     init(_ context: StoreContext, sessions: Memo<Session>, skippingVerification: Bool) throws {
         profile = try Profile(environment: context.environment)
-        (trust, self.sessions) = (try profile.trust(skippingVerification: skippingVerification), sessions)
+        trust = try profile.trust(skippingVerification: skippingVerification)
+        self.sessions = sessions
         rest = RESTClient(
             http: context.http,
             clock: context.clock,

@@ -48,7 +48,8 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
     }
 
     func objects(of model: LaunchModel, in project: OpenStackProject) async throws -> [Resource] {
-        let (router, balancer) = (model.spec.openStack.part("router"), model.spec.openStack.part("loadbalancer"))
+        let router = model.spec.openStack.part("router")
+        let balancer = model.spec.openStack.part("loadbalancer")
         var borrowed = OpenStackModel.Borrowed()
         let used = model.found(Router.self, project.dashed)?.document["external_gateway_info"]?["network_id"]?.string
         borrowed.network = try await project.externalNetwork(
@@ -107,7 +108,8 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
 
     func checkDeletion(of found: Snapshot<OpenStackProject>) async throws {
         guard let network = found.all(Network.self).first else { return }
-        let (own, balancers) = (Set(found.own.map(\.id)), found.all(LoadBalancer.self).map(\.id))
+        let own = Set(found.own.map(\.id))
+        let balancers = found.all(LoadBalancer.self).map(\.id)
         let guests = try await found.account.client.list("ports", .network, "ports", query: ["network_id": network.id])
             .filter { port in
                 // Octavia gives its own machines ports too.

@@ -27,7 +27,8 @@ struct OpenStackModel {
     private var settings: CloudSettings { spec.openStack }
 
     var objects: [Resource] {
-        let (shared, ports) = (network + groups + keys, model.orders.flatMap(addresses))
+        let shared = network + groups + keys
+        let ports = model.orders.flatMap(addresses)
         let servers = model.machines(after: shared) { order in
             let own = [
                 "KubernetesCluster": name, "k8s": name, "KopsInstanceGroup": order.machine.instanceGroup,
@@ -134,7 +135,8 @@ struct OpenStackModel {
 
     /// A machine's port, and its floating address if it is to have one.
     private func addresses(of order: MachineOrder) -> [Resource] {
-        let (machine, old) = (order.machine.name, model.found(Port.self, order.machine.name))
+        let machine = order.machine.name
+        let old = model.found(Port.self, order.machine.name)
         // Controllers and people may add groups of their own.
         let added = old?.attributes["security_groups"]?.referenced.filter(\.references.isEmpty) ?? []
         var port = Port.declared(
@@ -163,9 +165,9 @@ struct OpenStackModel {
 
     private func balancer(among ports: [Resource]) -> [Resource] {
         guard let stated = spec.api?.loadBalancer else { return [] }
-        let (own, monitor, planes) = (
-            settings.part("loadbalancer"), settings.part("monitor"), model.controlPlanes.map(\.name)
-        )
+        let own = settings.part("loadbalancer")
+        let monitor = settings.part("monitor")
+        let planes = model.controlPlanes.map(\.name)
         let sources =
             spec.kubernetesApiAccess.contains("0.0.0.0/0")
             ? [] : spec.kubernetesApiAccess.compactMap { IPv4CIDR($0) } + [model.cluster.networkCIDR]

@@ -59,7 +59,8 @@ struct Profile: Sendable {
         var user = identifier("user", name: values["username"])
         if let secret = values["application_credential_secret"] {
             var credential = identifier("application_credential", name: values["application_credential_name"])
-            (credential["domain"], credential["secret"]) = (nil, .string(secret))
+            credential["domain"] = nil
+            credential["secret"] = .string(secret)
             if credential["id"] == nil { credential["user"] = user }
             return [
                 "auth": ["identity": ["methods": ["application_credential"], "application_credential": credential]]
@@ -142,7 +143,8 @@ struct Profile: Sendable {
 
     /// Every value stays text, since a password may look like a number.
     private static func flattened(_ node: Node) -> [String: String] {
-        var (own, inherited) = ([String: String](), [String: String]())
+        var own = [String: String]()
+        var inherited = [String: String]()
         for (key, value) in node.mapping ?? [:] {
             let name = (key.scalar?.string ?? "").replacing("-", with: "_")
             if let text = value.scalar?.string, !text.isEmpty { own[name] = text }

@@ -20,7 +20,8 @@ package struct LaunchModel {
         guard case .withTickets(let launch) = desired.launch else {
             throw Failure.cloudRefused("\(desired.clusterName) is not declared for this cloud")
         }
-        (cluster, volumes) = (launch.cluster, desired.volumes)
+        cluster = launch.cluster
+        volumes = desired.volumes
         existing = Dictionary(found.map { ($0.reference, $0) }) { first, _ in first }
         orders = desired.machines.compactMap { machine in
             launch.cluster.groups.first { $0.metadata.name == machine.instanceGroup }.map { group in
@@ -101,7 +102,9 @@ package struct LaunchModel {
             return rules + ["tcp", "udp", "icmp"].map { FirewallRule($0, from: network) }
         }
         let etcd = cluster.etcdClusters.flatMap { [$0.clientPort, $0.peerPort] }
-        let (first, last, api) = (etcd.min() ?? 2, etcd.max() ?? 2, cluster.network.apiPort)
+        let first = etcd.min() ?? 2
+        let last = etcd.max() ?? 2
+        let api = cluster.network.apiPort
         rules += spec.kubernetesApiAccess.map { FirewallRule("tcp", api...api, from: $0) }
         return rules + [
             FirewallRule("tcp", 1...first - 1, from: network), FirewallRule("tcp", first...last, from: nil),

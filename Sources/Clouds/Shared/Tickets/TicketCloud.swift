@@ -93,7 +93,8 @@ extension TicketCloud {
     }
 
     private func checked(_ order: MachineOrder, in account: Account) async throws -> String {
-        let (size, room) = (order.machine.userData.utf8.count, userDataLimit - Self.ownUserData)
+        let size = order.machine.userData.utf8.count
+        let room = userDataLimit - Self.ownUserData
         guard size <= room else {
             throw order.refusal(
                 of: "additionalUserData",

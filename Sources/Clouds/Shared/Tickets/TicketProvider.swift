@@ -47,7 +47,8 @@ extension TicketProvider {
             )
         }
         guard has(.loadBalancer) else { return problems }
-        let (balancer, path) = (spec.api?.loadBalancer, top.key("api").key("loadBalancer"))
+        let balancer = spec.api?.loadBalancer
+        let path = top.key("api").key("loadBalancer")
         let stated = [
             (top.key("topology").key("dns").key("type"), spec.topology?.dns?.type == .private),
             (path.key("accessLog"), balancer?.accessLog != nil),

@@ -25,7 +25,8 @@ package struct Gzip {
         var places: [ArraySlice<UInt8>: [Int]] = [:]
         var here = 0
         while here < input.count {
-            var (length, distance) = (1, 0)
+            var length = 1
+            var distance = 0
             for place in places[input[here...].prefix(3), default: []].suffix(32) where here - place <= 32768 {
                 let common = zip(input[place...], input[here...].prefix(257)).prefix { $0 == $1 }.count
                 if common >= max(3, length) { (length, distance) = (common, here - place) }
@@ -37,7 +38,8 @@ package struct Gzip {
     }
 
     private mutating func put(length: Int, distance: Int) {
-        let (long, far) = (Self.split(length - 3, keeping: 3), Self.split(distance - 1, keeping: 2))
+        let long = Self.split(length - 3, keeping: 3)
+        let far = Self.split(distance - 1, keeping: 2)
         put(symbol: 257 + long.code)
         put(length - 3, bits: long.extraBits)
         put(code: far.code, bits: 5)

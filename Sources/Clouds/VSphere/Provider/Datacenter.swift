@@ -30,8 +30,10 @@ struct Datacenter: TicketAccount {
 
     init(_ client: VSphereClient, cluster: String, settings: CloudSettings, store: String) async throws {
         (self.client, self.cluster, self.settings, self.store) = (client, cluster, settings, store)
-        let (center, storage) = (settings.text("vSphereDatacenter") ?? "", settings.text("vSphereDatastore") ?? "")
-        (path, datastoreName) = ("/" + center.trimmingPrefix("/"), String(storage.split(separator: "/").last ?? ""))
+        let center = settings.text("vSphereDatacenter") ?? ""
+        let storage = settings.text("vSphereDatastore") ?? ""
+        path = "/" + center.trimmingPrefix("/")
+        datastoreName = String(storage.split(separator: "/").last ?? "")
         identity = try await client.session().services.first("instanceUuid")?.text ?? client.host
         object = try await Self.find(["Datacenter"], at: [path], field: "cloudConfig.vSphereDatacenter", client)
         datastore = try await Self.find(

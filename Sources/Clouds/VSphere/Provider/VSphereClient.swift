@@ -34,9 +34,11 @@ struct VSphereClient: Sendable {
                 hint: "set GOVC_URL, GOVC_USERNAME and GOVC_PASSWORD"
             )
         }
-        (host, url, self.user, self.password, self.sessions) = (
-            String(parts.4), "\(parts.1 ?? "https://")\(parts.4)/sdk", user, password, sessions
-        )
+        host = String(parts.4)
+        url = "\(parts.1 ?? "https://")\(parts.4)/sdk"
+        self.user = user
+        self.password = password
+        self.sessions = sessions
         let authorities = try context.variable("GOVC_TLS_CA_CERTS")?.split(separator: ":").map { path in
             guard let data = FileManager.default.contents(atPath: String(path)) else {
                 throw Failure.cloudDenied("\(path) cannot be read", hint: "correct GOVC_TLS_CA_CERTS")

@@ -20,7 +20,8 @@ extension UserData {
         if proxy.isExcluded(host) { proxy.excludes.append(host) }
         let path = "/etc/apt/apt.conf.d/91kopslite-join"
         let lines: String = proxy.aptSettings.map { "    \($0)\n" }.joined()
-        let (files, commands) = ("\nwrite_files:\n", "\nruncmd:\n")
+        let files = "\nwrite_files:\n"
+        let commands = "\nruncmd:\n"
         let file = "- path: \(path)\n  content: |\n\(lines)"
         return cloudConfig.replacing(files, with: files + file, maxReplacements: 1)
             .replacing(commands, with: "\(commands)- [rm, -f, \(path)]\n", maxReplacements: 1)

@@ -31,15 +31,15 @@ enum Droplet: CloudKind {
     ) async throws -> [Resource] {
         var all: [Resource] = []
         for var document in try await account.list("droplets", "droplets", query: ["tag_name": account.names.tag]) {
-            let (id, tags) = ("\(document.number("id"))", document.list("tags").compactMap(\.string))
+            let id = "\(document.number("id"))"
+            let tags = document.list("tags").compactMap(\.string)
             // One that has lost its own tag still has its name and its role.
             let role = InstanceRole.allCases.first { tags.contains(account.names.tag(of: $0)) }
             let named = role.map { (name: String(document.text("name").prefix { $0 != "." }), mark: "\($0.rawValue):") }
             guard let (name, mark) = tags.compactMap(account.names.machine).first ?? named else { continue }
             var machine = LaunchedMachine(name, mark: mark)
-            (machine.address, machine.publicAddress) = (
-                address("private", of: document), address("public", of: document)
-            )
+            machine.address = address("private", of: document)
+            machine.publicAddress = address("public", of: document)
             machine.state = ["active": .running, "new": .launching][document.text("status")] ?? .stopped
             // One whose creation has failed stays new.
             if machine.state == .launching,
@@ -48,9 +48,8 @@ enum Droplet: CloudKind {
             {
                 machine.state = .failed
             }
-            (machine.zone, machine.created) = (
-                document["region"]?.text("slug") ?? "", try? Date(document.text("created_at"), strategy: .iso8601)
-            )
+            machine.zone = document["region"]?.text("slug") ?? ""
+            machine.created = try? Date(document.text("created_at"), strategy: .iso8601)
             machine.volumes = document.list("volume_ids").compactMap(\.string).filter {
                 volumes?.contains($0) ?? (account.ids.object(withID: $0) != nil)
             }
@@ -77,9 +76,9 @@ enum Droplet: CloudKind {
 
     static func create(_ resource: Resource, in account: DigitalOceanAccount) async throws {
         let order = try account.order(of: resource)
-        let (size, image, region) = (
-            order.group.spec.machineType ?? "", order.group.spec.image ?? "", order.machine.zone
-        )
+        let size = order.group.spec.machineType ?? ""
+        let image = order.group.spec.image ?? ""
+        let region = order.machine.zone
         let placement = MachinePlacement(
             providerID: "digitalocean://\(JoinDocument.instanceID)",
             region: region,

@@ -37,9 +37,8 @@ enum LoadBalancer: DigitalOceanKind {
             document,
             isOwn: document.text("tag") == account.names.tag(of: .controlPlane)
         )
-        (balancer.document["failed"], balancer.aliases) = (
-            .bool(document["status"] == "errored"), [document.text("ip")].filter { !$0.isEmpty }
-        )
+        balancer.document["failed"] = .bool(document["status"] == "errored")
+        balancer.aliases = [document.text("ip")].filter { !$0.isEmpty }
         return balancer
     }
 

@@ -11,7 +11,8 @@ enum Tag: DigitalOceanKind {
     static let schema = KindSchema("tag", terraform: nil, [])
 
     static func list(in account: DigitalOceanAccount) async throws -> [Resource] {
-        let (all, names) = (try await account.list(path, path), account.names)
+        let all = try await account.list(path, path)
+        let names = account.names
         // The tag of kops is somebody else's if it is in use without ours.
         let sharesKops = all.contains { $0.text("name") == names.tag && $0["resources"]?.number("count") != 0 }
         let kops = all.filter { $0.text("name") == names.kopsTag }.map {

@@ -19,9 +19,8 @@ enum VPC: DigitalOceanKind {
     )
 
     static func resource(_ document: JSONValue, in account: DigitalOceanAccount) -> Resource? {
-        let (name, isOwn) = (
-            "vpc-\(account.names.dashed)", OwnerMark(document["description"]?.string, of: account.cluster) != nil
-        )
+        let name = "vpc-\(account.names.dashed)"
+        let isOwn = OwnerMark(document["description"]?.string, of: account.cluster) != nil
         return isOwn || document.text("name") == name
             ? found(name, id: document.text("id"), document, isOwn: isOwn) : nil
     }

@@ -32,7 +32,8 @@ enum Volume: DigitalOceanKind {
         over found: Resource,
         in account: DigitalOceanAccount
     ) async throws {
-        let (path, size) = ("volumes/\(found.id)", resource.document.number("size_gigabytes"))
+        let path = "volumes/\(found.id)"
+        let size = resource.document.number("size_gigabytes")
         try await account.calls.whileBusy {
             try await account.call(
                 "POST",

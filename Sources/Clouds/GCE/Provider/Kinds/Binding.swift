@@ -78,7 +78,8 @@ extension Binding {
     /// Only version 3 has conditions, and writing back an older one would drop those of others.
     private static func policy(in project: GCEProject) async throws -> JSONValue {
         let (service, path) = holder(in: project) ?? (.iam, "")
-        let (client, query) = (project.client, ["options.requestedPolicyVersion": "3"])
+        let client = project.client
+        let query = ["options.requestedPolicyVersion": "3"]
         switch service {
         case .storage:
             return try await client.call(service, "GET", "\(path)/iam", query: ["optionsRequestedPolicyVersion": "3"])
@@ -115,7 +116,8 @@ extension Binding {
             let others = policy.list("bindings").filter {
                 $0["condition"]?.text("title") != title(of: name, in: project)
             }
-            (policy["bindings"], policy["version"]) = (.array(others + own), 3)
+            policy["bindings"] = .array(others + own)
+            policy["version"] = 3
             do {
                 if service == .storage {
                     try await project.client.call(service, "PUT", "\(path)/iam", body: policy)

@@ -81,13 +81,17 @@ extension ComputeKind {
 
     static func insert(_ resource: Resource, in project: GCEProject) async throws {
         var body = resource.document
-        (body["name"], body["description"], body["zone"]) = (.string(resource.name), .string(project.names.mark), nil)
+        body["name"] = .string(resource.name)
+        body["description"] = .string(project.names.mark)
+        body["zone"] = nil
         try await project.client.change("POST", folder(in: project, zone: resource["zone"]), body: body)
     }
 
     static func patch(_ resource: Resource, over found: Resource, in project: GCEProject) async throws {
         var body = resource.document
-        (body["name"], body["fingerprint"], body["zone"]) = (.string(resource.name), found.document["fingerprint"], nil)
+        body["name"] = .string(resource.name)
+        body["fingerprint"] = found.document["fingerprint"]
+        body["zone"] = nil
         try await project.client.change("PATCH", found.id, body: body)
     }
 

@@ -33,9 +33,8 @@ enum InstanceGroupManager: ComputeKind {
         // The template comes first, so that new machines have it.
         if changed != ["target_size"] {
             var settings = resource
-            (settings.document["targetSize"], settings.document["instanceTemplate"]) = (
-                nil, resource.document["versions"]?[0]?["instanceTemplate"]
-            )
+            settings.document["targetSize"] = nil
+            settings.document["instanceTemplate"] = resource.document["versions"]?[0]?["instanceTemplate"]
             try await patch(settings, over: found, in: project)
         }
         if changed.contains("target_size") {

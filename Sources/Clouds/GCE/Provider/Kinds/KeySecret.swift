@@ -26,12 +26,12 @@ enum KeySecret: CloudKind {
     static func path(in project: GCEProject) -> String { "\(project.path)/secrets/\(project.names.keys)" }
 
     static func list(in project: GCEProject) async throws -> [Resource] {
-        let (client, path) = (project.client, path(in: project))
+        let client = project.client
+        let path = path(in: project)
         guard var secret = try await unlessAbsent({ try await client.call(.secrets, "GET", path) }) else { return [] }
         let latest = try await unlessAbsent { try await client.call(.secrets, "GET", "\(path)/versions/latest") }
-        let (noted, start) = (
-            secret["annotations"]?.text(keysAnnotation) ?? "", "\(latest?.text("name").resourceName ?? ""):"
-        )
+        let noted = secret["annotations"]?.text(keysAnnotation) ?? ""
+        let start = "\(latest?.text("name").resourceName ?? ""):"
         let isCurrent = noted.hasPrefix(start) && latest?["state"] == "ENABLED"
         secret["keys"] = .string(
             isCurrent ? String(noted.dropFirst(start.count)) : latest == nil ? "none" : "written by somebody else"
@@ -70,7 +70,8 @@ enum KeySecret: CloudKind {
         over found: Resource,
         in project: GCEProject
     ) async throws {
-        let (client, path) = (project.client, path(in: project))
+        let client = project.client
+        let path = path(in: project)
         var annotations = resource.document["annotations"] ?? [:]
         annotations[keysAnnotation] = found.document["noted"]
         if changed.contains("keys"), let keys = resource.secret {

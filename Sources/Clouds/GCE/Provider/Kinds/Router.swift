@@ -47,7 +47,8 @@ enum RouterNAT: CloudKind {
 
     static func create(_ resource: Resource, in project: GCEProject) async throws {
         var nat = resource.document
-        (nat["name"], nat["router"]) = (.string(resource.name), nil)
+        nat["name"] = .string(resource.name)
+        nat["router"] = nil
         try await set([nat], for: resource, in: project)
     }
 

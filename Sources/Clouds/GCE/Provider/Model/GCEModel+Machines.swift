@@ -32,7 +32,8 @@ extension GCEModel {
     }
 
     func machines(of group: InstanceGroup) throws -> [Resource] {
-        let (name, template) = (group.metadata.name, try template(of: group))
+        let name = group.metadata.name
+        let template = try template(of: group)
         return [template]
             + sizes.sizes(of: group).map { zone, size, isNew in
                 var manager = InstanceGroupManager.declared(
@@ -51,10 +52,12 @@ extension GCEModel {
     }
 
     private func template(of group: InstanceGroup) throws -> Resource {
-        let (role, settings) = (group.spec.role.role, group.spec.cloudSettings)
+        let role = group.spec.role.role
+        let settings = group.spec.cloudSettings
         var own = [GCENames.groupLabel: group.metadata.name]
         for word in Self.words(for: role) { own[GCENames.label(of: word)] = word }
-        let (labels, isSpot) = (labels(own, of: group.metadata.name), settings.text("gcpProvisioningModel") == "SPOT")
+        let labels = labels(own, of: group.metadata.name)
+        let isSpot = settings.text("gcpProvisioningModel") == "SPOT"
         // The scopes keep a worker from the keys even if it shares its service account with the control plane.
         let scopes =
             role == .controlPlane ? ["cloud-platform"] : ["devstorage.read_write", "logging.write", "monitoring.write"]

@@ -124,11 +124,10 @@ extension GCEModel {
     var balancing: [Resource] {
         guard let balancer = spec.api?.loadBalancer else { return [] }
         let isInternal = balancer.scope == .internal
-        let (service, front) = (names.suffixed("api"), isInternal ? "api-\(subnet.name)" : "api")
-        let (scheme, place) = (
-            AttributeValue.text(isInternal ? "INTERNAL" : "EXTERNAL"),
-            isInternal ? Subnetwork.reference(subnetName) : .text("")
-        )
+        let service = names.suffixed("api")
+        let front = isInternal ? "api-\(subnet.name)" : "api"
+        let scheme = AttributeValue.text(isInternal ? "INTERNAL" : "EXTERNAL")
+        let place = isInternal ? Subnetwork.reference(subnetName) : .text("")
         let groups = cluster.groups.filter { $0.spec.role.role == .controlPlane }.flatMap { group in
             group.spec.zones.map { InstanceGroupManager.reference(names.manager(of: group.metadata.name, in: $0)) }
         }

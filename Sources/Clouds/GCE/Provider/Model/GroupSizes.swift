@@ -16,7 +16,8 @@ struct GroupSizes {
 
     /// In the order of the group's zones; `isNew` says that a size has to be set.
     func sizes(of group: InstanceGroup) -> [(zone: String, size: Int, isNew: Bool)] {
-        let (name, zones) = (group.metadata.name, group.spec.zones)
+        let name = group.metadata.name
+        let zones = group.spec.zones
         let found = zones.map { existing[names.manager(of: name, in: $0)] }
         let own = machines.filter { $0.instanceGroup == name && !$0.isDetached }
         var sizes = found.map { $0 ?? 0 }

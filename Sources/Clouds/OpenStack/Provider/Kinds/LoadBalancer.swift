@@ -35,7 +35,8 @@ enum LoadBalancer: OpenStackKind {
             guard let id, !id.isEmpty else { return nil }
             return try await unlessAbsent { try await project.client.call(service, "GET", "\(member)s/\(id)") }?[member]
         }
-        var (balancer, document) = (found, found.document)
+        var balancer = found
+        var document = found.document
         document["listener"] = try await part("listener", document["listeners"]?[0]?.text("id"))
         document["pool"] = try await part("pool", document["listener"]?.text("default_pool_id"))
         document["healthmonitor"] = try await part("healthmonitor", document["pool"]?.text("healthmonitor_id"))
@@ -46,9 +47,8 @@ enum LoadBalancer: OpenStackKind {
             document["members"] = .array((members ?? []).compactMap { $0["address"] })
         }
         document["failed"] = .bool(["ERROR", "PENDING_DELETE"].contains(document.text("provisioning_status")))
-        (balancer.document, balancer.aliases) = (
-            document, [document.text("vip_port_id"), document.text("vip_address")]
-        )
+        balancer.document = document
+        balancer.aliases = [document.text("vip_port_id"), document.text("vip_address")]
         return balancer
     }
 

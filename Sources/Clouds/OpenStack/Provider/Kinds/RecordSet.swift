@@ -19,7 +19,8 @@ enum RecordSet: CloudKind {
         for zone in try await zones(in: project) {
             for var set in try await project.client.list("recordsets", .dns, "zones/\(zone.text("id"))/recordsets")
             where ["A", "CNAME"].contains(set.text("type")) && set["action"] != "DELETE" {
-                (set["zone_name"], set["zone_id"]) = (zone["name"], zone["id"])
+                set["zone_name"] = zone["name"]
+                set["zone_id"] = zone["id"]
                 sets.append(
                     found(
                         String(set.text("name").dropLast()),
@@ -41,10 +42,9 @@ enum RecordSet: CloudKind {
 
     static func create(_ resource: Resource, in project: OpenStackProject) async throws {
         var set = try await request(for: resource, in: project)
-        (set["name"], set["type"], set["description"]) = (
-            "\(resource.name).", "A",
-            .string(OwnerMark(project.cluster, resource.name).description.prefix(160).description)
-        )
+        set["name"] = "\(resource.name)."
+        set["type"] = "A"
+        set["description"] = .string(OwnerMark(project.cluster, resource.name).description.prefix(160).description)
         let zone = resource.creationMembers["zone_id"]?.string ?? ""
         try await project.client.call(.dns, "POST", "zones/\(zone)/recordsets", body: set)
     }

@@ -51,7 +51,8 @@ enum Router: OpenStackKind {
 
     private static func connect(_ subnets: [JSONValue], to router: JSONValue, in project: OpenStackProject) async throws
     {
-        let (old, path) = (router.list("subnets"), "routers/\(router.text("id"))")
+        let old = router.list("subnets")
+        let path = "routers/\(router.text("id"))"
         for subnet in old where !subnets.contains(subnet) {
             try await unlessAbsent {
                 try await project.client.call(

@@ -53,14 +53,16 @@ enum SecurityGroup: OpenStackKind {
 
     /// New rules come first, so that nobody is locked out in between.
     private static func setRules(of resource: Resource, in group: JSONValue, _ project: OpenStackProject) async throws {
-        let (wanted, old) = (resource.document.list("rules").compactMap(\.string), incoming(group))
+        let wanted = resource.document.list("rules").compactMap(\.string)
+        let old = incoming(group)
         for words in wanted.filter({ !old.map(text).contains($0) }).map({ $0.split(separator: " ").map(String.init) }) {
             var rule: JSONValue = [
                 "security_group_id": .string(group.text("id")), "direction": "ingress", "protocol": .string(words[0]),
                 "ethertype": words[2].contains(":") ? "IPv6" : "IPv4",
             ]
             let ports = words[1].split(separator: "-").compactMap { Int($0) }.map(JSONValue.int)
-            (rule["port_range_min"], rule["port_range_max"]) = (ports.first, ports.last)
+            rule["port_range_min"] = ports.first
+            rule["port_range_max"] = ports.last
             if words[2] == "itself" {
                 rule["remote_group_id"] = group["id"]
             } else {

@@ -41,7 +41,8 @@ enum Server: OpenStackKind {
         withVolumes own: [String],
         in project: OpenStackProject
     ) -> Resource {
-        var (server, document) = (found, found.document)
+        var server = found
+        var document = found.document
         var machine = LaunchedMachine(
             found.name,
             mark: OwnerMark(document.text("description"), of: project.cluster)?.rest ?? ""
@@ -60,9 +61,8 @@ enum Server: OpenStackKind {
             case "SHUTOFF", "PAUSED", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "RESCUE": .stopped
             default: .running
             }
-        (machine.zone, machine.created) = (
-            document.text("OS-EXT-AZ:availability_zone"), try? Date(document.text("created"), strategy: .iso8601)
-        )
+        machine.zone = document.text("OS-EXT-AZ:availability_zone")
+        machine.created = try? Date(document.text("created"), strategy: .iso8601)
         machine.volumes = document.list("os-extended-volumes:volumes_attached").map { $0.text("id") }.filter(
             own.contains
         )

@@ -15,15 +15,15 @@ enum VirtualMachine: CloudKind {
 
     /// Entries of `extraConfig`, where the address is kept too, since a guest only reports it while its tools run.
     static let storeKey = "kopslite.store"
-    private static let (markKey, addressKey) = ("kopslite.machine", "kopslite.address")
+    private static let markKey = "kopslite.machine"
+    private static let addressKey = "kopslite.address"
 
     static func list(in center: Datacenter) async throws -> [Resource] {
         try await configurations(of: center.machines(), in: center).compactMap { configuration in
             guard let mark = OwnerMark(configuration.option(markKey), of: center.cluster) else { return nil }
             var machine = LaunchedMachine(mark.name, mark: mark.rest)
-            (machine.address, machine.zone) = (
-                configuration.option(addressKey), configuration.option("kopslite.zone") ?? ""
-            )
+            machine.address = configuration.option(addressKey)
+            machine.zone = configuration.option("kopslite.zone") ?? ""
             machine.state = machine.address == nil ? .launching : configuration.isOn ? .running : .stopped
             machine.created = configuration.values["runtime.bootTime"].flatMap {
                 try? Date($0.text.replacing(/\.\d+/, with: ""), strategy: .iso8601)
@@ -37,9 +37,8 @@ enum VirtualMachine: CloudKind {
 
     static func create(_ resource: Resource, in center: Datacenter) async throws {
         let order = try center.order(of: resource)
-        let (uuid, size) = (
-            center.uuid(of: resource.name), MachineSize(order.group.spec.machineType ?? "") ?? .standard
-        )
+        let uuid = center.uuid(of: resource.name)
+        let size = MachineSize(order.group.spec.machineType ?? "") ?? .standard
         let options = [
             markKey: OwnerMark(center.cluster, resource.name, rest: LaunchedMachine.mark(of: order.machine))
                 .description, "kopslite.zone": order.machine.zone,
@@ -78,9 +77,8 @@ enum VirtualMachine: CloudKind {
         over found: Resource,
         in center: Datacenter
     ) async throws {
-        let (order, files) = (
-            try center.order(of: resource), try (resource.attributes["volumes"]?.referenced ?? []).map(center.id)
-        )
+        let order = try center.order(of: resource)
+        let files = try (resource.attributes["volumes"]?.referenced ?? []).map(center.id)
         try await center.client.calls.repeating {
             var machine = try await configuration(of: found, in: center)
             guard var changes = machine.attachments(of: files) else {
