@@ -92,7 +92,8 @@ struct FieldReferenceTests {
         ofGroup: Bool,
         in cloud: any CloudRules
     ) throws -> [SpecProblem] {
-        var base = CloudSurface.cluster(in: cloud)
+        // The oldest release would refuse the fields that Kubernetes has gained since.
+        var base = CloudSurface.setting(["kubernetesVersion": "1.34.3"], in: CloudSurface.cluster(in: cloud))
         if path.contains("addonOverrides") {
             base = AddonExamples(cloud: cloud).preparing(base, for: .init(path: path, values: []))
         }
