@@ -239,7 +239,8 @@ let package = Package(
                 "Addons", "CLibYAML", "CMalloc", "ClusterAPI", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP",
                 "KubeAPI",
                 "NodeBuilders",
-                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore", argumentParser,
+                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore",
+                argumentParser,
                 log, system,
             ]
         ),

@@ -39,8 +39,8 @@ struct AddonSubject {
 
     /// The workers' groups that take part in autoscaling, and patterns for their names by priority.
     private var scaling: JSONValue {
-        var scaled = [JSONValue]()
-        var priorities = [String: [JSONValue]]()
+        var scaled: [JSONValue] = []
+        var priorities: [String: [JSONValue]] = [:]
         for group in groups
         where group.spec.role == SpecRole(.node) && group.spec.cloudSettings.flag("autoscale") != false {
             for each in rules.scalingGroups(of: group, in: cluster) {

@@ -27,7 +27,10 @@ extension Catalogue {
             guard let text, spec.override(of: name)?.managed != false else { return nil }
             let documents = try documents(in: text, named: name).get()
             if let fault = NotationCheck(parameters: interpolator.parameters).faults(in: .array(documents)).first {
-                throw Failure(invalidAddon: "the built-in add-on \(name): \(fault)", hint: "use another build of kopslite")
+                throw Failure(
+                    invalidAddon: "the built-in add-on \(name): \(fault)",
+                    hint: "use another build of kopslite"
+                )
             }
             let objects = documents.compactMap(interpolator.filled)
             var addon = Addon(

@@ -29,10 +29,12 @@ package struct CatalogueAddon: Sendable {
     {
         let settings = entry.settings(in: subject.spec)
         let override = subject.cluster.spec.override(of: entry.name)
+        // Without a pattern for other releases, a setting `version` only names the tag of an image.
         let stated = entry.document["otherReleases"] == nil ? nil : settings["version"]?.scalarText
         guard let release = entry.release(override?.version ?? stated, for: subject.kubernetes) else { return nil }
         var interpolator = Interpolator(parameters: parameters)
-        (interpolator.parameters["settings"], interpolator.parameters["release"]) = (settings, release)
+        interpolator.parameters["settings"] = settings
+        interpolator.parameters["release"] = release
         interpolator.parameters["let"] = interpolator.filled(entry.document["let"])
         func part(_ name: String) -> JSONValue? { interpolator.filled(entry.document[name]) }
         func remarks(_ name: String) -> [SpecProblem] {
@@ -55,9 +57,11 @@ package struct CatalogueAddon: Sendable {
         warnings = remarks("warnings")
         self.override = override
         self.parse = parse
+        // An add-on is rendered again only if its recipe changes, so that has to hold every input.
         var recipe: JSONValue = ["files": .array(files.map { [.string($0.url), .string($0.sha256 ?? "")] })]
         for name in ["chart", "namespace", "objects", "replace", "values"] { recipe[name] = part(name) }
         recipe["patches"] = .array((part("patches")?.array ?? []) + Self.access(for: needs, in: subject))
+        // Only the minor release counts, so that a patch release of Kubernetes renders no chart again.
         if recipe["chart"] == .bool(true) { recipe["kubernetes"] = .string("1.\(subject.kubernetes.minor).0") }
         recipe["override"] = override?.document
         self.recipe = recipe
@@ -69,6 +73,7 @@ package struct CatalogueAddon: Sendable {
         if let pod = subject.rules.credentials(for: identity, in: subject.cluster, account: subject.account) {
             return [["target": workload, "patch": ["spec": ["template": ["spec": pod]]]]]
         }
+        // A DaemonSet runs on every machine anyway, whose role then has the permissions.
         guard workload["kind"] == "Deployment" else { return [] }
         let roles = ["control-plane", "master"].map { "node-role.kubernetes.io/\($0)" }
         let taints = roles + ["CriticalAddonsOnly", "node.kubernetes.io/not-ready"]
@@ -104,6 +109,7 @@ package struct CatalogueAddon: Sendable {
         for pair in recipe["replace"]?.array ?? [] {
             guard let old = pair[0]?.string, let new = pair[1]?.scalarText, old != new else { continue }
             let replaced = objects.map { $0.replacing(old, with: new) }
+            // Otherwise a release without that text would silently lose the setting.
             guard replaced != objects else {
                 throw Failure(
                     invalidAddon: "the add-on \(name) \(version) has no \(old) to replace",
@@ -157,6 +163,7 @@ extension JSONValue {
         switch self {
         case .string(let text): .string(text.replacing(old, with: new))
         case .array(let elements): .array(elements.map { $0.replacing(old, with: new) })
+        // Its texts are documentation, which may quote the same words.
         case .object where self["kind"] == "CustomResourceDefinition": self
         case .object(let members): .object(members.mapValues { $0.replacing(old, with: new) })
         default: self

@@ -88,7 +88,8 @@ struct CatalogueEntry: Sendable {
             SpecProblem(
                 alternative?["field"]?.string.map(path.key) ?? path,
                 "\(cloud.title)'s firewalls drop \(number == 4 ? "IP-in-IP" : "IP protocol \(number)")",
-                remedy: alternative?["remedy"]?.string ?? "use a pod network with VXLAN instead of \(name), such as flannel"
+                remedy: alternative?["remedy"]?.string
+                    ?? "use a pod network with VXLAN instead of \(name), such as flannel"
             )
         }
     }

@@ -41,7 +41,8 @@ package struct Helm: Sendable {
         // Neither the operator's plugins nor a cluster have a say.
         let isolation = ["HELM_NO_PLUGINS": "1", "KUBECONFIG": try file("kubeconfig", [])]
         let command = Command(program, arguments, environment: isolation, outputLimit: 32 << 20)
-        let (first, second) = try await (SubprocessRunner().result(of: command), SubprocessRunner().result(of: command))
+        let first = try await SubprocessRunner().result(of: command)
+        let second = try await SubprocessRunner().result(of: command)
         guard first.code == 0 else {
             let reason = String(decoding: first.errors, as: UTF8.self).split(whereSeparator: \.isWhitespace).joined(
                 separator: " "

@@ -85,7 +85,8 @@ extension CatalogueEntry {
         "choices", "clouds", "default", "field", "files", "name", "releases", "settings", "source", "withoutProtocols",
     ]
     private static let filledMembers: Set<String> = [
-        "chart", "fixed", "namespace", "needs", "objects", "patches", "refusals", "replace", "use", "values", "warnings",
+        "chart", "fixed", "namespace", "needs", "objects", "patches", "refusals", "replace", "use", "values",
+        "warnings",
     ]
 
     /// Its mistakes, given the parameters that all entries share.

@@ -5,12 +5,12 @@ import Core
 import FoundationEssentials
 import Glibc
 import HTTP
+import KnownPlatforms
 import NodeBuilders
 import NodeOS
 import NodeTasks
 import ObjectStores
 import Platform
-import KnownPlatforms
 import StateStore
 import SystemPackage
 

@@ -3,11 +3,11 @@ import ClusterAPI
 import EtcdManager
 import FoundationEssentials
 import HTTP
+import KnownPlatforms
 import Logging
 import NodeBuilders
 import NodeOS
 import Platform
-import KnownPlatforms
 import StateStore
 import SystemPackage
 

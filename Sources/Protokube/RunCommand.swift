@@ -2,11 +2,11 @@
 import ArgumentParser
 import ClusterAPI
 import HTTP
+import KnownPlatforms
 import Logging
 import NodeBuilders
 import NodeOS
 import Platform
-import KnownPlatforms
 import SystemPackage
 
 /// `run` brings up this machine's control plane and keeps it running.

@@ -72,7 +72,9 @@ extension SampleSpecs {
         for option in (rules as? any CloudProvider)?.options ?? [] where option.variable != nil {
             cluster = setting(option.field.split(separator: ".").map(String.init), to: "a", in: cluster)
         }
-        if rules.facts.launching == .withTickets { groups = groups.map { setting(["spec", "image"], to: "a", in: $0) } }
+        if rules.facts.launching == .withTickets {
+            groups = groups.map { setting(["spec", "image"], to: "a", in: $0) }
+        }
         return try ResolvedCluster(
             Cluster(document: cluster),
             groups: groups.map { try InstanceGroup(document: $0) },

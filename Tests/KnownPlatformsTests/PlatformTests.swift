@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import KnownPlatforms
 import LocalMachine
 import NodeTesting
 import Platform
-import KnownPlatforms
 import SystemPackage
 import Testing
 

@@ -42,7 +42,9 @@ package struct AddonNeeds: Sendable, Equatable {
     /// What its pods send to those on other machines, such as `udp/8472`, or `ip/4` for a protocol of IP.
     package var ports: [String] { needs.texts("ports") }
     /// The numbers of the protocols among the ``ports``, which no firewall admits unless it is told to.
-    package var ipProtocols: [Int] { ports.filter { $0.hasPrefix("ip/") }.compactMap { Int($0.dropFirst("ip/".count)) } }
+    package var ipProtocols: [Int] {
+        ports.filter { $0.hasPrefix("ip/") }.compactMap { Int($0.dropFirst("ip/".count)) }
+    }
     /// Whether pods get their addresses from the machines' network.
     package var sharesMachineNetwork: Bool { needs.flag("machineNetwork") == true }
     /// In the terms of the cluster's cloud.

@@ -148,7 +148,9 @@ public struct ResolvedCluster: Sendable, Equatable {
 
     /// The names of the groups in which fewer machines are enrolled than their `minSize`.
     public var incompleteGroups: [String] {
-        groups.filter { facts.launching != .byGroups && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(\.metadata.name)
+        groups.filter { facts.launching != .byGroups && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(
+            \.metadata.name
+        )
     }
 
     /// The component flags for a group, by component and flag name without dashes.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import KnownPlatforms
 import NodeOS
 import Platform
-import KnownPlatforms
 import SystemPackage
 
 /// Keeps an instance of a group with a warm pool out of the cluster until its group puts it into service.

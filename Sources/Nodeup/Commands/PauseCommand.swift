@@ -2,10 +2,10 @@
 import ArgumentParser
 import ClusterAPI
 import FoundationEssentials
+import KnownPlatforms
 import NodeBuilders
 import NodeOS
 import Platform
-import KnownPlatforms
 import StateStore
 import SystemPackage
 

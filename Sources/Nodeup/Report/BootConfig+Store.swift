@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import KnownPlatforms
 import ObjectStores
 import Platform
-import KnownPlatforms
 import StateStore
 
 extension BootConfig {

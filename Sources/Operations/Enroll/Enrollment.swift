@@ -34,7 +34,9 @@ public struct Enrollment: Sendable {
         _ world: any World
     ) throws {
         guard cluster.facts.launching == .byEnrollment else {
-            let others = Providers.all.filter { $0.facts.launching == .byEnrollment }.map(\.name).joined(separator: " or ")
+            let others = Providers.all.filter { $0.facts.launching == .byEnrollment }.map(\.name).joined(
+                separator: " or "
+            )
             throw CommandFailure(
                 "the cloud \(cluster.cluster.spec.cloudProvider) launches the machines of \(cluster.name) itself",
                 remedy: "raise the group's minSize, or create a cluster with --cloud \(others)"

@@ -78,7 +78,11 @@ extension Launcher {
     var providesMachines: Bool { true }
     var launchesSuccessors: Bool { false }
 
-    func launch(of machines: [DesiredMachine], from renderer: MachineRenderer, in context: LaunchContext) async throws
+    func launch(
+        of machines: [DesiredMachine],
+        from renderer: MachineRenderer,
+        in context: LaunchContext
+    ) async throws
         -> MachineLaunch
     {
         .asListed

@@ -18,7 +18,11 @@ struct TicketLauncher: Launcher {
         }
     }
 
-    func launch(of machines: [DesiredMachine], from renderer: MachineRenderer, in context: LaunchContext)
+    func launch(
+        of machines: [DesiredMachine],
+        from renderer: MachineRenderer,
+        in context: LaunchContext
+    )
         -> MachineLaunch
     {
         var launch = TicketLaunch(of: renderer.cluster)

@@ -101,7 +101,8 @@ extension ClusterRepository {
         let names = generation.manifest.objects.keys
         let specs = names.filter { $0.hasPrefix("spec/") }
         let addons = names.filter { name in
-            AddonIndex.key(of: name).map { Addon.Origin.split($0).origin != .builtIn } ?? (name == AddonIndex.objectName)
+            AddonIndex.key(of: name).map { Addon.Origin.split($0).origin != .builtIn }
+                ?? (name == AddonIndex.objectName)
         }
         for name in specs + addons + [AssetLock.objectName] { _ = try await generation.object(named: name) }
         return !specs.isEmpty

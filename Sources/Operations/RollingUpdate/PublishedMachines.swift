@@ -107,7 +107,12 @@ struct PublishedMachines: Sendable {
         var renderer = MachineRenderer(cluster, lock, secrets.keyring, in: repository, world)
         renderer.generation = target.generation
         renderer.keys = try machines.reduce(into: [:]) { $0[$1.name] = try issuer.key(of: $1) }
-        var desired = try DesiredCloud(cluster, machines: launcher.machines(machines, from: renderer), in: repository, world)
+        var desired = try DesiredCloud(
+            cluster,
+            machines: launcher.machines(machines, from: renderer),
+            in: repository,
+            world
+        )
         let context = LaunchContext(store: repository.store)
         desired.launch = try await launcher.launch(of: desired.machines, from: renderer, in: context)
         desired.volumes.removeAll { !names.contains($0.machine) }

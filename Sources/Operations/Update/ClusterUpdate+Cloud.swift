@@ -51,7 +51,9 @@ extension ClusterUpdate {
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
         guard !deleted.isEmpty else { return }
         for machine in deleted {
-            if let advice = launcher.advice(afterDeleting: machine, of: cluster.name, store: store.url) { progress(advice) }
+            if let advice = launcher.advice(afterDeleting: machine, of: cluster.name, store: store.url) {
+                progress(advice)
+            }
         }
         let remains = MachineLeftovers(of: cluster, in: repository, world)
         for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }

@@ -30,7 +30,11 @@ extension ClusterUpdate {
         }
         let expiry = current.followed.expiry(of: cluster.name, at: now + GenerationManifest.lifetime / 2)
         guard let expires = current.manifest.expires, expiry != nil else { return nil }
-        return PlanEntry(.modify, PlanEntry.generationKind, changes: [Change("~", "renewal: it is valid only until \(expires)")])
+        return PlanEntry(
+            .modify,
+            PlanEntry.generationKind,
+            changes: [Change("~", "renewal: it is valid only until \(expires)")]
+        )
     }
 
     /// Nodes also need to learn of changed signing keys.

@@ -33,7 +33,9 @@ extension ClusterUpdate {
 
     /// Records the addresses that the cloud has given to machines, and forgets those of machines that are deleted.
     func recordAddresses(after plan: UpdatePlan) async throws {
-        guard plan.changes.contains(where: { [LaunchedMachine.kind, PlanEntry.addressesKind].contains($0.kind) }) else { return }
+        guard plan.changes.contains(where: { [LaunchedMachine.kind, PlanEntry.addressesKind].contains($0.kind) }) else {
+            return
+        }
         let launched = try await cloud.inventory(of: cluster.name).machines
         try await addresses.change { known in
             for machine in plan.removal.machines + cluster.absentTwins(beside: Set(launched.map(\.name))) {

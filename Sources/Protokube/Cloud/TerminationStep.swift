@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import FoundationEssentials
+import KnownPlatforms
 import Logging
 import Platform
-import KnownPlatforms
 
 /// Keeps the ``TerminationHandler`` listening in the background, and reports its failures.
 ///

@@ -40,37 +40,37 @@ extension CloudSurface {
     )
 
     static func gceObjects(of cluster: ResolvedCluster, _ userData: [String: String]) throws -> [Resource] {
-            let (names, requests) = (GCENames(cluster.name), StoreContext(http: RepositoryHTTP(), environment: [:]))
-            let settings = cluster.cluster.spec.cloudSettings
-            let client = GoogleClient(
-                project: settings.text("project") ?? "",
-                context: requests,
-                tokens: GoogleTokens(requests)
-            )
-            let model = GCEModel(
-                launch: GroupLaunch(cluster: cluster, userData: userData, keys: nil),
-                project: GCEProject(
-                    client: client,
-                    names: names,
-                    region: "",
-                    bucket: nil,
-                    sharedAccount: settings.sharedAccount,
-                    quotas: [],
-                    zones: []
-                ),
-                context: CloudContext(
-                    requests: requests,
-                    store: MemoryStore(),
-                    shell: TestShell(),
-                    cache: "/",
-                    spec: { _ in ClusterSpec() },
-                    declared: { _ in [] }
-                ),
-                images: cluster.groups.reduce(into: [:]) {
-                    $0[$1.spec.image ?? ""] = Image(path: $1.spec.image ?? "", size: 0)
-                },
-                sizes: GroupSizes(names: names)
-            )
+        let (names, requests) = (GCENames(cluster.name), StoreContext(http: RepositoryHTTP(), environment: [:]))
+        let settings = cluster.cluster.spec.cloudSettings
+        let client = GoogleClient(
+            project: settings.text("project") ?? "",
+            context: requests,
+            tokens: GoogleTokens(requests)
+        )
+        let model = GCEModel(
+            launch: GroupLaunch(cluster: cluster, userData: userData, keys: nil),
+            project: GCEProject(
+                client: client,
+                names: names,
+                region: "",
+                bucket: nil,
+                sharedAccount: settings.sharedAccount,
+                quotas: [],
+                zones: []
+            ),
+            context: CloudContext(
+                requests: requests,
+                store: MemoryStore(),
+                shell: TestShell(),
+                cache: "/",
+                spec: { _ in ClusterSpec() },
+                declared: { _ in [] }
+            ),
+            images: cluster.groups.reduce(into: [:]) {
+                $0[$1.spec.image ?? ""] = Image(path: $1.spec.image ?? "", size: 0)
+            },
+            sizes: GroupSizes(names: names)
+        )
         return try model.objects()
     }
 }

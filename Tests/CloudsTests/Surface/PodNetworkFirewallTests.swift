@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import Operations
 import Testing
 
 @testable import AWSMachine
@@ -12,6 +11,7 @@ import Testing
 @testable import CommandTesting
 @testable import DigitalOceanProvider
 @testable import OpenStackProvider
+@testable import Operations
 
 /// What a pod network sends between machines passes the firewalls of each cloud, or that cloud refuses the spec.
 struct PodNetworkFirewallTests {
@@ -20,7 +20,7 @@ struct PodNetworkFirewallTests {
         let transport: String
         var ports = 1...65535
 
-        init(_ transport: String, _ range: some StringProtocol = "") {
+        init(_ transport: String, _ range: String) {
             self.transport = transport == "ipip" ? "4" : transport
             let ends = range.split(separator: "-").compactMap { Int($0) }.filter { $0 > 0 }
             if let first = ends.first, let last = ends.last { ports = first...last }
@@ -30,7 +30,8 @@ struct PodNetworkFirewallTests {
         func admits(_ need: String) -> Bool {
             let parts = need.split(separator: "/").map(String.init)
             if transport == "-1" { return true }
-            return parts[0] == "ip" ? transport == parts[1] : transport == parts[0] && ports.contains(Int(parts[1]) ?? 0)
+            return parts[0] == "ip"
+                ? transport == parts[1] : transport == parts[0] && ports.contains(Int(parts[1]) ?? 0)
         }
     }
 
@@ -92,7 +93,7 @@ struct PodNetworkFirewallTests {
                 return []
             }
             return rules.map { $0.description.split(separator: " ") }.filter { $0[2] == "\(cluster.networkCIDR)" }
-                .map { Opening(String($0[0]), $0[1]) }
+                .map { Opening(String($0[0]), String($0[1])) }
         }
     }
 

@@ -37,7 +37,9 @@ struct DigitalOceanModel {
             vpcName,
             ["name": .text(vpcName), "region": .text(region), "ip_range": .text(model.cluster.networkCIDR.description)]
         )
-        vpc.creationMembers = ["description": JSONValue.string(OwnerMark(names.cluster, "vpc", store: store).description)]
+        vpc.creationMembers = [
+            "description": JSONValue.string(OwnerMark(names.cluster, "vpc", store: store).description)
+        ]
         return vpc
     }
 
@@ -103,7 +105,10 @@ struct DigitalOceanModel {
                 "health_check.check_interval_seconds": .number(5), "health_check.healthy_threshold": .number(2),
             ]
         )
-        if model.found(LoadBalancer.self, name)?.isSet("failed") == true { balancer.attributes["failed"] = .flag(false) }
+        // Declaring that it has not failed is what replaces one that has.
+        if model.found(LoadBalancer.self, name)?.isSet("failed") == true {
+            balancer.attributes["failed"] = .flag(false)
+        }
         balancer.creationMembers = ["name": .string(name), "region": .string(region)]
         return [balancer]
     }

@@ -45,7 +45,8 @@ package struct DigitalOceanProvider: TicketProvider {
     package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] { [:] }
 
     package func problems(in check: ClusterCheck) -> [SpecProblem] {
-        let (spec, top) = (check.full, SpecPath("spec"))
+        let spec = check.full
+        let top = SpecPath("spec")
         var problems = commonProblems(in: check) + refusal(ofLabels: spec.cloudLabels)
         if let other = spec.subnets.firstIndex(where: { $0.zone != spec.subnets[0].zone }) {
             problems.append(

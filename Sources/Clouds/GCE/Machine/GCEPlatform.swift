@@ -15,7 +15,8 @@ package struct GCEPlatform: MachinePlatform {
 
     package func identity(of boot: BootFile, on node: any NodeReader) async throws -> MachineIdentity {
         let server = MetadataServer(context: .live)
-        let (name, project) = try await (server.ask("instance/name"), server.ask("project/project-id"))
+        let name = try await server.ask("instance/name")
+        let project = try await server.ask("project/project-id")
         let zone = try await server.ask("instance/zone").resourceName
         let placement = MachinePlacement(
             providerID: "gce://\(project)/\(zone)/\(name)",

@@ -21,7 +21,8 @@ struct GoogleError {
         case .failure(let error): message = error.message
         case .success(let response):
             let error = (try? JSONValue(parsing: response.body))?["error"] ?? [:]
-            (status, message) = (response.status, error["message"]?.string ?? "status \(response.status)")
+            status = response.status
+            message = error["message"]?.string ?? "status \(response.status)"
             reasons = Self.reasons((error.list("errors") + error.list("details")).map { $0.text("reason") })
         }
     }

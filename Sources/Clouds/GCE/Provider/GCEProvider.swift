@@ -40,7 +40,8 @@ package struct GCEProvider: CloudProvider {
     }
     package let support = FieldSupport(
         features: [
-            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .regionalSubnets, .privateTopology, .loadBalancer, .dnsZone,
+            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .regionalSubnets, .privateTopology,
+            .loadBalancer, .dnsZone,
             .terraform,
         ],
         cluster: [

@@ -57,7 +57,7 @@ struct PlanCheck {
 
     /// Checks the zones and machine types, and returns the number of CPUs of each type.
     private func machineTypes() async throws -> [String: Int] {
-        var cores = [String: Int]()
+        var cores: [String: Int] = [:]
         var checked = Set<String>()
         for group in groups {
             let type = group.spec.machineType ?? ""

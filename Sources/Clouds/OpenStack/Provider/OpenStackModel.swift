@@ -146,6 +146,7 @@ struct OpenStackModel {
                 "security_groups": .references([SecurityGroup.reference(order.machine.role.rawValue)] + added),
             ]
         )
+        // A port that is in use keeps its subnet, since another one would replace its server.
         if old == nil || model.isNew(machine) { port.attributes["subnet_id"] = Subnet.reference(order.subnet.name) }
         let isPublic =
             order.subnet.type != .private && order.group.spec.cloudSettings.flag("associatePublicIp") != false
@@ -175,8 +176,10 @@ struct OpenStackModel {
             "vip_subnet_id": Subnet.reference((spec.subnets.first { $0.type != .private } ?? spec.subnets[0]).name),
             "provider": own?.text("provider").flatMap { $0 == "octavia" ? nil : .text($0) },
             "flavor_id": own?.text("flavorID").map(AttributeValue.text),
+            // Declaring that it has not failed is what replaces one that has.
             "failed": model.found(LoadBalancer.self, LoadBalancer.name)?.isSet("failed") == true ? .flag(false) : nil,
             "listener.protocol_port": .number(model.cluster.network.apiPort),
+            // OVN's provider supports neither this list nor round robin.
             "listener.allowed_cidrs": .texts(own?.text("provider") == "ovn" ? [] : sources.map(\.description)),
             "pool.lb_algorithm": .text(
                 own?.text("method") ?? (own?.text("provider") == "ovn" ? "SOURCE_IP_PORT" : "ROUND_ROBIN")

@@ -34,7 +34,8 @@ package struct OpenStackProvider: TicketProvider {
 
     package let support = FieldSupport(
         features: [
-            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone, .balancerNames,
+            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone,
+            .balancerNames,
         ],
         cluster: [
             "cloudConfig": .fields([
@@ -112,7 +113,8 @@ package struct OpenStackProvider: TicketProvider {
     }
 
     package func problems(in check: GroupCheck) -> [SpecProblem] {
-        let (annotations, path) = (check.group.metadata.annotations, SpecPath("metadata", "annotations"))
+        let annotations = check.group.metadata.annotations
+        let path = SpecPath("metadata", "annotations")
         var problems = labelProblems(check.group.spec.cloudLabels)
         if check.group.spec.image == nil {
             problems.append(

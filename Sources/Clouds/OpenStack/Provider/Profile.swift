@@ -25,10 +25,8 @@ struct Profile: Sendable {
             values[name.dropFirst(3).lowercased()] = value
         }
         if let cloud = values["cloud"] {
-            let (open, secret) = try (
-                Self.entry(cloud, in: "clouds", named: values["client_config_file"], environment),
-                Self.entry(cloud, in: "secure", named: values["client_secure_file"], environment)
-            )
+            let open = try Self.entry(cloud, in: "clouds", named: values["client_config_file"], environment)
+            let secret = try Self.entry(cloud, in: "secure", named: values["client_secure_file"], environment)
             guard let open else {
                 throw Failure.cloudDenied(
                     "OS_CLOUD: there is no clouds.yaml",
@@ -86,9 +84,8 @@ struct Profile: Sendable {
     /// Whom to trust; `nil` for the system's authorities.
     func trust(skippingVerification: Bool) throws -> TLSIdentity? {
         var identity = TLSIdentity(authorities: try values["cacert"].map(Self.text) ?? "")
-        (identity.certificate, identity.privateKey) = try (
-            values["cert"].map(Self.text), (values["key"] ?? values["cert"]).map(Self.text)
-        )
+        identity.certificate = try values["cert"].map(Self.text)
+        identity.privateKey = try (values["key"] ?? values["cert"]).map(Self.text)
         identity.usesSystemAuthorities = values["cacert"] == nil
         identity.skipsVerification =
             skippingVerification || values["verify"]?.lowercased() == "false"
@@ -143,8 +140,8 @@ struct Profile: Sendable {
 
     /// Every value stays text, since a password may look like a number.
     private static func flattened(_ node: Node) -> [String: String] {
-        var own = [String: String]()
-        var inherited = [String: String]()
+        var own: [String: String] = [:]
+        var inherited: [String: String] = [:]
         for (key, value) in node.mapping ?? [:] {
             let name = (key.scalar?.string ?? "").replacing("-", with: "_")
             if let text = value.scalar?.string, !text.isEmpty { own[name] = text }

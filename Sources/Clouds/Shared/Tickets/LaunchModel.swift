@@ -66,6 +66,7 @@ package struct LaunchModel {
                 name: order.machine.name,
                 attributes: try attributes(order)
             )
+            // Declaring that it has not failed is what replaces one that has.
             if old?.launchedMachine?.state == .failed { machine.attributes["failed"] = .flag(false) }
             machine.attributes["launched"] = .flag(true)
             if !order.volumes.isEmpty {

@@ -50,6 +50,7 @@ extension TicketCloud {
         let kept = desired.retained.union(model.cluster.machines.filter { $0.role == .controlPlane }.map(\.name))
             .subtracting(desired.machines.map(\.name))
 
+        // A volume may hold etcd's data, so only the deletion of the cluster removes it.
         let spared = found.own.filter { $0.owner.map(kept.contains) ?? ($0.kind == "volume") }
         return (try await objects(of: model, in: found.account), spared)
     }

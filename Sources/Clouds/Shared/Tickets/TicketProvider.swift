@@ -17,7 +17,9 @@ extension TicketProvider {
 
     /// What none of them allows in a cluster.
     package func commonProblems(in check: ClusterCheck) -> [SpecProblem] {
-        let (spec, top, name) = (check.full, SpecPath("spec"), check.cluster.metadata.name)
+        let spec = check.full
+        let top = SpecPath("spec")
+        let name = check.cluster.metadata.name
         var problems = check.accessSources.filter { IPv4CIDR($0.source) == nil && !IPv6Network.isCanonical($0.source) }
             .map {
                 SpecProblem(

@@ -37,7 +37,8 @@ extension AWSProvider {
 
     private static let support = FieldSupport(
         features: [
-            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone, .balancerNames,
+            .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone,
+            .balancerNames,
             .existingNetwork,
             .routes, .ipv6, .bastion, .terraform, .cloudFormation,
         ],

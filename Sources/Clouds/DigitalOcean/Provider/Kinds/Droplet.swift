@@ -14,6 +14,7 @@ enum Droplet: CloudKind {
     ])
 
     static func list(in account: DigitalOceanAccount) async throws -> [Resource] {
+        // A droplet also has the volumes of claims, which must not look like a difference.
         async let volumes = Volume.list(in: account).map(\.id)
         return try await droplets(volumes: volumes, in: account)
     }
@@ -53,6 +54,7 @@ enum Droplet: CloudKind {
             machine.volumes = document.list("volume_ids").compactMap(\.string).filter {
                 volumes?.contains($0) ?? (account.ids.object(withID: $0) != nil)
             }
+            // Tags that others have added are left out, so that they are no difference.
             document["tags"] = .array(
                 tags.filter(account.names.tags(of: mark.hasPrefix("node") ? .node : .controlPlane).contains).map(
                     JSONValue.string
@@ -80,6 +82,7 @@ enum Droplet: CloudKind {
         let image = order.group.spec.image ?? ""
         let region = order.machine.zone
         let placement = MachinePlacement(
+            // The droplet has no ID yet; nodeup fills it in on the machine.
             providerID: "digitalocean://\(JoinDocument.instanceID)",
             region: region,
             instanceType: size
@@ -117,6 +120,7 @@ enum Droplet: CloudKind {
         try await finish(resource, in: account)
     }
 
+    /// Waits for the launch, since a droplet takes one action at a time; an interrupted run goes on here.
     private static func finish(_ resource: Resource, in account: DigitalOceanAccount) async throws {
         let droplet = try await awaitLaunch(of: resource, in: account, with: account.calls) { _ in
             "its action create has ended as errored"

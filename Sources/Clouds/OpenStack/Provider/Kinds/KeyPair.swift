@@ -23,7 +23,9 @@ enum KeyPair: CloudKind {
     }
 
     static func create(_ resource: Resource, in project: OpenStackProject) async throws {
-        let key: JSONValue = ["name": .string(resource.name), "public_key": resource.creationMembers["public_key"] ?? ""]
+        let key: JSONValue = [
+            "name": .string(resource.name), "public_key": resource.creationMembers["public_key"] ?? "",
+        ]
         try await project.client.call(.compute, "POST", "os-keypairs", body: ["keypair": key])
     }
 

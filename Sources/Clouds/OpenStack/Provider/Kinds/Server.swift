@@ -17,6 +17,7 @@ enum Server: OpenStackKind {
     private static let portKey = "kopslite.port"
 
     static func list(in project: OpenStackProject) async throws -> [Resource] {
+        // A server also has the volumes of claims, which must not look like a difference.
         async let volumes = Volume.list(in: project)
         let servers = try await own(among: documents(in: project), in: project)
         let own = try await volumes.map(\.id)
@@ -54,6 +55,7 @@ enum Server: OpenStackKind {
         machine.publicAddress = addresses.first { $0["OS-EXT-IPS:type"] == "floating" }?.text("addr")
         machine.state =
             switch document.text("status") {
+            // It will be gone in a moment, so it needs a successor.
             case _ where document["OS-EXT-STS:task_state"] == "deleting": .failed
             // One that has run may still do so, after a failed migration for example.
             case "ERROR": document.text("OS-SRV-USG:launched_at").isEmpty ? .failed : .stopped
@@ -97,6 +99,7 @@ enum Server: OpenStackKind {
         try await finish(resource, in: project)
     }
 
+    /// Waits for the launch, since Nova attaches no volume before it has ended; an interrupted run goes on here.
     private static func finish(_ resource: Resource, in project: OpenStackProject) async throws {
         let server = try await awaitLaunch(of: resource, in: project, with: project.client.calls) {
             $0.document["fault"]?["message"]?.string ?? "Nova gives no reason"
@@ -116,14 +119,18 @@ enum Server: OpenStackKind {
 
     private static func request(for resource: Resource, in project: OpenStackProject) async throws -> JSONValue {
         let order = try project.order(of: resource)
-        let (machine, flavor, image) = try await (order.machine, project.flavor(of: order), project.image(of: order))
+        let machine = order.machine
+        let flavor = try await project.flavor(of: order)
+        let image = try await project.image(of: order)
         let placement = MachinePlacement(
+            // The server has no ID yet; nodeup fills it in on the machine.
             providerID: "openstack:///\(JoinDocument.instanceID)",
             region: project.region,
             zone: machine.zone,
             instanceType: flavor.text("name").asLabelValue
         )
         let userData = try await order.issueTicket(at: placement) {
+            // Nova gives a disk its volume's ID as the serial number.
             $0.serial = try project.id(of: Volume.reference($0.name))
         }
         var server: JSONValue = [

@@ -28,6 +28,7 @@ enum VirtualMachine: CloudKind {
             machine.created = configuration.values["runtime.bootTime"].flatMap {
                 try? Date($0.text.replacing(/\.\d+/, with: ""), strategy: .iso8601)
             }
+            // A machine also has its root disk and those of claims, which must not look like a difference.
             machine.volumes = configuration.disks.map(\.file).filter { $0.hasPrefix(center.diskFolder + "/") }
             return machine.describing(
                 found(mark.name, id: configuration.object.id, [storeKey: .string(configuration.option(storeKey) ?? "")])
@@ -59,6 +60,7 @@ enum VirtualMachine: CloudKind {
         )
         let arguments = [
             Element("folder", try await center.folder()), Element("name", "\(resource.name).\(center.cluster)"),
+            // It stays off until it has its disks, whose serial numbers go into its ticket.
             Element("spec", [location, Element("template", "false"), config, Element("powerOn", "false")]),
         ]
         let template = try await center.template(of: order)
@@ -161,6 +163,7 @@ enum VirtualMachine: CloudKind {
         let address = try await center.client.calls.wait(upTo: .seconds(600)) {
             reported = try await configuration(of: found, in: center).addresses
             return reported.first {
+                // A control plane may also report the address that all of them share.
                 $0 != cluster.network.apiAddress && IPv4Address($0).map(cluster.networkCIDR.contains) == true
             }
         }
