@@ -11,6 +11,9 @@ struct NotationCheck {
         "$if", "$then", "$else", "$each", "$env", "$lines", "$merge", "$patch",
     ]
 
+    /// Those of a pair of a map, and of a group in `scaling`.
+    private static let itemMembers: Set<String> = ["key", "value", "name", "min", "max"]
+
     /// Every parameter that there is, with any value; those below `spec` are known from kops' schema.
     var parameters: JSONValue
     private var hasItem = false
@@ -38,6 +41,7 @@ struct NotationCheck {
             }
         case "$each": return faults(inPath: (value.string ?? "")[...])
         case "$else" where members["$if"] == .none: return ["$else has no $if"]
+        case "$then" where members["$if"] == .none && members["$each"] == .none: return ["$then has no $if or $each"]
         default:
             var inner = self
             inner.hasItem = hasItem || name == "$then" && members["$each"] != .none
@@ -66,7 +70,7 @@ struct NotationCheck {
     private func exists(_ path: [String]) -> Bool {
         switch path.first {
         case nil: return false
-        case "item": return hasItem
+        case "item": return hasItem && path.count <= 2 && path.dropFirst().allSatisfy(Self.itemMembers.contains)
         case "spec":
             var type: String? = "cluster"
             for name in path.dropFirst() { type = type.flatMap { Schema.kops.types[$0]?[name]?.type } }
@@ -108,7 +112,16 @@ extension CatalogueEntry {
         }
         let needs = document["needs"]?.object?.keys.filter { !AddonNeeds.members.contains($0) } ?? []
         found += needs.sorted().map { "there is no need \($0)" }
+        found += Self.ports(in: document["needs"]?["ports"]).filter { !AddonNeeds.isPort($0) }.map {
+            "no firewall could admit \($0)"
+        }
         if name.isEmpty || field.isEmpty { found.append("an entry needs a name and a field") }
         return found.map { "\(name): \($0)" }
+    }
+
+    /// The ports in all branches.
+    private static func ports(in value: JSONValue?) -> [String] {
+        if let members = value?.object { return ports(in: members["$then"]) + ports(in: members["$else"]) }
+        return value?.array?.flatMap(ports) ?? value?.scalarText.map { [$0] } ?? []
     }
 }

@@ -48,6 +48,10 @@ struct NotationTests {
         ("values: {$iff: cluster.name}", "there is no directive $iff"),
         ("values: {a: '${settings.mtu'}", "has no closing brace"),
         ("needs: {port: [tcp/1]}", "there is no need port"),
+        ("needs: {ports: [{$if: settings.mtu, $then: udp/1, $else: [sctp/1]}]}", "no firewall could admit sctp/1"),
+        ("needs: {ports: [tcp/2380]}", "no firewall could admit tcp/2380"),
+        ("values: {$each: scaling.groups, $then: '${item.nmae}'}", "there is no parameter item.nmae"),
+        ("values: {$then: 1}", "$then has no $if or $each"),
         ("patchs: []", "an entry has no member patchs"),
         ("values: [", "entry 1 of the catalogue"),
     ])

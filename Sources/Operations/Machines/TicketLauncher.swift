@@ -41,18 +41,13 @@ struct TicketLauncher: Launcher {
         from renderer: MachineRenderer
     ) async throws -> DesiredCloud {
         guard case .withTickets(var launch) = desired.launch else { return desired }
-        let actions = Dictionary(grouping: changes.filter { $0.kind == LaunchedMachine.kind }, by: \.name)
-            .mapValues { $0.map(\.action) }
-        // A change of a machine may finish a launch that was interrupted before its ticket.
-        let machines = desired.machines.filter { actions[$0.name] != nil && launch.obstacles[$0.name] == nil }
+        // Any change of a machine may finish a launch that was interrupted before its ticket.
+        let changed = Set(changes.filter { $0.kind == LaunchedMachine.kind }.map(\.name))
+        let machines = desired.machines.filter { changed.contains($0.name) && launch.obstacles[$0.name] == nil }
         guard !machines.isEmpty else { return desired }
         launch.tickets = try await TicketWriter(renderer: renderer).tickets(of: machines)
-        try await forgetPredecessors(
-            of: machines.filter { actions[$0.name]?.contains(.create) == true },
-            deleting: Set(actions.filter { $1.contains(.delete) }.keys),
-            in: cloud,
-            renderer
-        )
+        let new = changes.createdMachines
+        try await forgetPredecessors(of: machines.filter { new.contains($0.name) }, desired, in: cloud, renderer)
         var desired = desired
         desired.launch = .withTickets(launch)
         return desired
@@ -92,7 +87,7 @@ struct TicketLauncher: Launcher {
     /// Their reports would be taken for the new machines', and a worker's Node has a provider ID that cannot be changed.
     private func forgetPredecessors(
         of machines: [DesiredMachine],
-        deleting deleted: Set<String>,
+        _ desired: DesiredCloud,
         in cloud: any Cloud,
         _ renderer: MachineRenderer
     ) async throws {
@@ -103,11 +98,17 @@ struct TicketLauncher: Launcher {
             if ticket != nil { successors.append(machine) }
         }
         guard !successors.isEmpty else { return }
-        // Somebody else may have launched one since the plan was made.
-        let present = try await launched(of: renderer.cluster.name, in: cloud).map(\.name)
+        // Somebody else may have launched one since the plan was made, and its Node must stay.
+        let stillNew = try await cloud.snapshot(of: desired.clusterName).plan(desired).createdMachines
         let leftovers = MachineLeftovers(of: renderer.cluster, in: renderer.repository, renderer.world)
-        for machine in successors where !present.contains(machine.name) || deleted.contains(machine.name) {
+        for machine in successors where stillNew.contains(machine.name) {
             _ = try await leftovers.remove(of: [machine.name], tries: machine.role == .node ? 1 : 0)
         }
+    }
+}
+
+extension [PlanEntry] {
+    fileprivate var createdMachines: Set<String> {
+        Set(filter { $0.kind == LaunchedMachine.kind && $0.action == .create }.map(\.name))
     }
 }

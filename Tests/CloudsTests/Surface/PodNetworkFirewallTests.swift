@@ -48,7 +48,13 @@ struct PodNetworkFirewallTests {
             for settings in [[:]] + Self.variants[entry.name, default: []] {
                 let fields: [String: JSONValue] = ["kubernetesVersion": "1.34.3", entry.field: settings]
                 let cluster = CloudSurface.setting(fields, in: CloudSurface.cluster(in: cloud))
-                guard let output = try? ClusterOutput(cluster, CloudSurface.groups(in: cloud)) else { continue }
+                let output: ClusterOutput
+                do { output = try ClusterOutput(cluster, CloudSurface.groups(in: cloud)) } catch {
+                    let said = CommandFailure.lines(of: error).joined(separator: "\n")
+                    let reasons = ["firewalls drop IP-in-IP", "has no tunnel", "is not supported on"]
+                    #expect(said.contains(entry.field) && reasons.contains(where: said.contains), "\(said)")
+                    continue
+                }
                 accepted.insert(entry.name)
                 for role in InstanceRole.allCases {
                     let openings = try openings(of: role, in: output)
@@ -59,7 +65,6 @@ struct PodNetworkFirewallTests {
                 }
             }
         }
-        // Otherwise a sample that is refused for another reason would pass.
         #expect(accepted.isSuperset(of: ["calico", "cilium", "flannel"]))
         #expect(accepted.contains("kube-router") == cloud.has(.anyProtocol))
     }

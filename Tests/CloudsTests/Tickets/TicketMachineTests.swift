@@ -70,6 +70,30 @@ struct TicketMachineTests {
         }
     }
 
+    @Test(
+        "a launch removes its predecessor's reports, but never those of a machine that is there",
+        arguments: TicketJudge.all
+    )
+    func reports(_ judge: TicketJudge) async throws {
+        try await TicketBench.run(judge) { bench in
+            try await bench.create()
+            let store = bench.world.store
+            let report = try ClusterLayout(clusterName: CloudWorld.cluster).drift(on: "nodes-2")
+            try await store.write(Array("{}".utf8), to: report, when: .always)
+            try await judge.destroy(bench, bench.machine("nodes-2").path)
+            let cluster = try await bench.repository.resolved(CloudWorld.cluster)
+            let late = try ClusterUpdate(UpdateRequest(repository: bench.repository, cluster: cluster), in: bench.world)
+            let outdated = try await late.plan()
+            try #require(outdated.changes.contains { $0.description == "create machine nodes-2" })
+
+            try await bench.converge()
+            #expect(try await store.read(report) == nil)
+            try await store.write(Array("{}".utf8), to: report, when: .always)
+            try await late.apply(outdated) { _ in }
+            #expect(try await store.read(report) != nil)
+        }
+    }
+
     @Test("a rolling update with a surge is resumed wherever it is killed", arguments: TicketJudge.all)
     func surge(_ judge: TicketJudge) async throws {
         try await TicketBench.run(judge) { plain in
