@@ -97,8 +97,10 @@ struct PodNetworkFirewallTests {
                 rules = zip(InstanceRole.allCases, firewalls).filter { $0.0 == role }.flatMap { elements(of: $0.1) }
                 return []
             }
-            return rules.map { $0.description.split(separator: " ") }.filter { $0[2] == "\(cluster.networkCIDR)" }
-                .map { Opening(String($0[0]), String($0[1])) }
+            return rules.compactMap { rule -> Opening? in
+                let words: [String] = rule.description.split(separator: " ").map(String.init)
+                return words[2] == cluster.networkCIDR.description ? Opening(words[0], words[1]) : nil
+            }
         }
     }
 

@@ -77,7 +77,7 @@ struct TicketMachineTests {
     func reports(_ judge: TicketJudge) async throws {
         try await TicketBench.run(judge) { bench in
             try await bench.create()
-            let store = bench.world.store
+            let store: any StateStore = bench.world.store
             let report = try ClusterLayout(clusterName: CloudWorld.cluster).drift(on: "nodes-2")
             try await store.write(Array("{}".utf8), to: report, when: .always)
             try await judge.destroy(bench, bench.machine("nodes-2").path)
