@@ -22,7 +22,7 @@ import Testing
           replicas: 3
           selector: {matchLabels: {team: data}}
           strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 50%}}
-          draft:
+          template:
             metadata: {labels: {team: data}}
             spec:
               metadata: {labels: {pool: batch}}
@@ -45,7 +45,7 @@ import Testing
         apiVersion: cluster.k8s.io/v1alpha1
         kind: MachineSet
         metadata: {name: control, labels: {cluster.k8s.io/cluster-name: demo.example.com}}
-        spec: {draft: {spec: {versions: {kubelet: 1.20.2, controlPlane: 1.20.2}}}}
+        spec: {template: {spec: {versions: {kubelet: 1.20.2, controlPlane: 1.20.2}}}}
         """
 
     @Test("there and back gives the same group", arguments: [CAPIKind.machineDeployment, .machineSet])
