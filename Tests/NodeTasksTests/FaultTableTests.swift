@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
+import FoundationEssentials
 import Glibc
 import NodeOS
 import NodeTasks
@@ -38,10 +39,11 @@ struct FaultTableTests {
         }
     }
 
-    /// Whether a process is running the file, which then cannot be opened for writing.
+    /// Whether a process is running the file; opening it for writing to find out could keep the program from starting.
     private func isRunning(_ path: FilePath) -> Bool {
-        let descriptor = open(path.string, O_WRONLY)
-        if descriptor >= 0 { close(descriptor) }
-        return descriptor < 0 && errno == ETXTBSY
+        let files = FileManager.default
+        return ((try? files.contentsOfDirectory(atPath: "/proc")) ?? []).contains {
+            (try? files.destinationOfSymbolicLink(atPath: "/proc/\($0)/exe")) == path.string
+        }
     }
 }
