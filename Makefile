@@ -22,7 +22,9 @@ SWIFT_RESOURCES := $(shell swiftc -print-target-info | sed -n 's/.*"runtimeResou
 export SWIFT_SHARED_MODULES := $(SWIFT_RESOURCES)/linux
 # Unoptimised, the C code of swift-crypto would take a tenth of the tests' time.
 DEBUG := $(STATIC) -Xcc -O1 -Xlinker -L$(SWIFT_RESOURCES)_static/linux
+# For incremental code generation, each object would carry a hash that depends on the directory of the build.
 RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -function-sections \
+	-Xswiftc -Xfrontend -Xswiftc -disable-incremental-llvm-codegen \
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -znow -Xlinker -s
 PREFIX ?= /usr/local
