@@ -36,7 +36,7 @@ package struct AddonNeeds: Sendable, Equatable {
         switch parts[0] {
         case "ip": return (1...255).contains(number)
         case "udp": return (1...65535).contains(number)
-        case "tcp": return (1...65535).contains(number) && !(2379...2383).contains(number)
+        case "tcp": return (1...65535).contains(number) && !EtcdClusterConfig.portRange.contains(number)
         default: return false
         }
     }

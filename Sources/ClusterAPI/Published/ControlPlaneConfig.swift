@@ -126,6 +126,9 @@ public struct EtcdClusterConfig: Codable, Sendable, Equatable {
     private static func ports(of name: String) -> (client: Int, peer: Int) {
         name == "events" ? (2382, 2383) : (2379, 2380)
     }
+
+    /// The range with the ports of both etcd clusters, which firewalls keep from workers.
+    package static var portRange: ClosedRange<Int> { ports(of: "main").client...ports(of: "events").peer }
 }
 
 /// A key to which backups are sealed.

@@ -59,7 +59,10 @@ extension AWSModel {
             spec.api?.loadBalancer == nil
             ? spec.kubernetesApiAccess.map { .network($0) }
             : [.group(BalancedService.api.securityGroup(of: cluster.name))]
-        let ranges = [("tcp", 1, 2378), ("tcp", 2384, 65535), ("udp", 1, 65535)]
+        let etcd = EtcdClusterConfig.portRange
+        let ranges: [(String, Int, Int)] = [
+            ("tcp", 1, etcd.lowerBound - 1), ("tcp", etcd.upperBound + 1, 65535), ("udp", 1, 65535),
+        ]
         return commonRules + clients.map { .tcp(cluster.network.apiPort, from: $0) }
             + ranges.map { Rule(transport: $0, from: $1, to: $2, source: workers) }
             + cluster.neededProtocols.map { Rule(transport: "\($0)", source: workers) }
