@@ -13,9 +13,11 @@ struct AddonSubject {
     let spec: JSONValue
 
     init(_ cluster: Cluster, groups: [InstanceGroup], rules: any CloudRules, account: String) {
-        (self.cluster, self.groups, self.rules, self.account, spec) = (
-            cluster, groups, rules, account, cluster.spec.document
-        )
+        self.cluster = cluster
+        self.groups = groups
+        self.rules = rules
+        self.account = account
+        spec = cluster.spec.document
     }
 
     var kubernetes: KubernetesVersion { cluster.emulatedVersion ?? cluster.spec.kubernetesVersion }
@@ -47,6 +49,7 @@ struct AddonSubject {
                 scaled.append([
                     "name": .string(each.name), "min": .int(each.sizes.lowerBound), "max": .int(each.sizes.upperBound),
                 ])
+                // cluster-autoscaler matches the whole ID of a group, which is a URL on some clouds.
                 let pattern = "(^|/)\((each.name.split(separator: "/").last ?? "").replacing(".", with: "\\."))$"
                 priorities["\(group.spec.cloudSettings.number("autoscalePriority") ?? 0)", default: []].append(
                     .string(pattern)

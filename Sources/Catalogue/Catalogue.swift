@@ -66,6 +66,7 @@ package final class Catalogue: Sendable {
         return chosen(for: subject, keepsDefault: keepsDefault).compactMap(\.addon).sorted { $0.name < $1.name }
     }
 
+    /// The entries that a spec switches on; one without a release for the cluster has no add-on.
     func chosen(
         for subject: AddonSubject,
         keepsDefault: (String) -> Bool

@@ -23,6 +23,7 @@ struct CatalogueEntry: Sendable {
     func isChosen(in spec: JSONValue, _ override: AddonOverride?) -> Bool? {
         if let enabled = override?.enabled { return enabled }
         guard let stated = spec.member(at: field) else { return nil }
+        // Stating the field is enough where kops has no `enabled` below it.
         return stated["enabled"].map { $0 == .bool(true) } ?? (defaults["enabled"] == nil || isDefault)
     }
 
@@ -74,6 +75,7 @@ struct CatalogueEntry: Sendable {
             return Self.bare(release["version"]?.string ?? "") == wanted
         }
         if let found { return found }
+        // Any other version becomes part of a URL, so it has to look like one.
         guard let wanted, KubernetesVersion(reported: wanted) != nil, FlagRule.consists(wanted, of: ".-") else {
             return .none
         }

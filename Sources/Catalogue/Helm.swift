@@ -42,6 +42,7 @@ package struct Helm: Sendable {
         let isolation = ["HELM_NO_PLUGINS": "1", "KUBECONFIG": try file("kubeconfig", [])]
         let command = Command(program, arguments, environment: isolation, outputLimit: 32 << 20)
         let first = try await SubprocessRunner().result(of: command)
+        // A chart that makes up a key would change the add-on at every update, so it is rendered twice.
         let second = try await SubprocessRunner().result(of: command)
         guard first.code == 0 else {
             let reason = String(decoding: first.errors, as: UTF8.self).split(whereSeparator: \.isWhitespace).joined(

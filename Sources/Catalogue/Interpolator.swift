@@ -14,6 +14,7 @@ struct Interpolator {
         case .string(let text)?: return substituted(text)
         case .array(let elements)?:
             let filled = elements.flatMap { element -> [JSONValue] in
+                // An element that becomes a list is spliced in, unless it was written as one.
                 guard let result = self.filled(element) else { return [] }
                 return element.array == nil ? result.array ?? [result] : [result]
             }
@@ -51,6 +52,7 @@ struct Interpolator {
         }
         var result = filled(members["$merge"])?.object ?? [:]
         for (name, member) in members where !["$if", "$else", "$merge"].contains(name) { result[name] = filled(member) }
+        // A map that has lost all its members is left out, but one that was written empty stays.
         return result.isEmpty && !members.isEmpty ? .none : .object(result)
     }
 

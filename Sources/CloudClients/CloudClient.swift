@@ -28,7 +28,8 @@ package struct CloudClient: Sendable {
         _ request: () async throws -> HTTPRequest,
         judging judge: (Result<HTTPResponse, FetchError>) -> Verdict
     ) async throws -> HTTPResponse {
-        var (attempt, random) = (0, SystemRandomNumberGenerator())
+        var attempt = 0
+        var random = SystemRandomNumberGenerator()
         while true {
             attempt += 1
             let next = try await request()
@@ -60,7 +61,8 @@ package struct CloudClient: Sendable {
 
     /// Asks until `outcome` has a value, with growing pauses; `nil` once the pauses add up to the limit.
     package func wait<Value>(upTo limit: Duration, for outcome: () async throws -> Value?) async throws -> Value? {
-        var (round, waited) = (0, Duration.zero)
+        var round = 0
+        var waited = Duration.zero
         while true {
             if let value = try await outcome() { return value }
             guard waited < limit else { return nil }

@@ -10,16 +10,18 @@ package struct RESTClient: Sendable {
     private let trustHint: String
 
     package init(http: any HTTPClient, clock: any Clock<Duration>, trustHint: String) {
-        (calls, self.clock, self.trustHint) = (CloudClient(http: http, clock: clock, attempts: 6), clock, trustHint)
+        calls = CloudClient(http: http, clock: clock, attempts: 6)
+        self.clock = clock
+        self.trustHint = trustHint
     }
 
     /// The response to a request, unless it is a server's error; a rate limit is waited out for up to ten minutes.
     package func send(_ request: HTTPRequest, isRepeatable: Bool? = nil) async throws -> HTTPResponse {
-        var (request, waited) = (request, 0)
+        var request = request
         request.followsRedirects = false
-        let (call, isRepeatable) = (
-            "\(request.method) \(FetchError.shown(request.url))", isRepeatable ?? (request.method != "POST")
-        )
+        let call = "\(request.method) \(FetchError.shown(request.url))"
+        let isRepeatable = isRepeatable ?? (request.method != "POST")
+        var waited = 0
         while true {
             let response = try await calls.send {
                 request

@@ -67,6 +67,7 @@ struct DigitalOceanAccount: TicketAccount {
         throw switch response.status {
         case 404: Failure.cloudNotFound(message)
         case 409: Failure.cloudInUse(message)
+        // These have the status of any other refusal, so only the message tells them apart.
         case _ where reason.contains("pending event") || reason.contains("members"): Failure.cloudInUse(message)
         case _ where reason.contains("limit"): Failure.cloudQuota(message)
         case 401, 403:

@@ -26,6 +26,7 @@ struct DigitalOceanCloud: TicketCloud {
             if let place = context.place { place.region } else {
                 (try? await context.spec(clusterName))?.subnets.first?.zone
             }
+        // An account that has never been part of a team has only its own ID.
         account.team = owner["team"]?["uuid"]?.string ?? owner["uuid"]?.string
         return account
     }
@@ -34,6 +35,7 @@ struct DigitalOceanCloud: TicketCloud {
         CloudLocation(account: account.team, region: account.region ?? "unknown", noun: "Team")
     }
 
+    /// Without a VPC, the tag of kops shows that a cluster of that name exists.
     func ownership(of found: Snapshot<DigitalOceanAccount>) -> Ownership {
         let anchor =
             (found.own + found.others).first { $0.kind == VPC.schema.kind }
@@ -66,6 +68,7 @@ struct DigitalOceanCloud: TicketCloud {
             "\(order.group.spec.machineType ?? "") with \(order.group.spec.image ?? "") in \(order.machine.zone)\(password)"
     }
 
+    /// Others' resources would stop the deletion at the VPC, unless that is a default one, which stays.
     func checkDeletion(of found: Snapshot<DigitalOceanAccount>) async throws {
         guard let vpc = found.all(VPC.self).first, vpc.document["default"] != true else { return }
         let own = Set(found.own.map(\.id))

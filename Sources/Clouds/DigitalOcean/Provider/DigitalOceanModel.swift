@@ -85,6 +85,7 @@ struct DigitalOceanModel {
         guard let stated = spec.api?.loadBalancer else { return [] }
         let name = "api-\(names.dashed)"
         let port = AttributeValue.number(model.cluster.network.apiPort)
+        // Machines reach the load balancer too, so their own network is admitted.
         let sources =
             spec.kubernetesApiAccess.contains("0.0.0.0/0")
             ? [] : spec.kubernetesApiAccess.filter { IPv4CIDR($0) != nil } + [model.cluster.networkCIDR.description]
@@ -113,6 +114,7 @@ struct DigitalOceanModel {
         return [balancer]
     }
 
+    /// The name leads to the load balancer, or else to the control planes.
     private var record: [Resource] {
         guard let name = model.publicName else { return [] }
         let targets =

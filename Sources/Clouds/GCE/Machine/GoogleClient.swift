@@ -95,6 +95,7 @@ package struct GoogleClient: Sendable {
         query: [String: String] = [:],
         body: JSONValue? = nil
     ) async throws {
+        // All attempts have one ID, so that a repetition gets the first operation.
         let query = query.merging(["requestId": UUID().uuidString.lowercased()]) { $1 }
         let started = try await call(.compute, method, path, query: query, body: body)
         let finished = try await wait {

@@ -43,6 +43,7 @@ struct GoogleError {
         let text = "\(call) failed: \(message)"
         let isTooFast =
             status == 429 || reasons.contains { $0.hasSuffix("ratelimitexceeded") || $0.hasSuffix("rateexceeded") }
+        // A zone that has no machines left also answers with 503, but asking again does not help.
         if status == 0 || status >= 500 && !reasons.contains(where: { $0.hasPrefix("zoneresourcepool") }) || isTooFast {
             return .cloudUnavailable(text)
         }

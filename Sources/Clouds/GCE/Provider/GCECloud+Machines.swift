@@ -26,6 +26,7 @@ extension GCECloud: Autoscaling, APIAddressing, MachineConsole {
             // Of zones with different templates, any may be outdated.
             let launch = InstanceTemplate.launch(in: template?["properties"] ?? [:])
             found.launchDigests[group, default: LaunchDigest()].parts.merge(launch) { $0 == $1 ? $0 : "" }
+            // Members take a call for each group, and only differ from the machines while the group is changing.
             guard !manager.isStable || found.machines.contains(where: { $0.isDetached && $0.instanceGroup == group })
             else { continue }
             for member in try await manager.members() {

@@ -62,6 +62,7 @@ struct GCECloud: ObjectCloud {
         return inventory
     }
 
+    /// The secret says it, since networks cannot have labels.
     func ownership(of found: Snapshot<GCEProject>) -> Ownership {
         let secret = found.all(KeySecret.self).first
         let tags = secret?.document["annotations"]?.object?.compactMapValues(\.string) ?? [:]
@@ -146,6 +147,7 @@ struct GCECloud: ObjectCloud {
         return try await check.run(on: changes)
     }
 
+    /// Others' resources would stop the deletion at the network, when the machines are gone already.
     func checkDeletion(of found: Snapshot<GCEProject>) async throws {
         guard let network = found.all(Network.self).first else { return }
         let project = found.account

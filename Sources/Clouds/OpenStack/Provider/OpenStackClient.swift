@@ -41,6 +41,7 @@ struct OpenStackClient: Sendable {
     @discardableResult
     func call(_ service: Service, _ method: String, _ path: String, body: JSONValue? = nil) async throws -> JSONValue {
         var response = try await send(service, method, path, body)
+        // A token expires after an hour, which a rolling update outlasts.
         if response.status == 401 {
             await sessions.forget()
             response = try await send(service, method, path, body)
@@ -97,6 +98,7 @@ struct OpenStackClient: Sendable {
         )
     }
 
+    /// Asks Keystone for a token, whose catalogue says where the other services are.
     private func login() async throws -> Session {
         let request = HTTPRequest(
             method: "POST",
@@ -119,6 +121,7 @@ struct OpenStackClient: Sendable {
                 (type: service.text("type"), region: $0["region_id"]?.string ?? $0.text("region"), url: $0.text("url"))
             }
         }
+        // A region without Nova, such as one for object storage, cannot be meant.
         let regions = Set(offers.filter { $0.type == "compute" }.map(\.region)).sorted()
         guard let region = profile.region ?? (regions.count == 1 ? regions[0] : nil), regions.contains(region) else {
             throw Failure.cloudRefused(
@@ -134,6 +137,7 @@ struct OpenStackClient: Sendable {
         )
     }
 
+    /// A service's URL with the version of its API.
     private static func endpoint(of service: Service, in session: Session) throws -> String {
         guard
             let listed = (service == .volume ? session.endpoints["volumev3"] : nil)
@@ -151,6 +155,7 @@ struct OpenStackClient: Sendable {
 
     private static func failure(of call: String, _ response: HTTPResponse) -> Failure {
         let message = "\(call) failed: \(reason(in: response))"
+        // Each service has another status for a quota: 403, 409 or 413.
         if response.status != 404, message.lowercased().contains("quota") || response.status == 413 {
             return .cloudQuota(message)
         }

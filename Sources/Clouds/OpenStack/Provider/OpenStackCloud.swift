@@ -51,6 +51,7 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
         let router = model.spec.openStack.part("router")
         let balancer = model.spec.openStack.part("loadbalancer")
         var borrowed = OpenStackModel.Borrowed()
+        // Without a setting, the router stays where it is, even if the cloud has got more external networks.
         let used = model.found(Router.self, project.dashed)?.document["external_gateway_info"]?["network_id"]?.string
         borrowed.network = try await project.externalNetwork(
             router?.text("externalNetwork") ?? used,
@@ -80,6 +81,7 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
             }
         }
         let objects = OpenStackModel(model: model, borrowed: borrowed, store: context.store.url).objects
+        // What the cloud lacks is refused now, and not after the first machines have been launched.
         for volume in objects where volume.kind == Volume.schema.kind && model.found(Volume.self, volume.name) == nil {
             try await project.require(
                 volume["volume_type"],
@@ -90,6 +92,7 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
         if let new = objects.first(where: { $0.kind == LoadBalancer.schema.kind }),
             model.found(LoadBalancer.self, new.name) == nil
         {
+            // A listing passes over a project without Octavia; this call says that it is missing.
             _ = try await LoadBalancer.documents(in: project)
             try await project.require(
                 new["provider"],
@@ -106,6 +109,7 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
             "\(project.flavor(of: order).text("name")) with \(project.image(of: order).text("name")) in \(order.machine.zone)"
     }
 
+    /// Others' ports would stop the deletion at the network, when the machines are gone already.
     func checkDeletion(of found: Snapshot<OpenStackProject>) async throws {
         guard let network = found.all(Network.self).first else { return }
         let own = Set(found.own.map(\.id))

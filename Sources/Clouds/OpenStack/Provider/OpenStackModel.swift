@@ -99,6 +99,7 @@ struct OpenStackModel {
         )
     }
 
+    /// The policy is soft by default, since a hard one refuses more machines than there are hosts.
     private var groups: [Resource] {
         model.cluster.groups.map {
             ServerGroup.declared(
@@ -115,6 +116,7 @@ struct OpenStackModel {
         return [pair]
     }
 
+    /// A volume is in its machine's zone, unless Cinder has other zones than Nova.
     private var volumes: [Resource] {
         let storage = settings.part("blockStorage")
         return model.volumes.map { volume in
@@ -169,6 +171,7 @@ struct OpenStackModel {
         let own = settings.part("loadbalancer")
         let monitor = settings.part("monitor")
         let planes = model.controlPlanes.map(\.name)
+        // Machines reach the load balancer too, so their own network is admitted.
         let sources =
             spec.kubernetesApiAccess.contains("0.0.0.0/0")
             ? [] : spec.kubernetesApiAccess.compactMap { IPv4CIDR($0) } + [model.cluster.networkCIDR]

@@ -18,7 +18,10 @@ struct OpenStackProject: TicketAccount {
 
     init(client: OpenStackClient, cluster: String) async throws {
         let session = try await client.session()
-        (self.client, id, region, self.cluster) = (client, session.project, session.region, cluster)
+        self.client = client
+        self.cluster = cluster
+        id = session.project
+        region = session.region
     }
 
     /// The cluster's name with dashes for dots.
@@ -30,6 +33,7 @@ struct OpenStackProject: TicketAccount {
         let stated = order.group.spec.machineType
         let suitable = all.filter { flavor in
             stated.map([flavor.text("name"), flavor.text("id")].contains)
+                // Some clouds keep a little of the 4 GiB for themselves.
                 ?? (flavor.number("vcpus") >= 2 && flavor.number("ram") >= 3800)
         }
         guard
@@ -48,6 +52,7 @@ struct OpenStackProject: TicketAccount {
         return flavor
     }
 
+    /// The image with an ID, or the only active one with a name; Glance allows namesakes.
     func image(of order: MachineOrder) async throws -> JSONValue {
         let stated = order.group.spec.image ?? ""
         let isID = stated.wholeMatch(of: /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/) != nil

@@ -144,6 +144,7 @@ package struct OpenStackProvider: TicketProvider {
 
     package func cloud(in context: CloudContext) -> any Cloud { OpenStackCloud(context: context) }
 
+    /// Labels become a server's metadata, whose keys Nova restricts.
     private func labelProblems(_ labels: [String: String]) -> [SpecProblem] {
         labels.sorted(by: <).filter {
             $0.isEmpty || $0.count > 255 || $1.count > 255 || !FlagRule.consists($0, of: "-_:. ")

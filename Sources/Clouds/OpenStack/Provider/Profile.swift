@@ -17,6 +17,7 @@ struct Profile: Sendable {
         return url.hasSuffix("/v3") ? url : url + "/v3"
     }
     var region: String? { values["region_name"] }
+    /// Older files say `publicURL` where the catalogue says `public`.
     var interface: String { (values["interface"] ?? values["endpoint_type"] ?? "public").replacing("URL", with: "") }
 
     init(environment: [String: String]) throws {
@@ -55,6 +56,7 @@ struct Profile: Sendable {
     /// The body of the request for a token.
     var login: JSONValue {
         var user = identifier("user", name: values["username"])
+        // An application credential has its project already, and Keystone refuses a scope beside it.
         if let secret = values["application_credential_secret"] {
             var credential = identifier("application_credential", name: values["application_credential_name"])
             credential["domain"] = nil
@@ -109,6 +111,7 @@ struct Profile: Sendable {
         ]
     }
 
+    /// A cloud's entry in the first file of that name, in openstacksdk's order; `nil` if there is no such file.
     private static func entry(
         _ cloud: String,
         in file: String,
@@ -146,6 +149,7 @@ struct Profile: Sendable {
             let name = (key.scalar?.string ?? "").replacing("-", with: "_")
             if let text = value.scalar?.string, !text.isEmpty { own[name] = text }
             if name == "auth" { own.merge(flattened(value)) { $1 } }
+            // YAML's merge key, with which several entries share settings.
             if name == "<<" {
                 for part in value.sequence.map(Array.init) ?? [value] {
                     inherited.merge(flattened(part)) { first, _ in first }

@@ -29,7 +29,10 @@ struct Datacenter: TicketAccount {
     var storeMark: String { "store-\(store.prefix { $0 != "?" }.utf8.sha256.prefix(16))" }
 
     init(_ client: VSphereClient, cluster: String, settings: CloudSettings, store: String) async throws {
-        (self.client, self.cluster, self.settings, self.store) = (client, cluster, settings, store)
+        self.client = client
+        self.cluster = cluster
+        self.settings = settings
+        self.store = store
         let center = settings.text("vSphereDatacenter") ?? ""
         let storage = settings.text("vSphereDatastore") ?? ""
         path = "/" + center.trimmingPrefix("/")
@@ -68,6 +71,7 @@ struct Datacenter: TicketAccount {
         }.map(\.object)
     }
 
+    /// The folder for new machines; by default the top of the datacenter.
     func folder() async throws -> ManagedObject {
         try await Self.find(
             ["Folder"],
@@ -109,6 +113,7 @@ struct Datacenter: TicketAccount {
             field: "cloudConfig.vSphereNetwork",
             client
         )
+        // A standard network is known by its name, and a distributed port group by its switch and its key.
         guard network.type != "Network" else {
             return Element(
                 "backing",
@@ -144,6 +149,7 @@ struct Datacenter: TicketAccount {
         }
     }
 
+    /// As in govc, a path that is not absolute starts in the datacenter's folder for that type.
     private static func path(of stated: String, in folder: String) -> String {
         stated.hasPrefix("/") ? stated : stated.isEmpty ? folder : "\(folder)/\(stated)"
     }

@@ -15,6 +15,7 @@ struct MachineConfiguration {
     var isOn: Bool { values["runtime.powerState"]?.text == "poweredOn" }
     var devices: [XMLElement] { values["config.hardware.device"]?.children ?? [] }
 
+    /// In the order of their keys, so that the root disk comes first.
     var disks: [XMLElement] {
         devices.filter { $0["capacityInKB"] != nil }.sorted { Int($0["key"] ?? "") ?? 0 < Int($1["key"] ?? "") ?? 0 }
     }
@@ -83,6 +84,7 @@ struct MachineConfiguration {
                 [Element("fileName", file), Element("diskMode", "independent_persistent")]
             )
             let members = [
+                // A new device has a negative key until vCenter gives it one.
                 Element("key", "\(-100 - unit)"), backing, Element("controllerKey", controller),
                 Element("unitNumber", "\(unit)"), Element("capacityInKB", "0"),
             ]

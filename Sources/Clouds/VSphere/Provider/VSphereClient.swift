@@ -75,6 +75,7 @@ struct VSphereClient: Sendable {
             try await send(method, on: object, arguments, cookie: session().cookie, isRepeatable: isRepeatable).body
                 .first("returnval")
         }
+        // vCenter ends a session that has been idle, as it is during a long drain.
         do { return try await attempt() } catch let failure as Failure
             where failure.message.contains("(NotAuthenticated)")
         {
@@ -115,6 +116,7 @@ struct VSphereClient: Sendable {
     ) async throws -> [(object: ManagedObject, values: [String: XMLElement])] {
         guard let type = objects.first?.type else { return [] }
         let isView = type == "ContainerView"
+        // A view is not read itself, but followed to its machines.
         let inside = [
             Element("skip", "true"),
             Element("selectSet", type: "TraversalSpec", [Element("type", type), Element("path", "view")]),
@@ -156,6 +158,7 @@ struct VSphereClient: Sendable {
         }
     }
 
+    /// Logs in at the first call; the cookie then stands for the user.
     func session() async throws -> Session {
         try await sessions.value {
             let answer = try await send(

@@ -62,6 +62,7 @@ struct VSphereCloud: TicketCloud {
     }
 
     func describe(_ order: MachineOrder, in center: Datacenter) async throws -> String {
+        // Each of these throws if the inventory lacks it.
         _ = try await (center.template(of: order), center.folder(), center.pool(), center.networkBacking())
         return "\(order.group.spec.machineType ?? "") from \(order.group.spec.image ?? "")"
     }

@@ -36,6 +36,7 @@ extension DigitalOceanKind {
         try await remove(found, in: account)
     }
 
+    /// Deletes an object once nothing holds it, and waits until it is gone.
     static func remove(_ found: Resource, in account: DigitalOceanAccount) async throws {
         try await account.calls.whileBusy {
             try await unlessAbsent { try await account.call("DELETE", "\(path)/\(found.id)") }

@@ -43,6 +43,7 @@ enum DomainRecord: CloudKind {
         } ?? []
     }
 
+    /// The mark comes first, so that no address is ever there without it.
     static func create(_ resource: Resource, in account: DigitalOceanAccount) async throws {
         try await add("TXT", OwnerMark(account.cluster, resource.name).description, to: resource, in: account)
         try await update(resource, changing: [], over: declared(resource.name, [:]), in: account)
@@ -66,6 +67,7 @@ enum DomainRecord: CloudKind {
         let surplus = found.document.list("records").filter {
             $0["type"] != "TXT" && missing.remove($0.text("data")) == nil
         }
+        // New addresses come first, so that the name never leads nowhere.
         for address in missing.sorted() { try await add("A", address, to: resource, in: account) }
         try await remove(surplus, of: found, in: account)
     }

@@ -87,6 +87,7 @@ enum Droplet: CloudKind {
             region: region,
             instanceType: size
         )
+        // udev names a volume's device after the volume.
         let userData = try await order.issueTicket(at: placement) {
             $0.device = "/dev/disk/by-id/scsi-0DO_Volume_\(account.names.volume($0.name))"
         }
@@ -104,6 +105,7 @@ enum Droplet: CloudKind {
         try await finish(resource, in: account)
     }
 
+    /// Only the tags of its role can be put back; firewalls and the load balancer go by them.
     static func update(
         _ resource: Resource,
         changing changed: Set<String>,

@@ -28,6 +28,7 @@ enum Firewall: DigitalOceanKind {
     static func resource(_ document: JSONValue, in account: DigitalOceanAccount) -> Resource? {
         guard let role = InstanceRole.allCases.first(where: { account.names.firewall(of: $0) == document.text("name") })
         else { return nil }
+        // A rule has many peers, but is compared as one text for each.
         var flat = document
         for (list, side) in [("inbound_rules", "sources"), ("outbound_rules", "destinations")] {
             flat[list] = .array(
@@ -59,6 +60,7 @@ enum Firewall: DigitalOceanKind {
         try await account.call("PUT", "\(path)/\(found.id)", body: request(for: resource))
     }
 
+    /// Rules with the same ports are joined, since a firewall may have only 50.
     private static func request(for resource: Resource) -> JSONValue {
         var firewall: JSONValue = ["name": .string(resource.name), "tags": .array(resource.document.list("tags"))]
         for (list, side) in [("inbound_rules", "sources"), ("outbound_rules", "destinations")] {

@@ -54,6 +54,7 @@ enum LoadBalancer: DigitalOceanKind {
         in account: DigitalOceanAccount
     ) async throws {
         _ = try await address(of: found.id, in: account)
+        // One that was only new has become active by now.
         guard changed != ["status"] else { return }
         try await account.call("PUT", "\(path)/\(found.id)", body: request(for: resource))
     }
@@ -74,6 +75,7 @@ enum LoadBalancer: DigitalOceanKind {
         return balancer.text("ip")
     }
 
+    /// Without the attributes that only the plan uses.
     private static func request(for resource: Resource) -> JSONValue {
         var request = whole(resource)
         request["failed"] = nil

@@ -41,6 +41,7 @@ enum Volume: DigitalOceanKind {
                 body: ["type": "resize", "size_gigabytes": .int(size), "region": .string(found["region"])]
             )
         }
+        // An action is answered before it is carried out.
         try await account.calls.wait(until: "it has grown") {
             try await account.call("GET", path)["volume"]?.number("size_gigabytes") == size
         }

@@ -87,6 +87,7 @@ extension ComputeKind {
         try await project.client.change("POST", folder(in: project, zone: resource["zone"]), body: body)
     }
 
+    /// The fingerprint keeps somebody else's change from being lost.
     static func patch(_ resource: Resource, over found: Resource, in project: GCEProject) async throws {
         var body = resource.document
         body["name"] = .string(resource.name)

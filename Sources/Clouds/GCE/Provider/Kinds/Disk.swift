@@ -34,6 +34,7 @@ enum Disk: ComputeKind {
         )
     }
 
+    /// A request names the type by its path in the disk's zone.
     static func create(_ resource: Resource, in project: GCEProject) async throws {
         var disk = resource
         disk.document["type"] = "\(project.path)/zones/\(resource["zone"])/diskTypes/\(resource["type"])"

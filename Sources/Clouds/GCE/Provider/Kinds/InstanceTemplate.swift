@@ -76,6 +76,7 @@ enum InstanceTemplate: ComputeKind {
         try await insert(version, in: project)
     }
 
+    /// A change is a new version, to which the groups are then pointed.
     static func update(
         _ resource: Resource,
         changing changed: Set<String>,

@@ -8,6 +8,7 @@ import GCEMachine
 extension GCEModel {
     private static let userDataLimit = 262_144
 
+    /// etcd's disks, whose labels tell a control plane which are its own and who the other members are.
     var disks: [Resource] {
         spec.etcdClusters.flatMap { etcd in
             etcd.etcdMembers.map { member in

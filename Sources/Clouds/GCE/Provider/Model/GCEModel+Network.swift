@@ -20,6 +20,7 @@ extension GCEModel {
                 ]
             ),
         ]
+        // Machines without a public address need NAT for their downloads.
         guard cluster.groups.contains(where: { !hasPublicAddress($0) }) else { return objects }
         let name = names.suffixed("nat")
         return objects + [
@@ -77,6 +78,7 @@ extension GCEModel {
             to: .node
         )
         guard hasBalancer else { return rules }
+        // Google's health checks come from these ranges.
         let probers = ["35.191.0.0/16", "130.211.0.0/22", "209.85.152.0/22", "209.85.204.0/22"]
         return rules + [firewall("lb-health-checks", api, ranges: probers, to: .controlPlane)]
     }

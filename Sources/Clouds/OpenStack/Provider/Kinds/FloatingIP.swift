@@ -13,10 +13,12 @@ enum FloatingIP: OpenStackKind {
         terraform: nil,
         [
             Attribute("floating_network_id", .text, .refused("spec.cloudConfig.openstack.router.externalNetwork")),
+            // Neutron refuses an address for a port without a route outside, so the router has to come first.
             Attribute("port_id", .id), Attribute("router_id", .id),
         ]
     )
 
+    /// A machine's address is deleted with the machine, and a DNS record refers to it by its number.
     static func completing(_ found: Resource, in project: OpenStackProject) -> Resource {
         var address = found.name == LoadBalancer.name ? found : found.belonging(to: found.name)
         address.aliases = [found.document.text("floating_ip_address")]
@@ -48,6 +50,7 @@ enum FloatingIP: OpenStackKind {
         )
     }
 
+    /// Octavia makes the load balancer's port itself, so the declaration can only name the load balancer.
     private static func port(of resource: Resource, in project: OpenStackProject) async throws -> JSONValue {
         let id = resource.document.text("port_id")
         return resource.name == LoadBalancer.name

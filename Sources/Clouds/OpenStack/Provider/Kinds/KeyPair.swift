@@ -9,6 +9,7 @@ import Core
 enum KeyPair: CloudKind {
     static let schema = KindSchema("key-pair", terraform: nil, [])
 
+    /// A key pair cannot be changed and has no description, so its name says whose it is and which key it holds.
     static func name(of key: SSHCredential, in cluster: String) -> String {
         "kubernetes-\(cluster.replacing(".", with: "-"))-\(key.fingerprint.replacing(":", with: "_"))"
     }

@@ -30,6 +30,7 @@ enum LoadBalancer: OpenStackKind {
         try await own(among: unlessHidden { try await documents(in: project) } ?? [], in: project)
     }
 
+    /// Its parts are objects of their own in Octavia; they are read into its document, so that one plan compares them.
     static func completing(_ found: Resource, in project: OpenStackProject) async throws -> Resource {
         func part(_ member: String, _ id: String?) async throws -> JSONValue? {
             guard let id, !id.isEmpty else { return nil }
@@ -46,6 +47,7 @@ enum LoadBalancer: OpenStackKind {
             }
             document["members"] = .array((members ?? []).compactMap { $0["address"] })
         }
+        // One whose deletion has begun cannot be used again either.
         document["failed"] = .bool(["ERROR", "PENDING_DELETE"].contains(document.text("provisioning_status")))
         balancer.document = document
         balancer.aliases = [document.text("vip_port_id"), document.text("vip_address")]
@@ -76,6 +78,7 @@ enum LoadBalancer: OpenStackKind {
     /// Makes one change after the other, each once the last is done.
     private static func complete(_ id: String, as resource: Resource, in project: OpenStackProject) async throws {
         try await project.client.calls.repeating {
+            // There are four parts, and each may have to be created and then corrected.
             for _ in 1...8 {
                 guard
                     let (method, path, body) = try await nextChange(
@@ -89,6 +92,7 @@ enum LoadBalancer: OpenStackKind {
         }
     }
 
+    /// The load balancer with its parts, once Octavia takes another change.
     private static func active(_ id: String, in project: OpenStackProject) async throws -> JSONValue {
         var balancer = JSONValue.null
         try await project.client.calls.wait(until: "it is active") {
@@ -104,6 +108,7 @@ enum LoadBalancer: OpenStackKind {
         return try await completing(found(name, id: id, balancer), in: project).document
     }
 
+    /// The method, path and body of the next call; `nil` once all parts are as declared.
     private static func nextChange(
         to found: JSONValue,
         as resource: Resource,
@@ -129,6 +134,7 @@ enum LoadBalancer: OpenStackKind {
             }
             if !changed.isEmpty { return ("PUT", "\(member)s/\(id)", .object([member: .object(changed)])) }
         }
+        // One call replaces all members, which saves a wait for each.
         var members: [JSONValue] = []
         for port in resource.document.list("members").compactMap(\.string) {
             guard let place = try await Port.document(port, in: project)?["fixed_ips"]?[0] else { continue }

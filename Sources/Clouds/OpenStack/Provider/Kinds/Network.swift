@@ -26,6 +26,7 @@ enum Network: OpenStackKind {
     }
 }
 
+/// A range of the network; it cannot be changed, since that would take every machine's address.
 enum Subnet: OpenStackKind {
     static let member = "subnet"
     static let schema = KindSchema(

@@ -35,6 +35,7 @@ extension OpenStackKind {
         try await own(among: documents(in: project), in: project)
     }
 
+    /// Those with the cluster's mark, named as the mark says, since people rename things.
     static func own(among documents: [JSONValue], in project: OpenStackProject) async throws -> [Resource] {
         var own: [Resource] = []
         for document in documents {
@@ -105,6 +106,7 @@ extension OpenStackKind {
         try await unlessAbsent {
             try await project.client.call(service, "DELETE", "\(path)/\(found.id)".querying(query))
         }
+        // Neutron deletes before it answers, and the other services only afterwards.
         guard service != .network else { return }
         try await project.client.calls.wait(until: "it is gone") { try await document(found.id, in: project) == nil }
     }

@@ -18,6 +18,7 @@ enum Port: OpenStackKind {
         ]
     )
 
+    /// The load balancer's members and DNS records refer to a port by its address.
     static func completing(_ found: Resource, in project: OpenStackProject) -> Resource {
         var port = found.belonging(to: found.name)
         port.aliases = found.document.list("fixed_ips").map { $0.text("ip_address") }

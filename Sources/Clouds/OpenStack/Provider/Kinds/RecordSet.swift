@@ -44,6 +44,7 @@ enum RecordSet: CloudKind {
         var set = try await request(for: resource, in: project)
         set["name"] = "\(resource.name)."
         set["type"] = "A"
+        // Designate takes shorter descriptions than the other services.
         set["description"] = .string(OwnerMark(project.cluster, resource.name).description.prefix(160).description)
         let zone = resource.creationMembers["zone_id"]?.string ?? ""
         try await project.client.call(.dns, "POST", "zones/\(zone)/recordsets", body: set)
@@ -58,6 +59,7 @@ enum RecordSet: CloudKind {
         try await project.client.call(.dns, "PUT", path(of: found), body: request(for: resource, in: project))
     }
 
+    /// A repetition after a lost answer is refused, so a failure only counts if the set is still there.
     static func delete(_ found: Resource, in project: OpenStackProject) async throws {
         do { try await project.client.call(.dns, "DELETE", path(of: found)) } catch {
             guard try await read(found, in: project) == nil else { throw error }
@@ -68,6 +70,7 @@ enum RecordSet: CloudKind {
         "zones/\(found.document.text("zone_id"))/recordsets/\(found.id)"
     }
 
+    /// The addresses are read last, since the same update may have created their holders.
     private static func request(for resource: Resource, in project: OpenStackProject) async throws -> JSONValue {
         var addresses: [JSONValue?] = []
         for id in resource.document.list("records").compactMap(\.string) {

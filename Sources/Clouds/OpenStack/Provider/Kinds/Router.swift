@@ -18,6 +18,7 @@ enum Router: OpenStackKind {
         ]
     )
 
+    /// Its subnets show only in its ports, whose owner depends on whether the router is distributed or replicated.
     static func completing(_ found: Resource, in project: OpenStackProject) async throws -> Resource {
         var router = found
         let ports = try await project.client.list("ports", .network, "ports", query: ["device_id": found.id])
@@ -44,6 +45,7 @@ enum Router: OpenStackKind {
         try await connect(resource.document.list("subnets"), to: found.document, in: project)
     }
 
+    /// Neutron refuses to delete a router that has interfaces.
     static func delete(_ found: Resource, in project: OpenStackProject) async throws {
         try await unlessAbsent { try await connect([], to: found.document, in: project) }
         try await remove(found, in: project)

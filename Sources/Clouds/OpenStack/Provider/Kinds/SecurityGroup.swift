@@ -15,6 +15,7 @@ enum SecurityGroup: OpenStackKind {
         "\(rule.transport) \(rule.ports.map { "\($0.lowerBound)-\($0.upperBound)" } ?? "all") \(rule.source.map { IPv4CIDR($0)?.description ?? $0 } ?? "itself")"
     }
 
+    /// A found rule in the same form, so that rules are compared as texts; Neutron cannot change one anyway.
     private static func text(of rule: JSONValue) -> String {
         let ports = rule["port_range_min"]?.scalarText.map { "\($0)-\(rule.number("port_range_max"))" }
         let group = rule["remote_group_id"]?.string.map { $0 == rule.text("security_group_id") ? "itself" : $0 }

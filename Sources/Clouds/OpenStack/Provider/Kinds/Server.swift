@@ -24,6 +24,7 @@ enum Server: OpenStackKind {
         return servers.map { describing($0, withVolumes: own, in: project) }
     }
 
+    /// It is asked often while a server starts, so it goes by the volumes that the snapshot has seen.
     static func read(_ resource: Resource, in project: OpenStackProject) async throws -> Resource? {
         let documents =
             resource.id.isEmpty
@@ -117,6 +118,7 @@ enum Server: OpenStackKind {
         return metadata
     }
 
+    /// It issues the server's ticket, so it is only called right before the launch.
     private static func request(for resource: Resource, in project: OpenStackProject) async throws -> JSONValue {
         let order = try project.order(of: resource)
         let machine = order.machine
@@ -142,6 +144,7 @@ enum Server: OpenStackKind {
             "metadata": metadata(of: resource),
             "networks": [["port": .string(resource.document.text("port"))]],
             "user_data": .string(Data(userData.utf8).base64EncodedString()),
+            // Where there is no metadata service, cloud-init reads the user-data from a drive.
             "config_drive": .bool(order.cluster.cluster.spec.openStack.part("metadata")?.flag("configDrive") == true),
         ]
         server["key_name"] = order.cluster.sshCredential.map { .string(KeyPair.name(of: $0, in: project.cluster)) }

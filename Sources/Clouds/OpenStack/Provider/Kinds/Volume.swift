@@ -28,6 +28,7 @@ enum Volume: OpenStackKind {
         return volume
     }
 
+    /// A volume in the state error is of no use, and would look like a good one to the next plan.
     static func create(_ resource: Resource, in project: OpenStackProject) async throws {
         let id = try await post(resource.document, as: resource, in: project).text("id")
         guard try await settled(id, in: project)?["status"] == "error" else { return }
@@ -49,6 +50,7 @@ enum Volume: OpenStackKind {
         in project: OpenStackProject
     ) async throws {
         try await put(changed.subtracting(["size"]), of: resource, over: found, in: project)
+        // An earlier attempt may have extended it already, and Cinder refuses the same size.
         guard changed.contains("size"), try await settled(found.id, in: project)?["size"] != resource.document["size"]
         else { return }
         try await project.client.call(
@@ -60,6 +62,7 @@ enum Volume: OpenStackKind {
         _ = try await settled(found.id, in: project)
     }
 
+    /// Nova lets go of a volume some time after its server is gone.
     static func delete(_ found: Resource, in project: OpenStackProject) async throws {
         try await project.client.calls.wait(until: "it is detached") {
             try await settled(found.id, in: project)?["status"] != "in-use"

@@ -79,6 +79,7 @@ enum Disk: CloudKind {
 
     static func create(_ resource: Resource, in center: Datacenter) async throws {
         let size = resource.document.number("size")
+        // It is made apart from any machine, so that it outlives each of them.
         let spec = Element(
             "spec",
             type: "FileBackedVirtualDiskSpec",

@@ -40,6 +40,7 @@ enum VirtualMachine: CloudKind {
         let order = try center.order(of: resource)
         let uuid = center.uuid(of: resource.name)
         let size = MachineSize(order.group.spec.machineType ?? "") ?? .standard
+        // With disk.EnableUUID, the guest sees the serial numbers by which it finds its disks.
         let options = [
             markKey: OwnerMark(center.cluster, resource.name, rest: LaunchedMachine.mark(of: order.machine))
                 .description, "kopslite.zone": order.machine.zone,
@@ -91,6 +92,7 @@ enum VirtualMachine: CloudKind {
                 )
             }
             let isNew = machine.option(addressKey) == nil
+            // The root disk and the network are only set before the first start.
             if isNew, !machine.isOn {
                 changes += try await [
                     order.group.spec.rootVolumeSize.flatMap(machine.growth),
@@ -154,6 +156,7 @@ enum VirtualMachine: CloudKind {
         }
     }
 
+    /// The guest's address in the machines' network, once DHCP has given it one.
     private static func address(
         of found: Resource,
         in cluster: ResolvedCluster,
