@@ -30,10 +30,10 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 PREFIX ?= /usr/local
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
-SOAK := soak-api soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
+SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 
 .PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
-	run-soak-api run-soak-servers run-soak-rules run-soak-packages corpus \
+	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages corpus \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
@@ -89,6 +89,7 @@ test-scripts: test-build test-servers assets
 	@Tests/releases/commands .build/debug
 	@Tests/releases/open-fixture e8c1977 .build/debug
 	@Tests/releases/open-fixture 40a3f054 .build/debug
+	@Tests/releases/open-fixture 112755e7 .build/debug
 
 test-servers: prerequisites
 	@packaging/test-servers > /dev/null
@@ -142,6 +143,9 @@ run-soak-api: prerequisites
 	swift package --scratch-path .build/api diagnose-api-breaking-changes 40a3f054 \
 		--breakage-allowlist-path Tests/releases/api-allowlist.txt \
 		$(addprefix --products ,StateStore Convergence NodeTasks EtcdManager Addons Operations)
+
+run-soak-releases: build test-servers
+	@Tests/releases/keeps-machines 112755e7 .build/debug
 
 run-soak-packages: test-packages assets
 	@Tests/packaging/older-assets
