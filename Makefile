@@ -148,6 +148,7 @@ run-soak-releases: build test-servers
 	@Tests/releases/keeps-machines 112755e7 .build/debug
 
 run-soak-packages: test-packages assets
+	@Tests/packaging/oldest-systemd
 	@Tests/packaging/older-assets
 	@Tests/packaging/reproducible
 
