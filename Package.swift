@@ -71,7 +71,7 @@ func halves(of cloud: String, embedding files: [String]) -> [Target] {
         "CloudClients", "ClusterAPI", "Core", "HTTP", "NodeOS", "ObjectStores", "Platform", "StateStore", system,
     ]
     return [
-        library("\(cloud)Machine", shared, path: "Sources/Clouds/\(cloud)/Machine"),
+        library("\(cloud)Machine", shared + [crypto, cryptoExtras], path: "Sources/Clouds/\(cloud)/Machine"),
         library(
             "\(cloud)Provider",
             shared + [.byName(name: "\(cloud)Machine"), "CloudObjects", "Clouds", "Convergence", crypto, subprocess],
@@ -84,7 +84,10 @@ func halves(of cloud: String, embedding files: [String]) -> [Target] {
 func provider(of cloud: String) -> Target {
     library(
         "\(cloud)Provider",
-        ["CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "HTTP", "ObjectStores", "StateStore", yams],
+        [
+            "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Core", "HTTP", "ObjectStores", "Platform",
+            "StateStore", yams,
+        ],
         path: "Sources/Clouds/\(cloud)/Provider"
     )
 }

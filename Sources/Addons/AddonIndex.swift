@@ -30,6 +30,8 @@ package struct AddonIndex: Codable, Sendable, Equatable {
     package var addons: [String: Entry] = [:]
     /// The account in the cloud that their objects name.
     package var account: String?
+    /// What the cloud has said that they need, for updates that do not ask it.
+    package var found: [String: String]?
 
     package static let objectName = "addons/index.json"
 

@@ -98,9 +98,13 @@ package struct AddonReconciler: Sendable {
         _ observe: @escaping @Sendable (Event) async -> Void
     ) async throws -> Outcome {
         let writer = ObjectWriter(of: addon, for: self)
-        let results = try await AddonApplier(target: writer, clock: clock, patience: patience)
-            .apply([addon], progress: { await observe(.progress($0)) })
-        var outcome = Outcome(key: addon.key, changes: await writer.changes)
+        let applier = AddonApplier(target: writer, clock: clock, patience: patience)
+        var results = try await applier.apply([addon], progress: { await observe(.progress($0)) })
+        let removed = await removeWebhooks(among: record?.references ?? [], blocking: results[0], pruner)
+        if !removed.isEmpty, !isDryRun {
+            results = try await applier.apply([addon], progress: { await observe(.progress($0)) })
+        }
+        var outcome = Outcome(key: addon.key, changes: await writer.changes + removed)
         if case .failed(let reason, let isTransient) = results[0].outcome {
             outcome.failure = isTransient ? .transient(reason) : .permanent(reason)
         } else if !set.isPartial {
@@ -108,6 +112,28 @@ package struct AddonReconciler: Sendable {
         }
         outcome.isWaiting = await writer.hasWaited
         return outcome
+    }
+
+    /// Deletes the webhooks that an add-on has dropped if one is in its way, since it is only pruned after a whole apply.
+    private func removeWebhooks(
+        among recorded: [ObjectReference],
+        blocking result: AddonResult,
+        _ pruner: Pruner
+    ) async -> [ObjectChange] {
+        guard !set.isPartial, case .failed(let reason, _) = result.outcome, reason.contains("webhook") else {
+            return []
+        }
+        let dropped = try? await pruner.surplus(
+            among: recorded.filter { $0.kind.hasSuffix("WebhookConfiguration") },
+            rules: []
+        )
+        var removed: [ObjectChange] = []
+        for (object, _) in dropped ?? [] {
+            // The add-on's own failure says more.
+            if !isDryRun, (try? await cluster.remove(object)) == nil { continue }
+            removed.append(ObjectChange(action: .delete, object: object))
+        }
+        return removed
     }
 
     private func prune(

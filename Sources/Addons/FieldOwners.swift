@@ -32,12 +32,13 @@ package struct FieldOwners {
         applied != nil || entries.allSatisfy { ["kube-apiserver", "kube-controller-manager"].contains($0.manager) }
     }
 
-    /// Whether a person or another installer has created the object, and still has fields in it.
+    /// Whether a person or another installer has created the object, and so may still need it.
     var isShared: Bool {
-        (live["metadata"]?["managedFields"]?.array ?? []).contains { entry in
-            ["kubectl-client-side-apply", "kubectl-create", "helm", "kubeadm"].contains(entry["manager"]?.string)
-                && entry["time"] == live["metadata"]?["creationTimestamp"]
-        }
+        live["metadata"]?["annotations"]?[Adoption.annotation]?.string != nil
+            || (live["metadata"]?["managedFields"]?.array ?? []).contains { entry in
+                ["kubectl-client-side-apply", "kubectl-create", "helm", "kubeadm"].contains(entry["manager"]?.string)
+                    && entry["time"] == live["metadata"]?["creationTimestamp"]
+            }
     }
 
     /// A manifest without the fields to which a controller has given another value, and a line about each of those.

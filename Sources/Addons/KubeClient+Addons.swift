@@ -19,6 +19,10 @@ extension KubeClient: AddonCluster {
         try await applied(object, fieldManager: FieldOwners.manager, force: true, isDryRun: isDryRun)
     }
 
+    package func amend(_ object: ObjectReference, by patch: JSONValue) async throws -> JSONValue {
+        try await merge(patch, into: path(of: object) + "?fieldManager=\(FieldOwners.manager)")
+    }
+
     package func remove(_ object: ObjectReference) async throws { try await delete(object) }
 
     package func objects(matching rule: PruneRule) async throws -> [JSONValue] {

@@ -27,27 +27,37 @@ actor ObjectWriter: AddonTarget {
     private func write(_ manifest: JSONValue) async throws -> Bool {
         let reference = try ObjectReference(manifest)
         try await awaitDefinitions(of: reference)
-        let live = try await cluster.find(reference)
+        var live = try await cluster.find(reference)
         if live == nil, reference.extendsAPI, let starting = try await startingWorkload() {
             throw AddonError.transient("it waits for \(starting)")
         }
         let complete = try completed(manifest, live: live)
         let (object, yielded) = live.map { FieldOwners(of: $0).yielding(complete) } ?? (complete, [])
+        let patch = live.flatMap { Adoption(reference: reference, manifest: object, live: $0).patch }
+        let before = live
+        if let patch, !reconciler.isDryRun {
+            live = try await cluster.amend(reference, by: patch)
+        }
         let result: JSONValue
         do {
             result = try await send(object, over: live)
         } catch let error as KubeError where error.code == 404 && reconciler.isDryRun && needsEarlierChange(reference) {
             result = object
+        } catch let error as KubeError where error.code == 422 && reconciler.isDryRun && patch != .none {
+            changes.append(ObjectChange(action: .modify, object: reference, fields: ["all that its manifest lacks"]))
+            return true
         }
         if reference.kind == "CustomResourceDefinition", ObjectHealth.problem(of: result) != nil {
             definitions.append(reference)
         }
         if !yielded.isEmpty { changes.append(ObjectChange(action: .yield, object: reference, fields: yielded)) }
-        guard let live else {
+        guard var before else {
             changes.append(ObjectChange(action: .create, object: reference))
             return true
         }
-        let fields = ObjectChange.fields(from: live, to: result)
+        // Only our own mark has changed there.
+        before["metadata"] = live?["metadata"]
+        let fields = ObjectChange.fields(from: before, to: result)
         if !fields.isEmpty { changes.append(ObjectChange(action: .modify, object: reference, fields: fields)) }
         return !fields.isEmpty
     }

@@ -11,6 +11,8 @@ struct AddonSubject {
     let rules: any CloudRules
     let account: String
     let spec: JSONValue
+    /// The parameters that the cloud has given.
+    var found: [String: String] = [:]
 
     init(_ cluster: Cluster, groups: [InstanceGroup], rules: any CloudRules, account: String) {
         self.cluster = cluster
@@ -25,15 +27,28 @@ struct AddonSubject {
     /// How many replicas of a controller fit on the control plane, where each takes the same ports.
     var replicas: Int { groups.count { $0.spec.role == SpecRole(.controlPlane) } > 1 ? 2 : 1 }
 
+    /// What a pod has to tolerate to run on any control plane, and some more taints.
+    func tolerations(besides others: [String]) -> JSONValue {
+        let roles = ["control-plane", "master"].map { "node-role.kubernetes.io/\($0)" }
+        let own = groups.filter { $0.spec.role == SpecRole(.controlPlane) }.flatMap(\.spec.taints).map {
+            String($0.prefix { !"=:".contains($0) })
+        }
+        let keys = roles + others + Set(own).subtracting(roles + others).sorted()
+        return .array(keys.map { ["key": .string($0), "operator": "Exists"] })
+    }
+
     /// The parameters that all entries share, given the names of those that are switched on.
     func parameters(with addons: [String]) -> JSONValue {
         var cloud = JSONValue.object(rules.addonParameters(of: cluster, account: account))
+        for (name, value) in found { cloud[name] = .string(value) }
         cloud["name"] = .string(rules.name)
+        cloud["metadataAnswersPods"] = .bool(rules.facts.metadataAnswersPods)
         cloud["podRouting"] = .string(rules.facts.podRouting.rawValue)
         cloud["region"] = rules.region(of: cluster.spec).map(JSONValue.string)
         let facts: JSONValue = [
             "name": .string(cluster.metadata.name), "minor": .int(kubernetes.minor), "replicas": .int(replicas),
             "subnets": .int(cluster.spec.subnets.count), "kubeProxy": .bool(!cluster.spec.omitsKubeProxy),
+            "tolerations": tolerations(besides: []),
         ]
         let others = JSONValue.object(addons.reduce(into: [:]) { $0[$1] = true })
         return ["spec": spec, "cloud": cloud, "cluster": facts, "addons": others, "scaling": scaling]

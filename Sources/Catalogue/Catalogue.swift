@@ -55,14 +55,17 @@ package final class Catalogue: Sendable {
     /// - Parameters:
     ///   - cluster: The cluster.
     ///   - account: The ID of its account in the cloud.
+    ///   - found: The parameters that the cloud has given.
     ///   - keepsDefault: Whether it gets an add-on that is on by default, given its name, if its spec is silent.
     /// - Returns: The add-ons, in the order of their names.
     package func addons(
         of cluster: ResolvedCluster,
         account: String = unknownAccount,
+        found: [String: String] = [:],
         keepsDefault: (String) -> Bool
     ) -> [CatalogueAddon] {
-        let subject = AddonSubject(cluster.cluster, groups: cluster.groups, rules: cluster.rules, account: account)
+        var subject = AddonSubject(cluster.cluster, groups: cluster.groups, rules: cluster.rules, account: account)
+        subject.found = found
         return chosen(for: subject, keepsDefault: keepsDefault).compactMap(\.addon).sorted { $0.name < $1.name }
     }
 

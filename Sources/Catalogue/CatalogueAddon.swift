@@ -75,11 +75,10 @@ package struct CatalogueAddon: Sendable {
         }
         // A DaemonSet runs on every machine anyway, whose role then has the permissions.
         guard workload["kind"] == "Deployment" else { return [] }
-        let roles = ["control-plane", "master"].map { "node-role.kubernetes.io/\($0)" }
-        let taints = roles + ["CriticalAddonsOnly", "node.kubernetes.io/not-ready"]
+        let taints = ["CriticalAddonsOnly", "node.kubernetes.io/not-ready"] + needs.toleratedTaints
         let pod: JSONValue = [
-            "hostNetwork": true, "nodeSelector": .object([roles[0]: ""]),
-            "tolerations": .array(taints.map { ["key": .string($0), "operator": "Exists"] }),
+            "hostNetwork": true, "nodeSelector": ["node-role.kubernetes.io/control-plane": ""],
+            "tolerations": subject.tolerations(besides: taints),
         ]
         // A successor could not start beside the pod that has its ports.
         let strategy: JSONValue = ["type": "RollingUpdate", "rollingUpdate": ["maxSurge": 0, "maxUnavailable": 1]]

@@ -30,17 +30,21 @@ package struct CloudClient: Sendable {
     ) async throws -> HTTPResponse {
         var attempt = 0
         var random = SystemRandomNumberGenerator()
+        let pauses = Wait(on: clock)
         while true {
             attempt += 1
             let next = try await request()
             let outcome: Result<HTTPResponse, FetchError>
-            do { outcome = .success(try await http.send(next)) } catch let error as FetchError {
+            let silence = "\(next.method) \(FetchError.shown(next.url)) has not been answered yet"
+            do { outcome = .success(try await Activity.watching(silence) { try await http.send(next) }) } catch let
+                error as FetchError
+            {
                 outcome = .failure(error)
             }
             switch judge(outcome) {
             case .accept(let response): return response
-            case .retry where attempt < attempts:
-                try await clock.sleep(for: Self.backoff.wait(after: attempt, using: &random))
+            case .retry(let failure) where attempt < attempts:
+                try await pauses.pause(for: Self.backoff.wait(after: attempt, using: &random), because: failure.message)
             case .retry(let failure), .fail(let failure): throw failure
             }
         }
@@ -60,32 +64,45 @@ package struct CloudClient: Sendable {
     }
 
     /// Asks until `outcome` has a value, with growing pauses; `nil` once the pauses add up to the limit.
-    package func wait<Value>(upTo limit: Duration, for outcome: () async throws -> Value?) async throws -> Value? {
-        var round = 0
-        var waited = Duration.zero
+    ///
+    /// `reason` is worked out before each pause, so it can quote the last answer.
+    package func wait<Value>(
+        upTo limit: Duration,
+        because reason: @autoclosure () -> String,
+        startingWith first: Duration? = nil,
+        for outcome: () async throws -> Value?
+    ) async throws -> Value? {
+        let backoff = first.map { Backoff(first: $0, longest: Self.backoff.longest) } ?? Self.backoff
+        let pauses = Wait(on: clock)
+        var (round, waited) = (0, Duration.zero)
         while true {
             if let value = try await outcome() { return value }
             guard waited < limit else { return nil }
             round += 1
-            waited += Self.backoff.wait(after: round)
-            try await clock.sleep(for: Self.backoff.wait(after: round))
+            waited += backoff.wait(after: round)
+            try await pauses.pause(for: backoff.wait(after: round), because: reason())
         }
     }
 
     /// Makes calls that may be repeated until their object is no longer busy, for up to ten minutes.
     @discardableResult
     package func whileBusy<Value>(_ calls: () async throws -> Value) async throws -> Value {
-        let done = try await wait(upTo: .seconds(600)) { () -> Value? in
-            do { return try await calls() } catch let failure as Failure where failure.kind == .waiting { return nil }
+        var refusal = ""
+        let done = try await wait(upTo: .seconds(600), because: refusal) { () -> Value? in
+            do { return try await calls() } catch let failure as Failure where failure.kind == .waiting {
+                refusal = failure.message
+                return nil
+            }
         }
         return if let done { done } else { try await calls() }
     }
 
     /// Starts a series of calls over when one has an unknown outcome; the series has to begin by looking at what is there.
     package func repeating(_ calls: () async throws -> Void) async throws {
+        let pauses = Wait(on: clock)
         for attempt in 1..<12 {
             do { return try await calls() } catch let failure as Failure where failure.kind == .transient {
-                try await clock.sleep(for: Self.backoff.wait(after: attempt))
+                try await pauses.pause(for: Self.backoff.wait(after: attempt), because: failure.message)
             }
         }
         try await calls()
@@ -93,7 +110,10 @@ package struct CloudClient: Sendable {
 
     /// Waits for up to ten minutes until something has happened.
     package func wait(until event: String, _ hasHappened: () async throws -> Bool) async throws {
-        guard try await wait(upTo: .seconds(600), for: { try await hasHappened() ? true : nil }) == nil else { return }
+        let happened = try await wait(upTo: .seconds(600), because: "until \(event)") {
+            try await hasHappened() ? true : nil
+        }
+        guard happened == nil else { return }
         throw Failure.cloudRefused(
             "ten minutes were not enough until \(event)",
             hint: "look at it in the cloud, and try again"

@@ -11,7 +11,7 @@ extension Failure {
 
     /// The object is still in use, or not ready yet.
     package static func cloudInUse(_ message: String) -> Self {
-        Failure(.waiting, code: "cloud-in-use", message, hint: "delete what still uses it, and try again")
+        Failure(.waiting, code: "cloud-in-use", message, hint: "remove the cause that the cloud names, and try again")
     }
 
     package static func cloudDenied(_ message: String, hint: String) -> Self {

@@ -8,6 +8,8 @@ package struct RESTClient: Sendable {
     private let clock: any Clock<Duration>
     /// What to do about a certificate that is not trusted.
     private let trustHint: String
+    /// `nil` if the API states no limit.
+    package var pace: RequestPace?
 
     package init(http: any HTTPClient, clock: any Clock<Duration>, trustHint: String) {
         calls = CloudClient(http: http, clock: clock, attempts: 6)
@@ -19,18 +21,21 @@ package struct RESTClient: Sendable {
     package func send(_ request: HTTPRequest, isRepeatable: Bool? = nil) async throws -> HTTPResponse {
         var request = request
         request.followsRedirects = false
+        let pauses = Wait(on: clock)
         let call = "\(request.method) \(FetchError.shown(request.url))"
         let isRepeatable = isRepeatable ?? (request.method != "POST")
         var waited = 0
         while true {
             let response = try await calls.send {
-                request
+                try await pace?.admit()
+                return request
             } judging: { outcome in
                 let failure: Failure
                 switch outcome {
-                case .success(let response) where response.status < 500 || response.isFault: return .accept(response)
+                case .success(let response) where response.isFinal: return .accept(response)
                 case .success(let response):
-                    failure = .cloudUnavailable("\(call) failed with status \(response.status)")
+                    let reason = response.reason.map { ": \($0)" } ?? ""
+                    failure = .cloudUnavailable("\(call) failed with status \(response.status)\(reason)")
                 case .failure(let error) where error.isTransient: failure = .cloudUnavailable(error.message)
                 case .failure(let error):
                     return .fail(
@@ -51,7 +56,10 @@ package struct RESTClient: Sendable {
                     hint: "try again later"
                 )
             }
-            try await clock.sleep(for: .seconds(pause))
+            try await pauses.pause(
+                for: .seconds(pause),
+                because: "\(call) has exceeded the rate limit" + (response.reason.map { ": \($0)" } ?? "")
+            )
         }
     }
 }
@@ -62,8 +70,16 @@ extension HTTPResponse {
     /// The body; an empty object if it is not JSON.
     package var document: JSONValue { (try? JSONValue(parsing: body)) ?? [:] }
 
-    /// SOAP gives every refusal the status 500.
-    fileprivate var isFault: Bool { status == 500 && body.contains("faultstring".utf8) }
+    /// What the service says went wrong; each wraps its message in another way.
+    package var reason: String? {
+        let parts = [document] + (document.object ?? [:]).values
+        return parts.lazy.compactMap { $0["message"]?.string ?? $0["faultstring"]?.string }.first
+    }
+
+    /// Whether another attempt would get the same answer; SOAP gives every refusal the status 500, and 501 means "not supported".
+    fileprivate var isFinal: Bool {
+        status < 500 || status == 501 || status == 500 && body.contains("faultstring>".utf8)
+    }
 }
 
 extension JSONValue {

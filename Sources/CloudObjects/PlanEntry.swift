@@ -23,6 +23,8 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
     public var notes: [String]
     /// What the entry costs the machines.
     public internal(set) var cost = MachineCost.nothing
+    /// What an operator should know although the change can be made; unlike notes, it is also shown with `--yes`.
+    package var warnings: [String] = []
     /// The changes in full, which may be made once this entry is approved.
     package var approves: [Change]
     /// The declared attributes of a cloud object.
@@ -65,4 +67,13 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
     public var description: String { "\(action.rawValue) \(name.isEmpty ? kind : "\(kind) \(name)")" }
     /// Compares the resources.
     public static func < (left: Self, right: Self) -> Bool { left.resource < right.resource }
+}
+
+extension [PlanEntry] {
+    /// These changes with warnings about all of them.
+    package func warning(of lines: [String]) -> Self {
+        var plan = self
+        if !plan.isEmpty { plan[0].warnings += lines }
+        return plan
+    }
 }

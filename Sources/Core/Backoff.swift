@@ -29,9 +29,10 @@ public struct Backoff: Sendable, Equatable {
         on clock: any Clock<Duration>,
         _ attempt: (_ isRetry: Bool) async throws -> Value
     ) async throws -> Value {
+        let pauses = Wait(on: clock)
         for number in 1..<attempts {
             do { return try await attempt(number > 1) } catch let failure as Failure where failure.kind != .permanent {
-                try await clock.sleep(for: wait(after: number))
+                try await pauses.pause(for: wait(after: number), because: failure.message)
             }
         }
         return try await attempt(attempts > 1)

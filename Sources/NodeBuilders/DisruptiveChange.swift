@@ -42,14 +42,20 @@ public enum DisruptiveChange: Sendable, Equatable {
 
     /// The reason why a machine stays as it is, with the commands that change it.
     public func failure(of machine: String, in cluster: String, generation: Int) -> Failure {
+        failure(of: machine, in: cluster, generation: generation, cloud: nil)
+    }
+
+    /// The same, with only those commands that work in a cloud.
+    package func failure(of machine: String, in cluster: String, generation: Int, cloud: CloudFacts?) -> Failure {
+        let advice = MachineAdvice(for: cluster, cloud)
+        let shortcut = advice.entersMachines ? " (\(advice.running("nodeup apply", on: machine)))" : ""
         let (reason, hint) =
             switch self {
             case .drain(let reason):
                 (
                     "the node has to be drained first, because \(reason)",
                     "kubectl drain \(machine) --ignore-daemonsets --delete-emptydir-data; then run nodeup apply on it"
-                        + " (kopslite toolbox exec \(machine) --name \(cluster) -- nodeup apply); then kubectl uncordon"
-                        + " \(machine)"
+                        + "\(shortcut); then kubectl uncordon \(machine)"
                 )
             case .replacement(let reason):
                 (

@@ -159,7 +159,10 @@ struct NodeRun {
         let canary = canary(inputs, node)
         let isOnTrial = try await canary.isOnTrial()
         guard isOnTrial || stage == .new else { return nil }
-        try await KubeletHealth(node: node, http: CurlClient(), clock: ContinuousClock()).wait(on: inputs.boot)
+        try await KubeletHealth(node: node, http: CurlClient(), clock: ContinuousClock()).wait(
+            on: inputs.boot,
+            advice: MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts)
+        )
         guard isOnTrial else { return nil }
         if let restart { try await canary.awaitReady(since: restart, clock: ContinuousClock()) }
         return try await canary.pass(inputs.config)
@@ -167,7 +170,7 @@ struct NodeRun {
 
     private func canary(_ inputs: NodeInputs, _ node: LiveNode) -> KubeletCanary {
         let registry = LiveNodeRegistry(inputs: inputs, node: node, http: CurlClient())
-        return KubeletCanary(boot: inputs.boot, node: node, registry: registry)
+        return KubeletCanary(boot: inputs.boot, node: node, registry: registry, cloud: inputs.config.facts)
     }
 
     private func boot(on node: LiveNode) async throws -> BootConfig {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// The records of one name and type.
 public struct RecordSet: Sendable, Hashable {
@@ -24,8 +25,37 @@ public protocol DNSZone: Sendable {
     var name: String { get }
     /// What its provider calls it.
     var id: String { get }
-    /// At least the sets of the types `A`, `CNAME` and `TXT` that have these names.
+    /// At least the sets of the types `A`, `CNAME`, `NS` and `TXT` that have these names.
     func records(named names: [String]) async throws -> [RecordSet]
     /// Replaces sets all at once, and fails without a change if an old one is no longer as given, or a new one exists.
     func replace(_ old: [RecordSet], with new: [RecordSet]) async throws
+}
+
+extension DNSZone {
+    /// Throws if the zone has handed a name on to another zone, so that no resolver would see its records.
+    package func requireAuthority(over names: [String]) async throws {
+        let above = Set(names.flatMap { Delegation.places(above: $0, in: name) }).sorted()
+        let cuts = try await records(named: above).filter { $0.type == "NS" }.map(\.name)
+        for each in names { try Delegation.refuse(each, in: name, delegating: cuts) }
+    }
+}
+
+/// The NS records with which a zone hands some of its names on to another.
+package enum Delegation {
+    /// A name and those between it and its zone.
+    static func places(above name: String, in zone: String) -> [String] {
+        let labels = name.split(separator: ".")
+        return labels.indices.map { labels[$0...].joined(separator: ".") }.filter { $0.hasSuffix(".\(zone)") }
+    }
+
+    /// Throws if a name is at or below one of those that have NS records in a zone.
+    package static func refuse(_ name: String, in zone: String, delegating cuts: [String]) throws {
+        guard let cut = places(above: name, in: zone).last(where: cuts.contains) else { return }
+        throw Failure(
+            .permanent,
+            code: "dns-name-outside",
+            "the zone \(zone) has delegated \(cut) to other name servers, so nobody would find \(name) in it",
+            hint: "name the zone \(cut) instead"
+        )
+    }
 }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterAPI
+package import Core
 package import FoundationEssentials
 package import StateStore
 
 /// A cloud that tells a control plane which machines its cluster has.
 package protocol InstanceListing: Sendable {
     /// The cluster's machines, sorted by name, except those that are being deleted.
+    ///
+    /// - Throws: ``PartialListing`` if a part of the cloud does not answer.
     func instances() async throws -> [CloudInstance]
     /// Whether a node is one of the cloud's machines, so that it is gone if it is not listed.
     func hasLaunched(node name: String, providerID: String?) -> Bool
@@ -32,11 +35,23 @@ package struct CloudInstance: Sendable {
     package var publicAddress: String?
     /// When it was created, in a cloud that gives a new machine the name of an old one.
     package var created: Date?
+    /// What tells it from such an old one for certain.
+    package var id: String?
     /// What else the cloud needs to verify its proofs.
     package var details: [String: String] = [:]
 
     package init(name: String, group: String, role: InstanceRole, address: String, isRunning: Bool) {
         (self.name, self.group, self.role) = (name, group, role)
         (self.address, self.isRunning) = (address, isRunning)
+    }
+}
+
+/// The machines in those parts of a cloud that have answered; nothing follows from the absence of any other.
+package struct PartialListing: Error {
+    package let instances: [CloudInstance]
+    package let failure: Failure
+
+    package init(_ instances: [CloudInstance], because failure: Failure) {
+        (self.instances, self.failure) = (instances, failure)
     }
 }

@@ -16,6 +16,9 @@ struct AddonReconcilerTests {
         func fail(after changes: Int) { changesLeft = changes }
         func find(_ object: ObjectReference) -> JSONValue? { objects[object.name] }
         func objects(matching rule: PruneRule) -> [JSONValue] { [] }
+        func amend(_ object: ObjectReference, by patch: JSONValue) throws -> JSONValue {
+            throw AddonError.permanent("no object here has an installer")
+        }
         func hasNodes() -> Bool { true }
         func remove(_ object: ObjectReference) throws { try change(object.name, to: .none) }
 

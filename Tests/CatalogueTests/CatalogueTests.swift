@@ -44,6 +44,7 @@ struct CatalogueTests {
             "networking: {cilium: {ingress: {enabled: true, enforceHttps: true}}}",
             "ingress.enforceHttps: is not supported"
         ),
+        ("networking: {cilium: {enableBPFMasquerade: true}}", "keeps the agent from starting beside kube-proxy"),
         ("networking: {flannel: {backend: udp}}", "backend: must be vxlan"),
         ("networking: {flannel: {}}, kubeProxy: {enabled: false}", "does not serve Services"),
         ("networking: {flannel: {}, calico: {}}", "selects two pod networks"),

@@ -56,7 +56,7 @@ struct RealChannelTests {
     }
 
     @Test func aChannelIsAppliedAndPruned() async throws {
-        try await RealAPIServer.run { server in
+        try await RealAPIServer.run(callsWebhooks: true) { server in
             let scene = Scene(server: server, folder: NSTemporaryDirectory() + "channel-\(UUID())")
             try FileManager.default.createDirectory(atPath: scene.folder, withIntermediateDirectories: true)
             defer { try? FileManager.default.removeItem(atPath: scene.folder) }
@@ -64,6 +64,8 @@ struct RealChannelTests {
             try await onlyWhatItOwnsIsPruned(scene)
             try await aDefinitionComesFirstAndStays(scene)
             try await aRefusalDeletesNothing(scene)
+            try await anObjectIsTakenOverWhole(scene)
+            try await aDeadWebhookDoesNotBlockItsRemoval(scene)
         }
     }
 
@@ -141,6 +143,59 @@ struct RealChannelTests {
             $0.split(separator: " ").prefix(2).joined(separator: " ")
         }
         #expect(lines == ["things:", "- Thing", "= CustomResourceDefinition", "= Namespace", "0"])
+    }
+
+    private func anObjectIsTakenOverWhole(_ scene: Scene) async throws {
+        func deployment(_ strategy: String, _ pod: String) -> String {
+            """
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: d}, spec: {\(strategy) selector: {matchLabels: {a: b}},
+             template: {metadata: {labels: {a: b}}, spec: {\(pod) containers: [{name: c, image: i}]}}}}
+            """
+        }
+        let (folder, former) = (
+            "/apis/apps/v1/namespaces/default/deployments", deployment("", "hostname: h, subdomain: s,")
+        )
+        try await scene.server.client.create(
+            YamlDocument.manifest(former, file: "")[0],
+            in: "\(folder)?fieldManager=kubectl-create"
+        )
+        for (manifest, left) in [
+            (deployment("", "hostname: h,"), ["hostname"]), (deployment("strategy: {type: Recreate},", ""), []),
+        ] {
+            let output = try await scene.run(["taken": manifest], channel: "taking")
+            let pod = try await scene.server.client.get("\(folder)/d")?["spec"]?["template"]?["spec"]
+            #expect(
+                output.hasSuffix("\n0") && ["hostname", "subdomain"].filter { pod?[$0] != .none } == left,
+                "\(output)"
+            )
+        }
+        #expect(try await scene.server.client.get("\(folder)/d")?["spec"]?["strategy"] == ["type": "Recreate"])
+        #expect(
+            try await scene.run([:], channel: "taking").contains("= Deployment default/d"),
+            "a person has created it"
+        )
+    }
+
+    private func aDeadWebhookDoesNotBlockItsRemoval(_ scene: Scene) async throws {
+        let map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: hooked, labels: {hooked: a}}, data: {a: old}}"
+        let webhook = """
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: ValidatingWebhookConfiguration
+            metadata: {name: dead}
+            webhooks:
+            - {name: dead.example.com, admissionReviewVersions: [v1], sideEffects: None, clientConfig: {service: {namespace: default, name: gone}},
+               objectSelector: {matchLabels: {hooked: a}}, rules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [configmaps]}]}
+            """
+        #expect(try await scene.run(["hook": "\(map)\n---\n\(webhook)"], channel: "hooks").hasSuffix("\n0"))
+        let path = "/api/v1/namespaces/default/configmaps/hooked"
+        // The API server takes a moment to notice a webhook.
+        await #expect(throws: KubeError.self) {
+            for _ in 1...2000 {
+                try await scene.server.client.merge(["data": ["b": "probe"]], into: "\(path)?dryRun=All")
+            }
+        }
+        let output = try await scene.run(["hook": map.replacing("old", with: "new")], channel: "hooks")
+        #expect(output.contains("- ValidatingWebhookConfiguration dead"), "\(output)")
     }
 
     private func aRefusalDeletesNothing(_ scene: Scene) async throws {

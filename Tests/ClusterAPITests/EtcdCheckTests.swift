@@ -74,7 +74,8 @@ struct EtcdCheckTests {
         var testDescription: String { line }
     }
 
-    static let odd = "use 1, 3 or 5: an even number does not tolerate more failures"
+    static let odd =
+        "use 1, 3 or 5: an even number does not tolerate more failures, and more than 5 only slow etcd down"
     static let path = "spec.etcdClusters[0].etcdMembers"
 
     static let cases = [

@@ -59,7 +59,7 @@ import Testing
             path: ["members"],
             value: [member("a"), member("b", port: 2)],
             problem:
-                "members: has 2 members; use 1, 3 or 5: an even number does not tolerate more failures"
+                "members: has 2 members; use 1, 3 or 5: an even number does not tolerate more failures, and more than 5 only slow etcd down"
         ),
         Case(
             path: ["members"],

@@ -12,9 +12,10 @@ import Testing
 struct RealAPIServer: Sendable {
     let client: KubeClient
 
-    static func run(_ body: @Sendable (RealAPIServer) async throws -> Void) async throws {
+    static func run(callsWebhooks: Bool = false, _ body: @Sendable (RealAPIServer) async throws -> Void) async throws {
         _ = try await Subprocess.run(
             .path(FilePath(inRepository("Tests/servers/kube-api"))),
+            arguments: callsWebhooks ? ["--webhooks"] : [],
             input: .inputWriter,
             output: .sequence,
             error: .discarded

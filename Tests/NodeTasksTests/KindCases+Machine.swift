@@ -140,6 +140,12 @@ extension KindCase {
 
     private static let tar = "cni/bin/a\tone\ncni/bin/b\ttwo\n"
 
+    private static var sharedArchive: ArchiveTask {
+        var task = ArchiveTask("/c/t", sha256: digest(tar), path: "/opt/cni", stripComponents: 2)
+        task.keepsAddedFiles = true
+        return task
+    }
+
     static let contents = [
         KindCase("archive, new", [ArchiveTask("/c/t", sha256: digest(tar), path: "/opt/cni", stripComponents: 1)]) {
             $0.put(tar, at: "/c/t")
@@ -150,6 +156,12 @@ extension KindCase {
             $0.put("old", at: "/opt/.cni.0123456789abcdef-0/x")
             $0.put("half", at: "/opt/.cni.0123456789abcdef-1.partial/x")
             $0.put("not ours", at: "/opt/.cni.backup/x")
+            $0.files["/opt/cni"] = FakeMachine.Entry(.symlink, target: ".cni.0123456789abcdef-0", mode: 0o777)
+        },
+        KindCase("archive, with added files", [sharedArchive]) {
+            $0.put(tar, at: "/c/t")
+            $0.put("old", at: "/opt/.cni.0123456789abcdef-0/a")
+            $0.put("theirs", at: "/opt/.cni.0123456789abcdef-0/calico")
             $0.files["/opt/cni"] = FakeMachine.Entry(.symlink, target: ".cni.0123456789abcdef-0", mode: 0o777)
         },
         KindCase("archive, to go", [ArchiveTask("/c/t", sha256: "", path: "/opt/cni", ensure: .absent)]) {

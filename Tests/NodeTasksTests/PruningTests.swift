@@ -84,6 +84,25 @@ struct PruningTests {
     }
 
     /// What was there already is not removed, but what needs it still goes before what it needs.
+    @Test func whatOthersHaveAddedToAnArchiveOutlivesItsVersion() async throws {
+        let node = FakeNode(Self.machine)
+        func install(_ tar: String) async throws {
+            await node.change { $0.put(tar, at: "/c/t") }
+            var task = ArchiveTask("/c/t", sha256: digest(tar), path: "/opt/cni")
+            task.keepsAddedFiles = true
+            _ = try await run([task], on: node)
+        }
+        func contents(of name: String) async throws -> FilePath {
+            FilePath("/opt").appending(try #require(await node.target(of: "/opt/cni")).legible).appending(name)
+        }
+        try await install("bridge\told\n")
+        let added = try await contents(of: "calico")
+        await node.change { $0.put("theirs", at: added) }
+        try await install("bridge\tnew\n")
+        #expect(try await node.sha256(of: contents(of: "calico")) == digest("theirs"))
+        #expect(try await node.status(of: added) == nil)
+    }
+
     @Test func theOrderHoldsAcrossWhatWasThere() async throws {
         var machine = Self.machine
         machine.put("theirs", at: "/etc/between")

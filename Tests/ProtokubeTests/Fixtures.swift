@@ -129,6 +129,9 @@ actor FakeAPI: ControlPlaneAPI {
     func find(_ object: ObjectReference) -> JSONValue? { stored[object.name] }
     func remove(_ object: ObjectReference) { stored[object.name] = nil }
     func objects(matching rule: PruneRule) -> [JSONValue] { [] }
+    func amend(_ object: ObjectReference, by patch: JSONValue) throws -> JSONValue {
+        throw AddonError.permanent("no object here has an installer")
+    }
     func hasNodes() -> Bool { false }
 
     func write(_ object: JSONValue, isDryRun: Bool) throws -> JSONValue {

@@ -34,6 +34,21 @@ struct InstancesStepTests {
         #expect(listed == ["new", "node", "control-plane"])
     }
 
+    @Test("a worker that was repaired under its name is told by its ID, whatever the clocks say") func repaired() {
+        let nodes = ["same", "repaired"].map { name -> JSONValue in
+            [
+                "metadata": [
+                    "name": .string(name), "creationTimestamp": "1970-01-01T00:01:00Z",
+                    "annotations": .object([InstancesStep.idAnnotation: "1"]),
+                ],
+                "spec": ["providerID": "test:"],
+            ]
+        }
+        var instances = [instance("same", created: 61), instance("repaired", created: 30)]
+        (instances[0].id, instances[1].id) = ("1", "2")
+        #expect(InstancesStep.leftovers(among: nodes, beside: instances, in: Cloud()) == ["repaired"])
+    }
+
     @Test("a node is left over if its machine is gone, or a newer worker has its name") func leftovers() {
         let nodes = ["gone", "foreign", "reborn", "older", "undated", "control-plane"].map { name -> JSONValue in
             [

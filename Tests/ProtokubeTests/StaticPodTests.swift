@@ -30,6 +30,9 @@ import Testing
         func write(_ object: JSONValue, isDryRun: Bool) -> JSONValue { object }
         func remove(_ object: ObjectReference) {}
         func objects(matching rule: PruneRule) -> [JSONValue] { [] }
+        func amend(_ object: ObjectReference, by patch: JSONValue) throws -> JSONValue {
+            throw AddonError.permanent("no object here has an installer")
+        }
         func hasNodes() -> Bool { false }
         func servers() -> Int { 1 + (others.value ?? 2) }
         func nodes() -> [JSONValue] { registered.map { ["metadata": ["name": .string($0)]] } }

@@ -49,6 +49,14 @@ needs:
     /etc/systemd/network/99-default.link.d/kopslite-pods.conf: |
       [Link]
       MACAddressPolicy=none
+    # The interfaces that the plugin attaches must get neither DHCP nor routes; cloud-init's file for the first comes earlier.
+    /etc/systemd/network/75-kopslite-pods.network: |
+      [Match]
+      Driver=ena
+      [Link]
+      Unmanaged=yes
+    /etc/cloud/cloud.cfg.d/99-kopslite-pods.cfg: |
+      updates: {network: {when: [boot-new-instance]}}
   serviceAccount: kube-system/aws-node
   workload: {kind: DaemonSet, name: aws-node}
   everyNode: true

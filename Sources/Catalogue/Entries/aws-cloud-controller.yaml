@@ -39,7 +39,7 @@ patches:
       template:
         spec:
           priorityClassName: system-cluster-critical
-          tolerations: [{operator: Exists, effect: NoSchedule}]
+          tolerations: [{operator: Exists}]
           containers:
           - name: aws-cloud-controller-manager
             image: ${settings.image ?? let.image}

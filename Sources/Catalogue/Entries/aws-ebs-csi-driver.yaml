@@ -88,3 +88,6 @@ needs:
   - Action: [ec2:AttachVolume, ec2:DetachVolume]
     Resource: arn:aws:ec2:*:*:instance/*
     Condition: {StringEquals: {"aws:ResourceTag/KubernetesCluster": "${cluster.name}"}}
+  # For a key of the customer's, and only through EBS.
+  - Action: [kms:CreateGrant, kms:Decrypt, kms:DescribeKey, kms:GenerateDataKeyWithoutPlaintext, kms:ReEncrypt*]
+    Condition: {StringEquals: {"kms:ViaService": "ec2.${cloud.region}.amazonaws.com"}}

@@ -79,7 +79,19 @@ refusals:
   message: cannot be disabled, since this cloud drops the addresses of pods
   remedy: remove it
 - {$if: settings.enableEncryption && !settings.encryptionType, message: has no keys for IPsec, remedy: "set encryptionType: wireguard"}
+- $if: settings.enableBPFMasquerade && cluster.kubeProxy && !settings.enableNodePort
+  field: enableBPFMasquerade
+  message: keeps the agent from starting beside kube-proxy
+  remedy: "set enableNodePort: true, or spec.kubeProxy.enabled: false"
 warnings:
+- $if: settings.ingress.enabled && cluster.kubeProxy && !settings.enableNodePort
+  field: ingress
+  message: starts no controller beside kube-proxy
+  remedy: "set enableNodePort: true, or spec.kubeProxy.enabled: false"
+- $if: settings.gatewayAPI.enabled && cluster.kubeProxy && !settings.enableNodePort
+  field: gatewayAPI
+  message: starts no controller beside kube-proxy
+  remedy: "set enableNodePort: true, or spec.kubeProxy.enabled: false"
 - $if: settings.disableMasquerade && !let.isNative
   field: disableMasquerade
   message: keeps pods from reaching anything outside of the cluster
@@ -89,6 +101,8 @@ values:
   bpf:
     ctAnyMax: ${settings.bpfCTGlobalAnyMax}
     ctTcpMax: ${settings.bpfCTGlobalTCPMax}
+    # Otherwise packets would pass by iptables, and with it by the rule that keeps pods from the metadata service.
+    hostLegacyRouting: {$if: cloud.metadataAnswersPods, $then: true}
     lbMapMax: ${settings.bpfLBMapMax}
     masquerade: ${settings.enableBPFMasquerade}
     monitorAggregation: ${settings.monitorAggregation}
@@ -101,11 +115,14 @@ values:
   encryption: {enabled: "${settings.enableEncryption}", type: "${settings.encryptionType}", nodeEncryption: "${settings.nodeEncryption}"}
   endpointHealthChecking: {enabled: "${settings.enableEndpointHealthChecking}"}
   egressMasqueradeInterfaces: {$if: let.isENI && !settings.enableBPFMasquerade, $then: en+}
-  eni: {enabled: "${let.isENI}"}
+  # By these tags an interface that is left over is deleted with the cluster.
+  eni: {enabled: "${let.isENI}", eniTags: {$if: let.isENI, $then: "${cloud.ownedTags}"}}
   extraConfig:
     $merge: ${settings.extraConfig}
     install-iptables-rules: {$if: settings.IPTablesRulesNoinstall, $then: "false"}
-  gatewayAPI: {enabled: "${settings.gatewayAPI.enabled}"}
+  gatewayAPI:
+    enabled: ${settings.gatewayAPI.enabled}
+    gatewayClass: {$if: settings.gatewayAPI.enabled, create: "true"}
   hostFirewall: {enabled: "${settings.enableHostFirewall}"}
   # The chart would make up keys for Hubble's server, so there is only its socket on each node, and its metrics.
   hubble:
@@ -120,6 +137,8 @@ values:
   k8sServiceHost: ${spec.masterInternalName}
   k8sServicePort: 443
   kubeProxyReplacement: {$if: settings.enableNodePort || !cluster.kubeProxy, $then: true}
+  # Load balancers ask kube-proxy's port whether a node is healthy.
+  kubeProxyReplacementHealthzBindAddr: {$if: "!cluster.kubeProxy", $then: "0.0.0.0:10256"}
   l7Proxy: ${settings.enableL7Proxy}
   loadBalancer: {algorithm: "${settings.bpfLBAlgorithm}", serviceTopology: "${settings.enableServiceTopology}"}
   localRedirectPolicy: ${settings.enableLocalRedirectPolicy}
@@ -147,9 +166,15 @@ needs:
     /etc/systemd/network/99-default.link.d/kopslite-pods.conf: |
       [Link]
       MACAddressPolicy=none
+    # The interfaces that the operator attaches must get neither DHCP nor routes; cloud-init's file for the first comes earlier.
+    /etc/systemd/network/75-kopslite-pods.network:
+      $if: let.isENI
+      $lines: ["[Match]", Driver=ena, "[Link]", Unmanaged=yes]
+    /etc/cloud/cloud.cfg.d/99-kopslite-pods.cfg: {$if: let.isENI, $lines: ["updates: {network: {when: [boot-new-instance]}}"]}
   machineNetwork: ${let.isENI}
   serviceAccount: kube-system/cilium-operator
   workload: {kind: Deployment, name: cilium-operator}
+  tolerations: [node.cilium.io/agent-not-ready]
   permissions:
   - $if: let.isENI
     Action:

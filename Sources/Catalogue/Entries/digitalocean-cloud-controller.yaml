@@ -25,7 +25,7 @@ patches:
       template:
         spec:
           nodeSelector: {node-role.kubernetes.io/control-plane: ""}
-          tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+          tolerations: ${cluster.tolerations}
           containers:
           - name: digitalocean-cloud-controller-manager
             image: ${settings.image}

@@ -23,7 +23,7 @@ patches:
           # It asks the metadata service for its region, which pods cannot reach.
           hostNetwork: true
           nodeSelector: {node-role.kubernetes.io/control-plane: ""}
-          tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+          tolerations: ${cluster.tolerations}
           containers:
           - name: csi-do-plugin
             env: [{name: DIGITALOCEAN_ACCESS_TOKEN, valueFrom: {secretKeyRef: {name: digitalocean-csi}}}]

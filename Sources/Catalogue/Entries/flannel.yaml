@@ -28,5 +28,10 @@ patches:
 - $if: settings.iptablesResyncSeconds
   target: {kind: DaemonSet, name: kube-flannel-ds}
   patch: [{op: add, path: /spec/template/spec/containers/0/args/-, value: "--iptables-resync=${settings.iptablesResyncSeconds}"}]
+# By default it takes the link of the default route, which is a droplet's public one.
+- target: {kind: DaemonSet, name: kube-flannel-ds}
+  patch:
+  - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}}
+  - {op: add, path: /spec/template/spec/containers/0/args/-, value: --iface=$(HOST_IP)}
 needs:
   ports: [udp/8472]

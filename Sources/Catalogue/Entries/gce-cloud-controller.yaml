@@ -21,13 +21,15 @@ objects:
   kind: ConfigMap
   metadata: {name: cloud-controller-manager, namespace: kube-system}
   data:
-    cloud.config: |
-      [global]
-      project-id = ${spec.project}
-      network-name = ${cloud.network}
-      subnetwork-name = ${cloud.subnetwork}
-      node-tags = ${cloud.nodeTag}
-      multizone = true
+    cloud.config:
+      $lines:
+      - "[global]"
+      - project-id = ${spec.project}
+      - network-project-id = ${cloud.networkProject}
+      - network-name = ${cloud.network}
+      - subnetwork-name = ${cloud.subnetwork}
+      - node-tags = ${cloud.nodeTag}
+      - multizone = true
 # The provider makes some calls under an account of its own, to which the manifest grants nothing.
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: Role
@@ -56,13 +58,14 @@ patches:
       template:
         spec:
           nodeSelector: null
+          tolerations: [{operator: Exists}]
           containers:
           - name: cloud-controller-manager
             image: ${settings.image ?? let.image}
             args:
             - --cloud-provider=gce
             - --cloud-config=/etc/kubernetes/cloud.config
-            - --cluster-name=${cloud.network}
+            - --cluster-name=${cloud.cluster}
             - --controllers=service
             - --configure-cloud-routes=false
             - --use-service-account-credentials=true

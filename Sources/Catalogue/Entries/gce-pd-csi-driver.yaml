@@ -15,9 +15,9 @@ settings:
   enabled:
   version:
 choices:
-  defaultStorageClassName: [balanced-csi, ssd-csi, standard-csi]
+  defaultStorageClassName: [balanced-csi, balanced-storage, ssd-csi, standard-csi]
 let:
-  classes: {balanced-csi: pd-balanced, ssd-csi: pd-ssd, standard-csi: pd-standard}
+  classes: {balanced-csi: pd-balanced, balanced-storage: hyperdisk-balanced, ssd-csi: pd-ssd, standard-csi: pd-standard}
 replace:
 - - gke.gcr.io/gcp-compute-persistent-disk-csi-driver
   - registry.k8s.io/cloud-provider-gcp/gcp-compute-persistent-disk-csi-driver:${settings.version ?? release.version}
@@ -48,7 +48,7 @@ patches:
         spec:
           containers:
           - name: gce-pd-driver
-            args: [--v=2, "--endpoint=unix:/csi/csi.sock", --run-node-service=false]
+            args: [--v=2, "--endpoint=unix:/csi/csi.sock", --run-node-service=false, "--extra-labels=k8s-io-cluster-name=${cloud.cluster}"]
             env: null
             volumeMounts: [{mountPath: /etc/cloud-sa, $patch: delete}]
           - {$if: "!addons.snapshot-controller", name: csi-snapshotter, $patch: delete}

@@ -28,6 +28,14 @@ objects:
         context: {cluster: default, user: default}
       current-context: default
 patches:
+# Without portmap, hostPort does nothing.
+- target: {kind: ConfigMap, name: kube-router-cfg}
+  patch:
+    data:
+      cni-conf.json: |
+        {"cniVersion": "0.3.0", "name": "mynet", "plugins": [
+          {"name": "kubernetes", "type": "bridge", "bridge": "kube-bridge", "isDefaultGateway": true, "hairpinMode": true, "ipam": {"type": "host-local"}},
+          {"type": "portmap", "capabilities": {"portMappings": true}}]}
 - target: {kind: DaemonSet, name: kube-router}
   patch:
     spec:
@@ -42,6 +50,8 @@ patches:
             - --bgp-graceful-restart=true
             - --kubeconfig=/var/lib/kube-router/kubeconfig
             - --service-cluster-ip-range=${spec.serviceClusterIPRange}
+            # Otherwise it serves no load balancer's address, since no ranges of those are known.
+            - --strict-external-ip-validation=false
             - {$if: cloud.podRouting == tunnel, $then: --overlay-type=full}
           volumes:
           - {name: kubeconfig, configMap: {$patch: replace, name: kube-router-kubeconfig}}

@@ -20,6 +20,7 @@ objects:
   kind: ConfigMap
   metadata: {name: openstack-csi, namespace: kube-system}
   data:
+    ca.crt: ${cloud.authorities}
     cloud.conf:
       $lines:
       - "[Global]"
@@ -27,6 +28,7 @@ objects:
       - clouds-file = /etc/openstack/clouds.yaml
       - cloud = openstack
       - tls-insecure = ${spec.cloudConfig.openstack.insecureSkipVerify}
+      - {$if: cloud.authorities, $then: ca-file = /etc/config/ca.crt}
       - "[BlockStorage]"
       - ignore-volume-az = ${spec.cloudConfig.openstack.blockStorage.ignore-volume-az}
     node.conf: "[BlockStorage]\nrescan-on-resize = true\n"
@@ -39,13 +41,19 @@ objects:
   volumeBindingMode: WaitForFirstConsumer
   parameters: {availability: "${spec.cloudConfig.openstack.blockStorage.override-volume-az}"}
 patches:
+# Otherwise it asks Cinder for the zone of a claim's node, and binds the volume to the nodes in Cinder's.
+- $if: spec.cloudConfig.openstack.blockStorage.ignore-volume-az || spec.cloudConfig.openstack.blockStorage.override-volume-az
+  target: {kind: Deployment, name: csi-cinder-controllerplugin}
+  patch:
+  - {op: test, path: /spec/template/spec/containers/5/name, value: cinder-csi-plugin}
+  - {op: add, path: /spec/template/spec/containers/5/args/-, value: --with-topology=false}
 - target: {kind: Deployment, name: csi-cinder-controllerplugin}
   patch:
     spec:
       template:
         spec:
           nodeSelector: {node-role.kubernetes.io/control-plane: ""}
-          tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+          tolerations: ${cluster.tolerations}
           containers:
           - name: cinder-csi-plugin
             env: [{name: CLUSTER_NAME, value: "${spec.cloudConfig.openstack.blockStorage.clusterName ?? cluster.name}"}]

@@ -15,6 +15,8 @@ settings:
   logLevel: 2
 choices:
   cloudProvider: [openstack]
+let:
+  method: {$if: cloud.balancerProvider == ovn, $then: SOURCE_IP_PORT}
 objects:
 - apiVersion: v1
   kind: Secret
@@ -23,6 +25,7 @@ objects:
   kind: ConfigMap
   metadata: {name: openstack-cloud-controller, namespace: kube-system}
   data:
+    ca.crt: ${cloud.authorities}
     cloud.conf:
       $lines:
       - "[Global]"
@@ -30,12 +33,15 @@ objects:
       - clouds-file = /etc/openstack/clouds.yaml
       - cloud = openstack
       - tls-insecure = ${spec.cloudConfig.openstack.insecureSkipVerify}
+      - {$if: cloud.authorities, $then: ca-file = /etc/config/ca.crt}
       - "[LoadBalancer]"
-      - floating-network-id = ${spec.cloudConfig.openstack.loadbalancer.floatingNetworkID}
+      - floating-network-id = ${cloud.floatingNetworkID ?? spec.cloudConfig.openstack.loadbalancer.floatingNetworkID}
       - floating-subnet = ${spec.cloudConfig.openstack.loadbalancer.floatingSubnet | json}
       - subnet-id = ${spec.cloudConfig.openstack.loadbalancer.subnetID}
-      - lb-provider = ${spec.cloudConfig.openstack.loadbalancer.provider}
-      - lb-method = ${spec.cloudConfig.openstack.loadbalancer.method}
+      - lb-provider = ${cloud.balancerProvider}
+      - lb-method = ${spec.cloudConfig.openstack.loadbalancer.method ?? let.method}
+      # OVN keeps the addresses of clients, which the machines' security groups do not admit to node ports.
+      - {$if: cloud.balancerProvider == ovn, $then: manage-security-groups = true}
       - flavor-id = ${spec.cloudConfig.openstack.loadbalancer.flavorID}
       - create-monitor = true
 patches:
@@ -44,6 +50,7 @@ patches:
     spec:
       template:
         spec:
+          tolerations: [{operator: Exists}]
           containers:
           - name: openstack-cloud-controller-manager
             image: ${settings.image}

@@ -24,6 +24,7 @@ patches:
     spec:
       template:
         spec:
+          tolerations: [{operator: Exists}]
           containers:
           - name: vsphere-cloud-controller-manager
             image: ${settings.image}

@@ -29,4 +29,5 @@ patches:
       replicas: 1
       template:
         spec:
+          tolerations: ${cluster.tolerations}
           containers: [{$if: "!addons.snapshot-controller", name: csi-snapshotter, $patch: delete}]

@@ -79,11 +79,9 @@ package struct Snapshot<Account: CloudAccount>: Sendable {
         try Target(declared: [], found: objects(own.filter(isDeleted)))
     }
 
-    /// The changes that delete all of the cluster's objects, stage by stage.
-    package func deletion() throws -> [Target] {
-        try KindSchema.DeletionStage.allCases.map { stage in
-            try Target(declared: [], found: objects(own.filter { kinds[$0.kind]?.schema.deletion == stage }))
-        }
+    /// The changes of one stage of the cluster's deletion.
+    package func deletion(in stage: KindSchema.DeletionStage) throws -> Target {
+        try deletion { kinds[$0.kind]?.schema.deletion == stage }
     }
 
     private func objects(_ resources: [Resource]) -> [Target.Object] {

@@ -78,15 +78,21 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
             var options = options
             options.approved = plan
             let view = CloudView(reader)
-            let observer = ProgressObserver(reported: continuation, reportsWhenDone: reportsWhenDone)
+            let observer = ProgressObserver(
+                planned: Set(planned.keys),
+                reported: continuation,
+                reportsWhenDone: reportsWhenDone
+            )
             return await graph.converge(on: (writer, view), reader: view, options: options, observer: observer)
         }
-        // In a separate task, since `progress` must be called from this one.
-        async let report = run()
-        for await id in reported {
-            if let change = planned[id] { progress(change) }
+        try await Activity.counting(planned.count) {
+            // In a separate task, since `progress` must be called from this one.
+            async let report = run()
+            for await id in reported {
+                if let change = planned[id] { progress(change) }
+            }
+            if let failure = await report.rootFailures.first?.failure { throw failure }
         }
-        if let failure = await report.rootFailures.first?.failure { throw failure }
     }
 
     /// Throws `plan-outdated` if a change was not approved.
@@ -143,6 +149,7 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
 }
 
 private struct ProgressObserver: ConvergeObserver {
+    let planned: Set<TaskID>
     let reported: AsyncStream<TaskID>.Continuation
     let reportsWhenDone: Bool
 
@@ -152,7 +159,9 @@ private struct ProgressObserver: ConvergeObserver {
 
     func taskFinished(_ record: TaskRecord) async {
         switch record.outcome {
-        case .changed, .converged: if reportsWhenDone { reported.yield(record.id) }
+        case .changed, .converged:
+            if planned.contains(record.id) { Activity.countObject() }
+            if reportsWhenDone { reported.yield(record.id) }
         case .failed, .notReached: break
         }
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
+import Core
 
 /// The cloud during one run, which knows for which tasks the snapshot is out of date.
 actor CloudView<Reader: Sendable> {
@@ -72,10 +73,12 @@ struct ObjectTask<Object: CloudObject>: ConvergentTask {
 
     func apply(_ step: Step, on target: Writer) async throws {
         await target.view.willWrite(id)
-        if deletes {
-            try await object.delete(in: target.cloud)
-        } else {
-            try await object.write(step.fields, over: step.found?.object, in: target.cloud)
+        try await Activity.$subject.withValue("\(object.reference)") {
+            if deletes {
+                try await object.delete(in: target.cloud)
+            } else {
+                try await object.write(step.fields, over: step.found?.object, in: target.cloud)
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterAPI
+package import Core
 package import Platform
 
 /// A cloud in which operators reach API servers at other addresses than machines do.
@@ -28,4 +29,15 @@ package protocol DNSHosting: Cloud {
     func dnsZone(of cluster: Cluster) async throws -> any DNSZone
     /// A zone that has been found before.
     func dnsZone(id: String, name: String, of clusterName: String) async throws -> any DNSZone
+}
+
+/// A cloud in which no two networks of an account may overlap.
+package protocol NetworkListing: Cloud {
+    func networks() async throws -> [IPv4CIDR]
+}
+
+/// A snapshot of a cloud that knows things which add-ons need and specs do not say.
+package protocol AddonInforming: CloudSnapshot {
+    /// What entries of the catalogue find below `cloud`, besides ``CloudRules/addonParameters(of:account:)``.
+    func addonParameters(of cluster: ResolvedCluster) async throws -> [String: String]
 }

@@ -61,6 +61,8 @@ package struct CloudPlace: Sendable {
     package let settings: CloudSettings
     /// The zone of its names; `nil` if it has none, or that is not known.
     package var dnsZone: String?
+    /// The existing network that it is in; `nil` if it has its own, or that is not known.
+    package var networkID: String?
 
     package init(region: String, settings: CloudSettings) { (self.region, self.settings) = (region, settings) }
 
@@ -69,6 +71,7 @@ package struct CloudPlace: Sendable {
         guard let region = rules.region(of: spec) else { return nil }
         self.init(region: region, settings: spec.cloudSettings)
         dnsZone = spec.dnsZone
+        networkID = spec.networkID
     }
 }
 

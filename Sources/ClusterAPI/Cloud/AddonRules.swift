@@ -24,7 +24,7 @@ package struct AddonNeeds: Sendable, Equatable {
     /// The names that an entry may have below `needs`.
     package static let members: Set<String> = [
         "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions", "ports",
-        "serviceAccount", "sysctls", "workload",
+        "serviceAccount", "sysctls", "tolerations", "workload",
     ]
 
     /// Whether a text can be one of the ``ports``.
@@ -67,6 +67,8 @@ package struct AddonNeeds: Sendable, Equatable {
     /// The workload that uses the permissions, as the target of a patch.
     package var workload: JSONValue? { permissions.isEmpty ? .none : needs.values["workload"] }
 
+    /// The keys of the taints that the workload has to tolerate besides those of the control plane.
+    package var toleratedTaints: [String] { needs.texts("tolerations") }
     /// Whether workers use the permissions too, unless the ``identity`` has them.
     package var runsEverywhere: Bool { needs.flag("everyNode") == true }
 

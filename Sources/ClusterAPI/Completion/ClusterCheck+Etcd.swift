@@ -7,7 +7,8 @@ public enum EtcdQuorum {
     public static let sizes = [1, 3, 5]
 
     /// The remedy for other numbers.
-    public static let remedy = "use 1, 3 or 5: an even number does not tolerate more failures"
+    public static let remedy =
+        "use 1, 3 or 5: an even number does not tolerate more failures, and more than 5 only slow etcd down"
 }
 
 extension ClusterCheck {
@@ -80,8 +81,9 @@ extension ClusterCheck {
                 )
             ]
         }
-        let version = etcd.version ?? cluster.spec.kubernetesVersion.impliedEtcd
-        guard let other = main?.version, other != version else { return [] }
+        guard let version = full.etcdClusters.first(where: { $0.name == etcd.name })?.version,
+            let other = main?.version, other != version
+        else { return [] }
         return [
             SpecProblem(
                 path,

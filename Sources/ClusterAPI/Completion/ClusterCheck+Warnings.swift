@@ -10,7 +10,37 @@ extension ClusterCheck {
             remedy: "use rbac: {}"
         )
         return placeWarnings() + managerWarnings() + (cluster.spec.authorization?.alwaysAllow == nil ? [] : [open])
-            + rules.warnings(in: self) + clouds.addons.warnings(in: self)
+            + roomWarnings() + rules.warnings(in: self) + clouds.addons.warnings(in: self)
+    }
+
+    /// A subnet cannot grow later, and a rolling update needs an address besides those of the machines.
+    private func roomWarnings() -> [SpecProblem] {
+        guard rules.has(.machineTypes) else { return [] }
+        // The network's own two, the gateway, and what clouds keep for name servers and load balancers.
+        let reserved = 5
+        let specs = groups.map { $0.completed(in: cluster, by: rules).spec }
+        func size(_ group: InstanceGroupSpec) -> Int {
+            (rules.facts.launching == .byGroups ? group.maxSize : group.minSize) ?? 0
+        }
+        func warning(_ range: IPv4CIDR?, _ machines: Int, at path: SpecPath) -> SpecProblem? {
+            guard let range, machines > 0, UInt64(machines + 1 + reserved) > range.count else { return nil }
+            return SpecProblem(
+                path,
+                "\(range) has too few addresses for \(Count.of(machines, "machine")) and a rolling update",
+                remedy: "give it a larger range before the first update"
+            )
+        }
+        guard rules.has(.ownNetwork) else {
+            return [warning(full.networkCIDR, specs.map(size).reduce(0, +), at: SpecPath("spec", "networkCIDR"))]
+                .compactMap(\.self)
+        }
+        return full.subnets.enumerated().compactMap { number, subnet in
+            let shares = specs.filter { $0.subnets.contains(subnet.name) }.map {
+                (size($0) + $0.subnets.count - 1) / $0.subnets.count
+            }
+            let path = SpecPath("spec", "subnets").index(number).key("cidr")
+            return subnet.id == nil ? warning(subnet.cidr, shares.reduce(0, +), at: path) : nil
+        }
     }
 
     private func managerWarnings() -> [SpecProblem] {

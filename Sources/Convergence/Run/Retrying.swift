@@ -23,7 +23,7 @@ struct Retrying {
 
     /// Repeats an attempt until it succeeds, fails permanently, or the policy gives up.
     mutating func run<Value>(_ attempt: () async throws -> Value) async throws(Failure) -> Value {
-        let elapsed = Self.stopwatch(clock)
+        let pauses = Wait(on: clock)
         while true {
             attempts += 1
             let failure: Failure
@@ -32,12 +32,12 @@ struct Retrying {
             } catch {
                 failure = Failure(wrapping: error)
             }
-            guard let wait = wait(after: failure, elapsed: elapsed()), !Task.isCancelled else {
+            guard let wait = wait(after: failure, elapsed: pauses.elapsed()), !Task.isCancelled else {
                 throw attempts == 1 ? failure : failure.givenUp(after: attempts)
             }
             await onRetry(failure)
             do {
-                try await clock.sleep(for: wait)
+                try await pauses.pause(for: wait, because: failure.message)
             } catch {
                 throw failure.givenUp(after: attempts)
             }
@@ -55,11 +55,6 @@ struct Retrying {
         }
         guard elapsed < deadline else { return nil }
         return min(policy.backoff.wait(after: attempts, using: &random), deadline - elapsed)
-    }
-
-    private static func stopwatch<Timer: Clock<Duration>>(_ clock: Timer) -> () -> Duration {
-        let start = clock.now
-        return { start.duration(to: clock.now) }
     }
 }
 

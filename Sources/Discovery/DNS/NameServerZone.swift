@@ -27,7 +27,8 @@ public struct NameServerZone: DNSZone {
         let questions = ["\(name).", "SOA"] + asked.sorted().flatMap { ["\($0).", "A", "\($0).", "TXT"] }
         let options = [
             "-r", "-p", port, "@\(host)", "+tcp", "+keepopen", "+norecurse", "+tries=1", "+time=3", "+noall",
-            "+comments", "+answer",
+            // The authority section has the NS records of a referral.
+            "+comments", "+answer", "+authority",
         ]
         let lines = try await run("dig", options + questions).split(separator: "\n")
         // An answer that is missing or refused must not pass for an absent record.

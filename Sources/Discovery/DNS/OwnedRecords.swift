@@ -33,8 +33,9 @@ public struct OwnedRecords: Sendable {
         try refuse(change.taken)
     }
 
-    /// Throws as ``converge(to:)`` would for some names, without a change.
+    /// Throws as ``converge(to:)`` would for some names, without a change, and if the zone has delegated them.
     public func check(_ names: [String]) async throws {
+        try await zone.requireAuthority(over: names)
         try refuse(await change(to: names.reduce(into: [:]) { $0[$1] = [] }).taken)
     }
 

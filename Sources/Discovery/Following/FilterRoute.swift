@@ -11,6 +11,8 @@ public final class FilterRoute: Route {
     public static let localAddress = "169.254.64.43"
     /// The chain in the table `nat` that has the rule.
     public static let chain = "KOPSLITE-API"
+    /// The address from which connections to it start.
+    package static let sourceAddress = "169.254.64.44"
     private static let sourceChain = "KOPSLITE-API-SOURCE"
 
     private let host: String
@@ -54,13 +56,14 @@ public final class FilterRoute: Route {
 
     /// Replaces the rules in one transaction.
     public func lead(to address: String, droppingConnections: Bool) async throws {
-        // On the loopback interface the address needs no route, but packets then start with it as their source.
-        try await run("ip", "address", "replace", "\(Self.localAddress)/32", "dev", "lo", "scope", "host")
+        // It has a route and is no address of the machine, since a pod's hostPort takes that port of all those.
+        try await run("ip", "address", "replace", "\(Self.sourceAddress)/32", "dev", "lo", "scope", "host")
+        try await run("ip", "route", "replace", "\(Self.localAddress)/32", "dev", "lo", "src", Self.sourceAddress)
         var lines = ["*nat", ":\(Self.chain) - [0:0]", ":\(Self.sourceChain) - [0:0]"]
         lines += addresses.map {
             "-A \(Self.chain) -d \($0)/32 -p tcp --dport \(port) -j DNAT --to-destination \(address):\(port)"
         }
-        lines.append("-A \(Self.sourceChain) -s \(Self.localAddress)/32 ! -o lo -j MASQUERADE")
+        lines.append("-A \(Self.sourceChain) -s \(Self.sourceAddress)/32 ! -o lo -j MASQUERADE")
         for (hook, chain) in [("OUTPUT", Self.chain), ("POSTROUTING", Self.sourceChain)] {
             let check = Command("iptables", ["--wait=5", "-t", "nat", "--check", hook, "-j", chain])
             if (try? await runner.result(of: check).code) != 0 { lines.append("-I \(hook) -j \(chain)") }
@@ -72,7 +75,11 @@ public final class FilterRoute: Route {
             "sh",
             (lines + ["COMMIT"]).joined(separator: "\n")
         )
-        for local in droppingConnections ? addresses : [] {
+        // Earlier releases made it an address of the machine, from which the existing connections have started.
+        let former = try? await runner.result(
+            of: Command("ip", ["address", "delete", "\(Self.localAddress)/32", "dev", "lo"])
+        )
+        for local in droppingConnections || former?.code == 0 ? addresses : [] {
             // Not every kernel lets sockets be closed. Without its entry, a connection's next packet meets the new server, which resets it.
             _ = try? await runner.result(
                 of: Command("ss", ["--kill", "--tcp", "--numeric", "dst", "\(local):\(port)"])

@@ -80,14 +80,21 @@ struct CreateClusterCommand: ContextCommand {
         let credentials = try machines.credentials(of: draft.cluster, in: context)
         if !dryRun { try context.checkStore(of: repository, for: draft.cloud, isBuilding: isBuilding) }
         if !dryRun { try state.createDirectory(in: context) }
-        if draft.chosenNetwork == nil { draft.takenNetworks = try await repository.networks(besides: name) }
+        if draft.chosenNetwork == nil {
+            draft.takenNetworks =
+                try await repository.networks(besides: name)
+                + context.world.networksOfAccount(in: draft.cloud, for: repository)
+        }
         let objects = try specs(of: draft, in: repository).objects + credentials
         if dryRun { return try ObjectPrinter(console: context.console).documents(objects, format: output ?? .yaml) }
         let declaration = Declaration(clusterName: name, objects: objects)
         try await context.beginKeyring(for: declaration, in: repository)
         _ = try await declaration.create(in: repository.store, now: context.world.now)
         context.console.line("Cluster configuration has been created.")
-        guard isBuilding else { return suggest(name, context.console) }
+        guard isBuilding else {
+            for line in UnsupportedImage.warnings(for: resolved) { context.console.note("warning: \(line)") }
+            return suggest(name, context.console)
+        }
         context.console.line()
         try await context.update(request(for: repository.resolved(name), in: repository), isConfirmed: true)
     }

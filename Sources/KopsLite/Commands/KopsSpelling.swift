@@ -32,6 +32,8 @@ enum KopsSpelling {
     private static func words(for word: String) -> [String] {
         // There are no levels of logging, and no kubeconfig is written without --admin.
         if word.wholeMatch(of: /--?v=?[0-9]+/) != nil || word == "--create-kube-config=false" { return [] }
+        // kops takes an empty type for none that is chosen.
+        if word == "--api-loadbalancer-type=" { return [] }
         if let match = word.wholeMatch(of: /-o=?(.+)/) { return ["-o", String(match.1)] }
         if let match = word.wholeMatch(of: /--admin=(.+)/) { return ["--admin", "--validity", String(match.1)] }
         guard let match = word.wholeMatch(of: /(.+)=(true|false)/), let opposite = flags[match.1] else { return [word] }

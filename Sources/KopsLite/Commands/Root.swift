@@ -45,7 +45,9 @@ struct Runner: Sendable {
             if let unknown { throw CommandFailure(unknown.message, remedy: unknown.remedy) }
             var command = try parse(arguments)
             if let command = command as? any ContextCommand {
-                try await command.run(in: context)
+                let display = ActivityDisplay(on: context.console)
+                context.console = display.console
+                try await Activity.$listener.withValue(display) { try await command.run(in: context) }
             } else {
                 try command.run()
             }

@@ -35,10 +35,10 @@ struct TopologyOptions: ParsableArguments {
     var controlPlaneZones: [String] = []
     @Option(
         name: [.customLong("network-id"), .customLong("vpc")],
-        help: "On AWS: an existing VPC; requires --network-cidr."
+        help: "In a public cloud: an existing network; requires --network-cidr."
     )
     var networkID: String?
-    @Option(help: "On AWS: existing subnets for the machines, comma-separated in the order of --zones.")
+    @Option(help: "With --network-id: existing subnets for the machines, comma-separated in the order of --zones.")
     var subnets: [String] = []
     @Option(help: "On AWS: existing public subnets of a private topology, in the order of --zones.")
     var utilitySubnets: [String] = []
@@ -66,8 +66,10 @@ struct TopologyOptions: ParsableArguments {
         try draft.require(.bastion, for: ["--bastion": bastion ? "" : nil])
         try draft.require(.privateTopology, for: ["--topology": topology])
         draft.topology.dns = try choice("--dns", dns) ?? .public
-        // A zone is often written with its last dot.
-        draft.topology.dnsZone = dnsZone.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
+        // A zone is often written with its last dot, and an ID as its cloud's tools print it.
+        draft.topology.dnsZone = dnsZone.map {
+            String(($0.hasSuffix(".") ? $0.dropLast() : $0[...]).trimmingPrefix("/hostedzone/"))
+        }
         (draft.dnsServer, draft.usesGossip) = (dnsServer, gossip)
         try draft.require(
             .existingNetwork,
@@ -88,7 +90,7 @@ struct TopologyOptions: ParsableArguments {
             throw CommandFailure("\(option) is only for a private topology", remedy: "add --topology private")
         }
         if networkID != nil, draft.chosenNetwork == nil {
-            throw CommandFailure("--network-id requires --network-cidr", remedy: "name the network of that VPC")
+            throw CommandFailure("--network-id requires --network-cidr", remedy: "name the range of that network")
         }
         // Where a zone cannot name a load balancer, it leads to the control planes themselves.
         let isNamed = dnsZone != nil && (dnsServer != nil || !draft.cloud.has(.balancerNames))
@@ -98,7 +100,11 @@ struct TopologyOptions: ParsableArguments {
         draft.topology.balancer = try choice("--api-loadbalancer-type", balancer) ?? (needsBalancer ? .public : nil)
         draft.topology.networkID = networkID
         draft.topology.subnetIDs = [
-            isPrivate ? .private : .public: try ids("--subnets", subnets, for: draft.zones),
+            isPrivate ? .private : .public: try ids(
+                "--subnets",
+                subnets,
+                for: draft.cloud.has(.regionalSubnets) ? draft.cloud.regions(of: draft.zones) : draft.zones
+            ),
             .utility: try ids("--utility-subnets", utilitySubnets, for: draft.zones),
         ]
     }
@@ -117,7 +123,7 @@ struct TopologyOptions: ParsableArguments {
         let ids = values.items
         guard values.isEmpty || ids.count == zones.count else {
             throw CommandFailure(
-                "\(option) does not have one subnet for each zone",
+                "\(option) does not have one subnet for each of \(zones.joined(separator: ", "))",
                 remedy: "list them in the order of --zones"
             )
         }

@@ -14,6 +14,12 @@ struct KubeconfigExport {
         let credentials = try await context.world.adminCredentials(of: cluster, in: repository, lifetime: lifetime)
         try await configuration.set(credentials, as: cluster.name, user: user, clock: context.world.clock)
         context.console.line("kopslite has set your kubectl context to \(cluster.name)")
+        let spec = cluster.cluster.spec
+        if cluster.facts.apiAddress == .perMachine, spec.api?.loadBalancer == nil, spec.dnsZone == nil {
+            context.console.note(
+                "It leads to one control-plane machine, so export it again once that is replaced; with spec.dnsZone or spec.api.loadBalancer it would last."
+            )
+        }
         if case .unchanged = user {
             context.console.note("No credentials were written; to add some, pass --admin or --user.")
         }

@@ -29,7 +29,7 @@ struct UpdateReport {
             console.note("warning: \(line)")
         }
         for warning in update.specWarnings { console.note("warning: \(warning)") }
-        for line in RuntimeAge.warnings(for: update.cluster) + plan.addonWarnings { console.note("warning: \(line)") }
+        for line in await update.warnings(about: plan) { console.note("warning: \(line)") }
         // Scripts compare the output of an empty plan as a whole.
         if let location = plan.location { plan.isEmpty ? console.note("\(location)") : console.line("\(location)\n") }
         guard !plan.isEmpty else {

@@ -47,7 +47,8 @@ struct GetInstances: ContextCommand {
         let plan = try await RollingUpdate(of: name, in: repository, world).plan()
         let extra = plan.groups.flatMap(\.extra)
         return (plan.groups.flatMap(\.machines) + extra).sorted { $0.name < $1.name }.map { machine in
-            let status = machine.isDetached ? "Detached" : machine.needsUpdate ? "NeedsUpdate" : "UpToDate"
+            let progress = machine.isStarting ? "Starting" : machine.needsUpdate ? "NeedsUpdate" : "UpToDate"
+            let status = machine.isDetached ? "Detached" : progress
             return Row(
                 id: machine.name,
                 status: extra.contains(machine) ? "Extra" : status,

@@ -7,9 +7,13 @@ extension RolloutPlan {
     var table: String {
         let hasNodes = groups.allSatisfy { $0.nodes != nil }
         let rows = groups.map { group in
-            let (spec, outdated) = (group.spec.spec, group.outdated.count)
-            let numbers = [outdated, group.machines.count - outdated, spec.minSize, spec.minSize, spec.maxSize]
-            return [group.name, outdated == 0 ? "Ready" : "NeedsUpdate"]
+            let spec = group.spec.spec
+            let outdated = group.outdated.count { !$0.isStarting }
+            let status = outdated > 0 ? "NeedsUpdate" : group.outdated.isEmpty ? "Ready" : "Starting"
+            let numbers = [
+                outdated, group.machines.count - group.outdated.count, spec.minSize, spec.minSize, spec.maxSize,
+            ]
+            return [group.name, status]
                 + (numbers + (hasNodes ? [group.nodes] : [])).map { $0.map(String.init) ?? "-" }
         }
         let columns = ["NAME", "STATUS", "NEEDUPDATE", "READY", "MIN", "TARGET", "MAX"] + (hasNodes ? ["NODES"] : [])

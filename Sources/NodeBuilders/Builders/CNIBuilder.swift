@@ -9,7 +9,13 @@ struct CNIBuilder: NodeBuilder {
     static func plugins(_ context: NodeContext) throws -> [any NodeTask] {
         [
             Declare.directory(NodePaths.cniConfiguration, mode: 0o755),
-            Declare.archive(try context.asset("cni-plugins"), into: NodePaths.cniBinaries, stripComponents: 0),
+            // A pod network installs its own plugin there, and only when its pod starts.
+            Declare.archive(
+                try context.asset("cni-plugins"),
+                into: NodePaths.cniBinaries,
+                stripComponents: 0,
+                keepingAddedFiles: true
+            ),
         ]
     }
 

@@ -53,14 +53,21 @@ enum Declare {
     static func symlink(_ path: FilePath, to target: String) -> any NodeTask { SymlinkTask(path, target: target) }
 
     /// The extracted contents of a downloaded asset.
-    static func archive(_ asset: Asset, into path: FilePath, stripComponents: Int) -> any NodeTask {
-        ArchiveTask(
+    static func archive(
+        _ asset: Asset,
+        into path: FilePath,
+        stripComponents: Int,
+        keepingAddedFiles: Bool = false
+    ) -> any NodeTask {
+        var task = ArchiveTask(
             cached(asset),
             sha256: asset.sha256,
             path: path,
             stripComponents: stripComponents,
             id: .archive(path)
         )
+        task.keepsAddedFiles = keepingAddedFiles
+        return task
     }
 
     /// A container image from a downloaded asset, imported once the runtime is running.

@@ -52,6 +52,8 @@ public struct ArchiveTask: DeclaredTask {
     let stripComponents: Int
     /// Whether it should exist.
     public let ensure: Ensure
+    /// Whether files that others have put among the contents are carried over into the next version.
+    package var keepsAddedFiles = false
 
     /// Declares an archive's contents.
     public init(
@@ -140,9 +142,34 @@ public struct ArchiveTask: DeclaredTask {
     public func apply(_ step: Step, on node: any NodeWriter) async throws {
         switch step {
         case .extract(let version): try await extract(version, on: node)
-        case .point(_, let target): try await node.link(path, to: target)
+        case .point(let old, let target):
+            if keepsAddedFiles, let old {
+                try await copyAddedFiles(
+                    from: directory.pushing(FilePath(old.legible)),
+                    to: directory.appending(target),
+                    on: node
+                )
+            }
+            try await node.link(path, to: target)
         case .prune(let version): try await node.remove(directory.appending(version))
         case .unlink: try await node.remove(path)
+        }
+    }
+
+    private func copyAddedFiles(from old: FilePath, to new: FilePath, on node: any NodeWriter) async throws {
+        let present = try await node.list(new)
+        for name in try await node.list(old).filter({ !present.contains($0) }).map(\.legible) {
+            let file = old.appending(name)
+            if let target = try await node.target(of: file) {
+                try await node.link(new.appending(name), to: target.legible)
+            } else if let status = try await node.status(of: file), status.kind == .regular {
+                try await node.install(
+                    file,
+                    sha256: node.sha256(of: file),
+                    to: new.appending(name),
+                    attributes: FileAttributes(mode: status.mode)
+                )
+            }
         }
     }
 

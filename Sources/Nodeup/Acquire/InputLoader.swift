@@ -49,7 +49,8 @@ struct InputLoader {
                 obstacle: change.failure(
                     of: boot.instance,
                     in: boot.clusterName,
-                    generation: fresh.followed.number
+                    generation: fresh.followed.number,
+                    cloud: fresh.config.facts
                 )
             )
         } catch {

@@ -19,6 +19,7 @@ struct KubeletCanary: Sendable {
     let boot: BootConfig
     let node: any NodeWriter
     let registry: any NodeRegistry
+    var cloud: CloudFacts?
 
     /// What a node says about its settings.
     private struct Trial {
@@ -117,8 +118,8 @@ struct KubeletCanary: Sendable {
             .waiting,
             code: CanaryAnnotation.code,
             message,
-            hint: "it looks again every minute; to go ahead regardless: kopslite toolbox exec \(boot.instance) --name"
-                + " \(boot.clusterName) -- nodeup apply"
+            hint: "it looks again every minute; to go ahead regardless: "
+                + MachineAdvice(for: boot.clusterName, cloud).running("nodeup apply", on: boot.instance)
         )
     }
 }

@@ -24,7 +24,7 @@ struct KubeletHealth: Sendable {
     /// Returns once kubelet's health check passes.
     ///
     /// - Throws: ``Failure`` `kubelet-unhealthy` (transient).
-    func wait(on boot: BootConfig) async throws {
+    func wait(on boot: BootConfig, advice: MachineAdvice) async throws {
         var starts: Set<UInt64> = []
         for _ in 0..<Self.looks where starts.count < Self.starts {
             if (try? await http.send(Self.probe))?.status == 200 { return }
@@ -36,7 +36,7 @@ struct KubeletHealth: Sendable {
             code: CanaryAnnotation.failureCode,
             "kubelet on \(boot.instance) "
                 + (starts.count < Self.starts ? "does not pass its health check" : "exits as soon as it starts"),
-            hint: "see why: kopslite toolbox exec \(boot.instance) --name \(boot.clusterName) -- journalctl -u kubelet;"
+            hint: "see why: \(advice.running("journalctl -u kubelet", on: boot.instance));"
                 + " if a change is the cause, revert to an earlier generation: kopslite log \(boot.clusterName)"
         )
     }

@@ -14,7 +14,10 @@ struct NetworkRemoval {
         where try await node.status(of: FilePath("/sys/class/net/\(link)")) != nil {
             try await runner.run(Command("ip", ["link", "delete", link]))
         }
-        _ = await runner.output("ip", "address", "delete", "\(FilterRoute.localAddress)/32", "dev", "lo")
+        _ = await runner.output("ip", "route", "delete", "\(FilterRoute.localAddress)/32", "dev", "lo")
+        for address in [FilterRoute.localAddress, FilterRoute.sourceAddress] {
+            _ = await runner.output("ip", "address", "delete", "\(address)/32", "dev", "lo")
+        }
         _ = await runner.output("ip", "route", "flush", "proto", PodNetwork.routeProtocol)
         // Pods bring their own iptables, which may use another back end than the machine's.
         for tool in ["iptables-nft", "iptables-legacy", "ip6tables-nft", "ip6tables-legacy"] {

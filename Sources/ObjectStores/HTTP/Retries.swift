@@ -24,6 +24,7 @@ struct Retries: Sendable {
     {
         var random = SystemRandomNumberGenerator()
         var last: StoreError?
+        let pauses = Wait(on: clock)
         for round in 0..<Self.tries {
             switch try await attempt(round > 0) {
             case .done(let value): return value
@@ -31,7 +32,7 @@ struct Retries: Sendable {
                 last = error
                 guard round + 1 < Self.tries else { break }
                 let delay = Self.backoff.wait(after: round + 1, using: &random)
-                try await clock.sleep(for: max(delay, min(asked ?? .zero, .seconds(30))))
+                try await pauses.pause(for: max(delay, min(asked ?? .zero, .seconds(30))), because: "\(error)")
             }
         }
         throw last ?? StoreError.unavailable(url: "", reason: "no attempt was made")

@@ -23,6 +23,8 @@ struct AddonResolver {
     var catalogue = Catalogue.standard
     /// The ID of the account in the cloud, if it has been asked.
     var account: String?
+    /// What the cloud has said that add-ons need, if it has been asked.
+    var found: [String: String]?
     var acceptsNewDigests = false
     /// Whether the operator's own add-ons stay as they are, and so does any other whose source is down.
     var isUrgent = false
@@ -41,7 +43,11 @@ struct AddonResolver {
 
     /// The add-ons of the catalogue: those that the spec asks for, and those that the cluster gets or has got by default.
     var chosen: [CatalogueAddon] {
-        catalogue.addons(of: cluster, account: account ?? earlier?.index.account ?? Catalogue.unknownAccount) { name in
+        catalogue.addons(
+            of: cluster,
+            account: account ?? earlier?.index.account ?? Catalogue.unknownAccount,
+            found: found ?? earlier?.index.found ?? [:]
+        ) { name in
             earlier.map { $0.isLost || $0.index.addons[Addon.Origin.catalogue.key(of: name)] != nil } ?? true
         }
     }
@@ -54,6 +60,9 @@ struct AddonResolver {
     func resolve() async throws -> ResolvedAddons {
         var result = ResolvedAddons()
         for addon in chosen { try await add(addon, to: &result) }
+        if !chosen.isEmpty, let known = found ?? earlier?.index.found, !known.isEmpty {
+            result.published.index.found = known
+        }
         try await CustomAddons(resolver: self).add(to: &result)
         for name in Catalogue.builtInNames {
             guard let override = cluster.cluster.spec.override(of: name) else { continue }

@@ -27,6 +27,7 @@ package struct TopologyDraft {
             spec.subnets = cloud.regions(of: zones).map { region in
                 var subnet = SubnetSpec()
                 (subnet.name, subnet.region, subnet.type) = (region, region, isPrivate ? .private : .public)
+                subnet.id = subnetIDs[subnet.type]?.first
                 return subnet
             }
         } else {

@@ -21,6 +21,7 @@ struct EtcdClusterState: Sendable {
     let isRestored: Bool
     /// Sorted by name.
     let members: [Member]
+    private var cloud: CloudFacts?
 
     init(clusterName: String, etcdCluster: String, members: [Member], isRestored: Bool = false) {
         self.clusterName = clusterName
@@ -56,6 +57,7 @@ struct EtcdClusterState: Sendable {
             members: members,
             isRestored: isRestored
         )
+        cloud = machines.cloud
     }
 
     /// The members that count for the quorum.
@@ -87,18 +89,19 @@ struct EtcdClusterState: Sendable {
     /// - Returns: A line for the operator.
     func complaint(of member: Member, back: String) -> String? {
         let machine = member.machine ?? "MACHINE"
+        let advice = MachineAdvice(for: clusterName, cloud)
         let reason =
             switch member.trouble {
             case nil: String?.none
             case .isStopped:
-                "machine \(machine) is stopped; start it with kopslite toolbox start \(machine) --name \(clusterName)"
+                "machine \(machine) is stopped; \(advice.starting(machine))"
             case .isGone: "machine \(machine) does not exist; \(back)"
             case .isSilent:
-                "protokube on machine \(machine) does not report; restart it with kopslite toolbox exec \(machine)"
-                    + " --name \(clusterName) -- systemctl restart protokube.service"
+                "protokube on machine \(machine) does not report; restart it with "
+                    + advice.running("systemctl restart protokube.service", on: machine)
             case .isDown:
-                "etcd is not running on machine \(machine); see its log with kopslite toolbox exec \(machine) --name"
-                    + " \(clusterName) -- journalctl -u etcd-\(etcdCluster) -n 50"
+                "etcd is not running on machine \(machine); see its log with "
+                    + advice.running("journalctl -u etcd-\(etcdCluster) -n 50", on: machine)
             }
         return reason.map { "member \(member.name) is not running: \($0)" }
     }

@@ -21,6 +21,7 @@ package struct FollowProgress: Sendable {
     }
 
     let cluster: String
+    private let advice: MachineAdvice
     let head: Int
     package let rows: [Row]
 
@@ -29,6 +30,7 @@ package struct FollowProgress: Sendable {
     /// `disruptions` has, by machine, what an operator has to do before it can apply the generation.
     package init(cluster: ResolvedCluster, head: Int, board: StatusBoard, disruptions: [String: AgentFailure] = [:]) {
         self.cluster = cluster.name
+        advice = cluster.advice
         self.head = head
         rows = cluster.machines.map { machine in
             let report = board.report(of: "nodeup", on: machine.name)
@@ -43,7 +45,7 @@ package struct FollowProgress: Sendable {
                 state: report?.phase.rawValue ?? "has not reported",
                 hasFollowed: isConverged && api >= head,
                 obstacle: isConverged
-                    ? nil : report.flatMap { Self.obstacle($0, in: cluster.name) } ?? disruptions[machine.name]
+                    ? nil : report.flatMap { Self.obstacle($0, cluster.advice) } ?? disruptions[machine.name]
             )
         }
     }
@@ -94,7 +96,7 @@ package struct FollowProgress: Sendable {
                 let new = try? await NodeConfig(name, in: current),
                 let change = DisruptiveChange(from: old, to: new)
             else { continue }
-            let failure = change.failure(of: machine.name, in: cluster.name, generation: head)
+            let failure = change.failure(of: machine.name, in: cluster.name, generation: head, cloud: cluster.facts)
             disruptions[machine.name] = AgentFailure(
                 code: failure.code,
                 message: failure.message,
@@ -114,7 +116,7 @@ package struct FollowProgress: Sendable {
     ///   - isOverdue: Whether the machine should have applied the current generation by now.
     /// - Returns: Words that follow the machine's name.
     package func explanation(of row: Row, isOverdue: Bool = false) -> String {
-        let command = Self.command(for: row.machine, of: cluster)
+        let command = advice.running("nodeup apply", on: row.machine)
         let reason =
             if let obstacle = row.obstacle {
                 "[\(obstacle.code)] \(obstacle.message); \(obstacle.hint)"
@@ -129,18 +131,13 @@ package struct FollowProgress: Sendable {
     /// The machines that have not applied the generation yet.
     var waiting: [String] { rows.filter { !$0.hasFollowed }.map(\.machine) }
 
-    /// The command that makes a machine apply the current generation at once.
-    static func command(for machine: String, of cluster: String) -> String {
-        "kopslite toolbox exec \(machine) --name \(cluster) -- nodeup apply"
-    }
-
-    private static func obstacle(_ report: AgentStatus, in cluster: String) -> AgentFailure? {
+    private static func obstacle(_ report: AgentStatus, _ advice: MachineAdvice) -> AgentFailure? {
         if let failure = report.failure, failure.code == DisruptiveChange.code { return failure }
         guard report.looksForGenerations == nil else { return nil }
         return AgentFailure(
             code: "nodeup-older",
             message: "the version of nodeup on \(report.instance) is too old to look for new generations",
-            hint: command(for: report.instance, of: cluster)
+            hint: advice.running("nodeup apply", on: report.instance)
         )
     }
 }

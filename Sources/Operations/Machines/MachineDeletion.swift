@@ -80,7 +80,8 @@ package struct MachineDeletion {
         // Its disk may have the last copy of private keys.
         try await repository.refuseLostKeysets(of: cluster)
         let board = try await StatusBoard.read(of: cluster, in: repository.store)
-        let facts = MachineHealth(launched: launched, board: board, now: world.now)
+        let cloud = try? await repository.cluster(cluster)?.provider?.facts
+        let facts = MachineHealth(launched: launched, board: board, now: world.now, cloud: cloud)
         // Others have left a record, but no machine runs them any more.
         let running = await CurrentConfiguration(of: cluster, in: repository)?.etcdClusters ?? EtcdClusterConfig.names
         var duties: [String] = []

@@ -91,7 +91,7 @@ extension Rollout {
         if let stopped = machines.first(where: { $0.state != "running" && $0.cost < .replace }) {
             throw CommandFailure(
                 "machine \(stopped.name) is \(stopped.state)",
-                remedy: "start it with kopslite toolbox start \(stopped.name) --name \(update.cluster.name)"
+                remedy: update.cluster.advice.starting(stopped.name)
             )
         }
         try await watch.refuseFailures()

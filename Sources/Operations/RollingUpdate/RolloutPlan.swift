@@ -37,6 +37,9 @@ public struct RolloutPlan: Sendable {
         var isHealthy = true
         /// Whether it is replaced only because somebody has asked for it.
         var isForced = false
+
+        /// Whether it has been launched as declared, and only has yet to report that it works.
+        package var isStarting: Bool { needsUpdate && cost == .nothing && generation == nil && !isDetached }
     }
 
     /// An instance group.
@@ -100,7 +103,8 @@ extension RolloutPlan.Group {
             let extra = first.cost < .drain || surge == 0 ? "" : ", with \(Count.of(surge, "extra machine"))"
             let action =
                 switch first.cost {
-                case .nothing: "nothing changes on \(count)"
+                case .nothing:
+                    machines.allSatisfy(\.isStarting) ? "wait for \(count) to start" : "nothing changes on \(count)"
                 case .reload: "reload \(count) without disturbing pods"
                 case .restart: "restart services on \(count)"
                 case .drain: "drain and update \(count)"

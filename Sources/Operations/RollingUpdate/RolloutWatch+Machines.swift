@@ -135,7 +135,7 @@ extension RolloutWatch {
         for machine in cluster.machines where machine.role == .controlPlane {
             board.reports += try await StatusBoard.read(of: cluster.name, in: store, machine: machine.name).reports
         }
-        let health = MachineHealth(launched: launched, board: board, now: update.world.now)
+        let health = MachineHealth(launched: launched, board: board, now: update.world.now, cloud: update.cluster.facts)
         var states: [EtcdClusterState] = []
         for etcd in cluster.etcdClusters {
             let place = EtcdPlace(cluster.name, etcd.name, in: store)

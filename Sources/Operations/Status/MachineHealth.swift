@@ -11,6 +11,8 @@ struct MachineHealth: Sendable {
     let board: StatusBoard
     /// The current time, for the age of reports.
     let now: Date
+    /// How their cloud works; `nil` if the spec cannot be read.
+    let cloud: CloudFacts?
 
     /// Why an etcd member is not running.
     enum Trouble: Sendable, Equatable {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
 import Catalogue
+import Clouds
 import ClusterAPI
 import Core
 import KubeAPI
@@ -8,7 +9,11 @@ import StateStore
 
 extension ClusterUpdate {
     /// The add-ons of the next generation, given the ID of the account in the cloud if that is known.
-    func resolveAddons(over standing: GenerationHealth, account: String?) async throws -> ResolvedAddons {
+    func resolveAddons(
+        over standing: GenerationHealth,
+        account: String?,
+        beside snapshot: (any CloudSnapshot)?
+    ) async throws -> ResolvedAddons {
         // The sources may have changed since, or be gone.
         if let past = request.past {
             return AddonResolver(cluster: cluster, earlier: past.addons, world: world).unchanged
@@ -22,6 +27,7 @@ extension ClusterUpdate {
             resolver.isUrgent = standing.generation?.manifest.objects["spec/cluster.json"] == spec.bytes.sha256
         }
         resolver.acceptsNewDigests = request.acceptsNewDigests
+        resolver.found = try await (snapshot as? any AddonInforming)?.addonParameters(of: cluster)
         return try await resolver.resolve()
     }
 

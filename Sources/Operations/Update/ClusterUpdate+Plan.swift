@@ -35,7 +35,7 @@ extension ClusterUpdate {
         let stored = try await readStore()
         let checked = try await checkSources(beside: stored)
         let location = await found?.location()
-        let addons = try await resolveAddons(over: stored.standing, account: location?.account)
+        let addons = try await resolveAddons(over: stored.standing, account: location?.account, beside: found)
         return try await including(addons).plan(checked, beside: stored, found, at: location)
     }
 

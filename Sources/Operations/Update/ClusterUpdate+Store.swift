@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import CloudObjects
+import Clouds
 package import ClusterAPI
 import Core
 import Foundation
@@ -9,7 +11,23 @@ import StateStore
 extension ClusterUpdate {
     /// The fields of the cluster's spec that are accepted without an effect, such as a `configBase` in another store.
     package var specWarnings: [SpecProblem] {
-        ClusterCheck(cluster: cluster.cluster, groups: [], store: store.url).warnings()
+        ClusterCheck(cluster: cluster.cluster, groups: cluster.groups, store: store.url).warnings()
+    }
+
+    /// What would keep the cluster from working, although the plan can be applied.
+    package func warnings(about plan: UpdatePlan) async -> [String] {
+        var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
+        lines += Set(plan.changes.flatMap(\.warnings)).sorted()
+        let spec = cluster.cluster.spec
+        // Only the zone is looked up: a resolver would remember for minutes that the cluster's names do not exist yet.
+        if plan.changes.publishes, let zone = spec.dnsZone, zone.contains("."), spec.topology?.dns?.type != .private,
+            await world.isUnknownToResolver(zone)
+        {
+            lines.append(
+                "spec.dnsZone: \(zone) does not resolve from here, so a kubeconfig would not work; delegate it to its name servers with NS records in its parent zone"
+            )
+        }
+        return lines
     }
 
     /// Probes the store if it has no marker, and accepts it as it is if the request says so; part of ``apply(_:progress:)``.

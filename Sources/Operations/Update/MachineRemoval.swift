@@ -192,7 +192,7 @@ extension ClusterUpdate {
             guard isConcerned || known.contains(where: { !names.contains($0) }) else { continue }
             // A quorum is judged by the newest reports and record.
             let board = try await StatusBoard.read(of: cluster.name, in: store)
-            let facts = MachineHealth(launched: launched, board: board, now: now)
+            let facts = MachineHealth(launched: launched, board: board, now: now, cloud: cluster.facts)
             guard let etcdState = try await EtcdClusterState(of: place, facts) else { continue }
             try refuseReturn(of: etcdState, with: names, inForce)
             let plan = MemberRemovalPlan(

@@ -87,7 +87,12 @@ struct ClusterObservation: Sendable {
         } catch {
             result.cloudFailure = line(of: error)
         }
-        let facts = MachineHealth(launched: result.machines, board: result.board, now: result.taken)
+        let facts = MachineHealth(
+            launched: result.machines,
+            board: result.board,
+            now: result.taken,
+            cloud: cluster.facts
+        )
         for etcd in cluster.etcdClusters {
             // If the record cannot be read, the reason is among the store's faults.
             let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)

@@ -118,7 +118,7 @@ struct ClusterValidation {
             let name = machine.name
             let message: String
             if machine.state != "running" {
-                message = "is \(machine.state); start it with kopslite toolbox start \(name) --name \(cluster.name)"
+                message = "is \(machine.state); \(cluster.advice.starting(name))"
             } else if joined?.contains(name) == false {
                 let says = observation.board.summary(of: name) ?? "it has not reported yet"
                 // After a restore from an older backup, only a new start of kubelet registers the node again.
@@ -151,15 +151,12 @@ struct ClusterValidation {
     }
 
     /// How an operator runs a command on a machine.
-    func running(_ command: String, on machine: String) -> String {
-        cluster.launcher.entersMachines
-            ? "kopslite toolbox exec \(machine) --name \(cluster.name) -- \(command)" : "\(command) on it"
-    }
+    func running(_ command: String, on machine: String) -> String { cluster.advice.running(command, on: machine) }
 
     /// How to find out what is wrong on a machine.
     private func inspection(of machine: String) -> String {
         let advice = "; for kubelet's log, run journalctl -u kubelet on it; to see what is stopped or missing, run "
-        return advice + (cluster.launcher.entersMachines ? running("nodeup plan", on: machine) : "nodeup plan")
+        return advice + running("nodeup plan", on: machine)
     }
 
     /// The Nodes whose machines the cluster does not have, where that is a fault.

@@ -50,6 +50,13 @@ public struct LiveWorld: World {
         return try PrivateFile(program.removingLastComponent().appending(name).string).read()
     }
 
+    /// Asks the C library, which tells a name without an address from one that does not exist.
+    public func isUnknownToResolver(_ name: String) async -> Bool {
+        var found: UnsafeMutablePointer<addrinfo>?
+        defer { if let found { freeaddrinfo(found) } }
+        return getaddrinfo("\(name).", nil, nil, &found) == EAI_NONAME
+    }
+
     /// The embedded cloud.
     public func cloud(named name: String) throws -> any Cloud {
         guard name == Providers.embedded.name else {

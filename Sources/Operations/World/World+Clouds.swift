@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Clouds
-import ClusterAPI
-import Core
+package import ClusterAPI
+package import Core
 import ObjectStores
 import StateStore
 
@@ -26,6 +26,12 @@ extension World {
         var context = context(for: repository)
         context.place = place
         return try cloud(named: name, in: context)
+    }
+
+    /// The ranges that a new network must avoid; none if the account cannot be asked, since the first plan checks them again.
+    package func networksOfAccount(in rules: any CloudRules, for repository: ClusterRepository) async -> [IPv4CIDR] {
+        let cloud = try? cloud(named: rules.name, for: repository) as? any NetworkListing
+        return (try? await cloud?.networks()) ?? []
     }
 
     func cloud(named name: String, in context: CloudContext) throws -> any Cloud {

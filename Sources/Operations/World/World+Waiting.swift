@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 extension World {
     /// Starts a stopwatch; the result returns the elapsed time.
-    package func stopwatch() -> () -> Duration { Self.stopwatch(on: clock) }
-
-    private static func stopwatch(on clock: some Clock<Duration>) -> () -> Duration {
-        let start = clock.now
-        return { start.duration(to: clock.now) }
-    }
+    package func stopwatch() -> () -> Duration { Wait(on: clock).elapsed }
 }

@@ -32,6 +32,8 @@ public protocol World: Sendable {
     func cloud(named name: String) throws -> any Cloud
     /// A cluster's API server, accessed as an administrator.
     func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubernetesAPI
+    /// Whether this host's resolver says that a DNS name does not exist; `false` if it does not answer.
+    func isUnknownToResolver(_ name: String) async -> Bool
     /// A new administrator's certificate for a cluster's API server.
     func adminCredentials(
         of cluster: ResolvedCluster,
@@ -43,6 +45,9 @@ public protocol World: Sendable {
 extension World {
     /// Opens the store at a URL with the operator's credentials.
     public func store(at url: String) throws -> any StateStore { try store(at: url, credentialsFile: nil) }
+
+    /// Returns `false`, for worlds without a resolver.
+    public func isUnknownToResolver(_ name: String) async -> Bool { false }
 
     /// The directory for downloads and the local cloud's base images.
     var cacheDirectory: FilePath { FilePath(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite") }

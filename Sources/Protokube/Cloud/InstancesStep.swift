@@ -27,6 +27,8 @@ struct InstancesStep: Step {
     let isEssential = false
 
     private static let nodes = "/api/v1/nodes"
+    /// On a worker's Node: the ID of the machine that has registered it.
+    static let idAnnotation = "kopslite.io/instance-id"
     /// Per run, so that other steps get their turn.
     private static let limit = 20
 
@@ -36,7 +38,14 @@ struct InstancesStep: Step {
     func poll(after failure: Failure) -> Duration? { cadence }
 
     func converge(_ observer: any StepObserver) async throws {
-        let instances = try await cloud.instances()
+        let instances: [CloudInstance]
+        do { instances = try await cloud.instances() } catch let partial as PartialListing {
+            // Successors in other zones are needed most during an outage.
+            let nodes = try await kube().list(Self.nodes).compactMap { $0["metadata"]?["name"]?.string }
+            let workers = partial.instances.filter { $0.isRunning && $0.role == .node && !nodes.contains($0.name) }
+            try await admit(workers, in: clusterState.open(), observer)
+            throw partial.failure
+        }
         guard instances.contains(where: { $0.name == clusterState.boot.instance }) else {
             throw Failure(
                 .waiting,
@@ -50,6 +59,12 @@ struct InstancesStep: Step {
         let gone = Self.leftovers(among: listed, beside: instances, in: cloud)
         for node in gone { _ = try await kube.delete("\(Self.nodes)/\(node)") }
         let nodes = Set(listed.compactMap { $0["metadata"]?["name"]?.string }).subtracting(gone)
+        for (node, id) in Self.unmarked(among: listed, beside: instances).filter({ nodes.contains($0.node) }).prefix(
+            Self.limit
+        ) {
+            let patch: JSONValue = ["metadata": ["annotations": .object([Self.idAnnotation: .string(id)])]]
+            _ = try? await kube.merge(patch, into: "\(Self.nodes)/\(node)")
+        }
         try await retireControlPlanes(in: store, besides: instances.map(\.name))
         let machines = Self.machines(among: instances, nodes: nodes)
         try await record(machines, in: store)
@@ -71,11 +86,28 @@ struct InstancesStep: Step {
             guard let instance = byName[name] else {
                 return cloud.hasLaunched(node: name, providerID: node["spec"]?["providerID"]?.string) ? name : nil
             }
+            if instance.role == .node, let id = instance.id,
+                let known = node["metadata"]?["annotations"]?[idAnnotation]?.string
+            {
+                return known == id ? nil : name
+            }
             guard instance.role == .node, let created = instance.created,
                 let text = node["metadata"]?["creationTimestamp"]?.string,
                 let registered = try? Date(text, strategy: .iso8601)
             else { return nil }
             return registered < created ? name : nil
+        }
+    }
+
+    /// The workers' nodes that do not name their machines' IDs yet.
+    static func unmarked(among nodes: [JSONValue], beside instances: [CloudInstance]) -> [(node: String, id: String)] {
+        let plain = Set(
+            nodes.filter { $0["metadata"]?["annotations"]?[idAnnotation]?.string == .none }.compactMap {
+                $0["metadata"]?["name"]?.string
+            }
+        )
+        return instances.filter { $0.role == .node && plain.contains($0.name) }.compactMap { instance in
+            instance.id.map { (instance.name, $0) }
         }
     }
 

@@ -50,6 +50,10 @@ actor LocalAPIServer: ControlPlaneAPI {
         try await client().write(object, isDryRun: isDryRun)
     }
 
+    func amend(_ object: ObjectReference, by patch: JSONValue) async throws -> JSONValue {
+        try await client().amend(object, by: patch)
+    }
+
     func remove(_ object: ObjectReference) async throws { try await client().remove(object) }
 
     func objects(matching rule: PruneRule) async throws -> [JSONValue] { try await client().objects(matching: rule) }

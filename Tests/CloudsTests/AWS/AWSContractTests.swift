@@ -4,6 +4,7 @@ import StateStore
 import Testing
 
 @testable import AWSMachine
+@testable import AWSProvider
 @testable import CommandTesting
 
 struct AWSContractTests {
@@ -29,6 +30,18 @@ struct AWSContractTests {
                 try await bench.client.call(.ec2, "DescribeVolumes", ["VolumeId": [.string(id)]]).list("volumeSet").map
                 { "\($0["size"]) \($0.tags.sorted(by: <))" }
             }
+        }
+
+        func use() async throws -> Usage {
+            let subnet = try await bench.id("Subnet", "us-east-1a.demo.example.com")
+            let tags = AWSBench.owned.merging([AWSNames.clusterTag: "demo.example.com"]) { $1 }
+            let balancer: JSONValue = [
+                "LoadBalancerName": "a0f1e2", "Subnets": [.string(subnet)], "Tags": Tags(tags).list(),
+                "Listeners": [["Protocol": "tcp", "LoadBalancerPort": 80, "InstancePort": 30080]],
+            ]
+            try await bench.client.call(.classicBalancing, "CreateLoadBalancer", balancer)
+            let claim = tags.merging(["kubernetes.io/created-for/pvc/name": "data", "Name": "pvc-data"]) { $1 }
+            return Usage(resources: ["a0f1e2"], volume: try await bench.createVolume(tags: claim))
         }
 
         func drifts() async throws -> [Drift] {

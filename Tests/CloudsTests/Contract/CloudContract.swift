@@ -37,9 +37,13 @@ enum CallFault: Sendable {
     case lostOnce
     /// The process ends after so many calls that write.
     case killed(after: Int)
+    /// One call that reads is never answered.
+    case unanswered(String)
+    /// Every call that writes is refused with a status, and with ``CloudWire/reason``.
+    case refused(status: Int)
 }
 
-/// The laws that hold in every cloud. Each starts and ends with a cloud in which the cluster has nothing.
+/// The laws that hold in every cloud. Each starts with a cloud in which the cluster has nothing.
 struct CloudContract<Judge: CloudJudge> {
     let judge: Judge
 
@@ -49,12 +53,17 @@ struct CloudContract<Judge: CloudJudge> {
         let (before, theirs) = (try await judge.objects(), try await others())
         #expect(try await !judge.plan().isEmpty)
         #expect(try await judge.objects() == before, "the plan has changed something")
+        // This host takes no calls, and no controller makes anything on it.
+        let remote = (judge as? any CommandJudge).map(RemoteCloudLaws.init)
+        try await remote?.checkRefusals()
         try await converge()
         #expect(try await judge.objects().count > before.count)
         #expect(try await others() == theirs && !theirs.isEmpty)
         try await checkDrifts()
-        try await judge.delete(with: nil)
-        #expect(try await judge.objects() == before)
+        try await remote?.checkUnansweredListings()
+        let volume = try await remote?.deleteAfterUse()
+        if remote == nil { try await judge.delete(with: nil) }
+        #expect(try await judge.objects().filter { line in volume.map(line.contains) != true } == before)
         #expect(try await others() == theirs)
     }
 

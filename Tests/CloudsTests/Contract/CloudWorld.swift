@@ -17,8 +17,11 @@ final class CloudWire: HTTPClient {
         var fault: CallFault?
         var struck: Set<String> = []
         var calls: [String] = []
+        var reads: Set<String> = []
         var writes = 0
     }
+
+    static let reason = "the operators are rewiring the rack"
 
     private let state = Mutex(State())
     private let curl = CurlClient()
@@ -29,6 +32,7 @@ final class CloudWire: HTTPClient {
 
     /// Those of the last command.
     var calls: [String] { state.withLock { $0.calls } }
+    var reads: Set<String> { state.withLock { $0.reads } }
     var writes: Int { state.withLock { $0.writes } }
 
     func begin(with fault: CallFault?) { state.withLock { $0 = State(fault: fault) } }
@@ -41,16 +45,33 @@ final class CloudWire: HTTPClient {
         let (fault, isFirst, earlier) = state.withLock { state in
             defer { state.writes += isWrite ? 1 : 0 }
             state.calls.append(call)
+            if !isWrite { state.reads.insert(call) }
             return (state.fault, state.struck.insert(call).inserted, state.writes)
         }
         switch fault {
         case .killed(let limit) where earlier >= limit: throw CancellationError()
         case .failingOnce where isFirst: return HTTPResponse(status: 503)
+        case .unanswered(call): return HTTPResponse(status: 503)
+        case .refused(let status) where isWrite: return Self.refusal(of: request, with: status)
         case .lostOnce where isFirst:
             _ = try await curl.send(request)
             throw FetchError(.transient, code: "timeout", "\(call) timed out")
         default: return try await curl.send(request)
         }
+    }
+
+    private static func refusal(of request: HTTPRequest, with status: Int) -> HTTPResponse {
+        let code = status == 403 ? "AccessDenied" : "ServiceUnavailable"
+        let text =
+            if request.body.contains("Envelope".utf8), status == 403 {
+                "<Envelope><Body><Fault><faultstring>\(reason)</faultstring><detail><NoPermissionFault/></detail></Fault></Body></Envelope>"
+            } else if request.body.contains("Action=".utf8) {
+                "<Response><Errors><Error><Code>\(code)</Code><Message>\(reason)</Message></Error></Errors></Response>"
+            } else {
+                #"{"message": "\#(reason)", "error": {"message": "\#(reason)"}}"#
+            }
+        // SOAP gives every refusal the status 500.
+        return HTTPResponse(status: text.hasPrefix("<Envelope") ? 500 : status, body: Array(text.utf8))
     }
 }
 
@@ -126,6 +147,9 @@ protocol CommandJudge: CloudJudge {
     var world: CloudWorld { get }
     /// The options of `create cluster`.
     var options: String { get }
+
+    /// Makes what the controllers of the existing cluster would make for a Service and a claim.
+    func use() async throws -> Usage
 }
 
 extension CommandJudge {

@@ -97,7 +97,7 @@ struct DNSZoneContract {
         try await zone.replace(others, with: [])
     }
 
-    /// A record of somebody else's stays, one of kops is adopted on request, and a second cluster of the name is refused.
+    /// A record of somebody else's stays, one of kops is adopted on request, and a second cluster of the name and a delegated name are refused.
     func checkOwnership() async throws {
         let left = RecordSet(name: Self.names[0], type: "A", values: ["203.0.113.123"])
         let theirs = [
@@ -129,5 +129,10 @@ struct DNSZoneContract {
         #expect(try await all() == before)
         try await records(in: zone).converge(to: [:])
         #expect(try await all() == Set(theirs + [alias]))
+
+        let cut = RecordSet(name: "cut.\(Self.cluster)", type: "NS", values: ["ns.example.org."])
+        try await zone.replace([], with: [cut])
+        let delegated = await #expect(throws: Failure.self) { try await records(in: zone).check(["api.\(cut.name)"]) }
+        #expect(delegated?.code == "dns-name-outside")
     }
 }

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
 import Clouds
 import ClusterAPI
 import Core
@@ -10,6 +9,7 @@ import ObjectStores
 import StateStore
 import Testing
 
+@testable import CloudClients
 @testable import CloudObjects
 @testable import CommandTesting
 @testable import DigitalOceanProvider
@@ -37,6 +37,21 @@ extension TicketJudge {
             ]
             try await bench.account().call("POST", "volumes", body: volume)
             return "theirs"
+        },
+        use: { bench in
+            let account = try await bench.account()
+            let droplet = try #require(await bench.all().first { $0.key.hasPrefix("droplets/") }?.value)
+            let balancer: JSONValue = [
+                "name": "a0f1e2d3c4b5a69788796a5b4c3d2e1f", "region": "nyc1", "vpc_uuid": droplet["vpc_uuid"] ?? .null,
+                "droplet_ids": [droplet["id"] ?? .null],
+                "forwarding_rules": [
+                    ["entry_protocol": "tcp", "entry_port": 80, "target_protocol": "tcp", "target_port": 30080]
+                ],
+            ]
+            try await account.call("POST", "load_balancers", body: balancer)
+            let claim: JSONValue = ["name": "pvc-data", "size_gigabytes": 1, "region": "nyc1"]
+            let volume = try await account.call("POST", "volumes", body: claim)["volume"]
+            return Usage(resources: ["a0f1e2d3c4b5a69788796a5b4c3d2e1f"], volume: volume?.text("id") ?? "")
         },
         drifts: { bench in
             [
@@ -77,7 +92,8 @@ struct DigitalOceanTests {
             for (options, words) in [
                 ("--node-size s9", "spec.machineType: nyc1 has no size s9"),
                 ("--node-image arch", "spec.image: there is no image arch"),
-                ("--dns-zone demo.example.com", "has no domain"), ("--network-cidr 10.116.0.0/20", "cannot write vpc/"),
+                ("--dns-zone demo.example.com", "has no domain"),
+                ("--network-cidr 10.116.0.0/20", "overlaps 10.116.0.0/20 of the VPC default-nyc1"),
             ] {
                 let said = try await bench.refusal(options)
                 #expect(said.contains(words))
@@ -86,6 +102,42 @@ struct DigitalOceanTests {
             bench.world.variables["DIGITALOCEAN_ACCESS_TOKEN"] = "expired"
             #expect(await bench.world.refusal(of: "update cluster").contains("check that the token"))
         }
+    }
+
+    @Test func anExistingVPCIsUsedAndStaysAsItIs() async throws {
+        try await TicketBench.run(.digitalOcean) { bench in
+            try await bench.declare()
+            let body: JSONValue = ["name": "theirs", "region": "nyc1", "ip_range": "10.7.0.0/20"]
+            let id = try await bench.account().call("POST", "vpcs", body: body)["vpc"]?.text("id") ?? ""
+            try await bench.world.run("delete cluster --yes")
+            try await bench.checkLife(inExisting: "--network-id \(id) --network-cidr 10.7.0.0/20", named: id)
+        }
+    }
+
+    @Test func tenTimesTheDropletsTakeAtMostTenTimesTheCalls() async throws {
+        try await TicketBench.run(.digitalOcean) { plain in
+            var (bench, calls) = (plain, [Int]())
+            for count in Seeded.isThorough ? [5, 50] : [2, 20] {
+                try await bench.fake("reset", [:])
+                bench.world.store = MemoryStore(url: bench.world.store.url)
+                try await bench.world.run("create cluster \(bench.options) --node-count \(count - 1) --yes")
+                calls.append(bench.world.wire.calls.count)
+                #expect(try await bench.machines().count == count)
+            }
+            #expect(calls[1] <= 10 * calls[0])
+        }
+    }
+
+    @Test func noMinuteHasMoreCallsThanTheLimit() async throws {
+        let clock = TestClock()
+        let pace = RequestPace(perMinute: 7, on: clock)
+        var (random, times) = (Seeded(1), [TestClock.Instant]())
+        for _ in 1...200 {
+            try await clock.sleep(for: .seconds(random.next() % 12))
+            try await pace.admit()
+            times.append(clock.now)
+        }
+        #expect(zip(times, times.dropFirst(7)).map { $0.duration(to: $1) }.min() == .seconds(60))
     }
 
     @Test func aRerunConvergesAfterALimitAndAnErrorAndPydoSeesItAll() async throws {

@@ -23,16 +23,16 @@ extension CloudSurface {
         values: [
             "cloudConfig.gceServiceAccount": "default", "etcdClusters.[].etcdMembers.[].volumeSize": 30,
             "etcdClusters.[].etcdMembers.[].volumeType": "pd-balanced",
-            "gcpProvisioningModel": "SPOT", "image": "a/b", "cloudProvider": "aws", "rootVolumeType": "pd-ssd",
+            "gcpProvisioningModel": "SPOT", "image": "a/b", "cloudProvider": "azure", "rootVolumeType": "pd-ssd",
             "subnets.[].zone": "us-central1-a", "zones": ["us-central1-b"],
         ],
-        needs: ["api.loadBalancer.": ["api.loadBalancer.class": "Network"]],
+        needs: ["api.loadBalancer.": ["api.loadBalancer.class": "Network"], "subnets.[].id": ["networkID": "a"]],
         // Groups name the one subnet, and zones of its region.
         fixed: ["cloudProvider", "subnets", "subnets.[].region"],
-        // The load balancer always spans the zones of the one subnet, `maxSize` only limits a size that is found, and a zone is looked up in the project.
+        // The load balancer always spans the zones of the one subnet, `maxSize` only limits a size that is found, and a zone and a network are looked up in the project.
         invisible: [
             "api.loadBalancer.class", "api.loadBalancer.crossZoneLoadBalancing", "api.loadBalancer.subnets.[].name",
-            "api.loadBalancer.useForInternalApi", "dnsZone", "maxSize",
+            "api.loadBalancer.useForInternalApi", "dnsZone", "maxSize", "networkID", "subnets.[].id",
         ],
         resources: { cluster, userData in
             try gceObjects(of: cluster, userData).map { "\($0.reference) \(AttributeValue.map($0.attributes))" }
@@ -44,6 +44,7 @@ extension CloudSurface {
         let settings = cluster.cluster.spec.cloudSettings
         let client = GoogleClient(
             project: settings.text("project") ?? "",
+            region: "",
             context: requests,
             tokens: GoogleTokens(requests)
         )
@@ -56,7 +57,9 @@ extension CloudSurface {
                 bucket: nil,
                 sharedAccount: settings.sharedAccount,
                 quotas: [],
-                zones: []
+                zones: [],
+                hasOSLogin: false,
+                networkProject: client.project
             ),
             context: CloudContext(
                 requests: requests,

@@ -27,7 +27,8 @@ struct GCEBench: Sendable {
 
     private init(endpoint: String) {
         var variables = ["CLOUDSDK_AUTH_ACCESS_TOKEN": "operator"]
-        for service in ["compute/v1", "storage/v1", "dns/v1", "iam", "cloudresourcemanager", "secretmanager"] {
+        for service in ["compute/v1", "storage/v1", "dns/v1", "iam", "cloudresourcemanager", "secretmanager", "oauth2"]
+        {
             variables["CLOUDSDK_API_ENDPOINT_OVERRIDES_\(service.prefix { $0 != "/" }.uppercased())"] =
                 "\(endpoint)/\(service)/"
         }
@@ -98,7 +99,9 @@ struct GCEBench: Sendable {
     }
 
     var context: StoreContext { StoreContext(http: CurlClient(), environment: world.environment, clock: TestClock()) }
-    var client: GoogleClient { GoogleClient(project: "demo-project", context: context, tokens: GoogleTokens(context)) }
+    var client: GoogleClient {
+        GoogleClient(project: "demo-project", region: "us-central1", context: context, tokens: GoogleTokens(context))
+    }
 
     func cloud() throws -> GCECloud {
         try #require(

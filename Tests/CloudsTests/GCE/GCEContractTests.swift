@@ -58,6 +58,33 @@ struct GCEContractTests {
             }
         }
 
+        func use() async throws -> Usage {
+            let (name, shared) = ("a0f1e2d3c4b5a69788796a5b4c3d2e1f", "k8s-00aa11bb22cc33dd-node")
+            let (global, region) = ("projects/demo-project/global", "projects/demo-project/regions/us-central1")
+            func rule(_ name: String) -> JSONValue {
+                [
+                    "name": .string(name), "description": #"{"kubernetes.io/service-name":"shop/front"}"#,
+                    "network": "global/networks/demo-example-com", "allowed": [["IPProtocol": "tcp"]],
+                    "sourceRanges": ["0.0.0.0/0"], "targetTags": ["demo-example-com-k8s-io-role-node"],
+                ]
+            }
+            let made: [(String, JSONValue)] = [
+                ("\(global)/httpHealthChecks", ["name": .string(shared)]),
+                (
+                    "\(region)/targetPools",
+                    ["name": .string(name), "healthChecks": [.string("\(global)/httpHealthChecks/\(shared)")]]
+                ),
+                (
+                    "\(region)/forwardingRules",
+                    ["name": .string(name), "portRange": "80", "target": .string("\(region)/targetPools/\(name)")]
+                ),
+                ("\(global)/firewalls", rule("k8s-fw-\(name)")), ("\(global)/firewalls", rule("\(shared)-http-hc")),
+                ("projects/demo-project/zones/us-central1-a/disks", ["name": "pvc-data", "sizeGb": "10"]),
+            ]
+            for (folder, body) in made { try await bench.client.change("POST", folder, body: body) }
+            return Usage(resources: made.dropLast().map { $1.text("name") } + ["target-pool"], volume: "pvc-data")
+        }
+
         /// Each attribute of each kind, except what makes an object that very one and what only spot machines have; a third of them unless the run is thorough.
         func drifts() async throws -> [Drift] {
             let kinds = try bench.cloud().kinds.map(\.schema).filter { $0.kind != Instance.schema.kind }

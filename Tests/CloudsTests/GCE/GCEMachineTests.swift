@@ -62,6 +62,28 @@ struct GCEMachineTests {
         }
     }
 
+    @Test("a zone that is down is not an empty one, and one in another region does not matter") func outage()
+        async throws
+    {
+        try await GCEBench.run { bench in
+            try await bench.create()
+            let (before, plane) = (try await bench.objects(), try await machine(of: "control-plane", in: bench))
+            try await bench.fake("settings", ["unreachableZones": ["europe-west1-b"]])
+            #expect(try await bench.world.run("update cluster") == GCEBench.unchanged)
+            try await bench.fake("settings", ["unreachableZones": ["us-central1-b"]])
+            for command in ["update", "delete"] {
+                #expect(
+                    await bench.world.refusal(of: "\(command) cluster --yes").contains(
+                        "us-central1-b cannot be reached"
+                    )
+                )
+            }
+            #expect(try await bench.objects() == before)
+            let partial = await #expect(throws: PartialListing.self) { try await plane.services.instances() }
+            #expect(partial?.instances.count == 3)
+        }
+    }
+
     @Test("a group that cannot launch says why") func launchFailure() async throws {
         try await GCEBench.run { bench in
             try await bench.fake("settings", ["stockout": true])
@@ -115,6 +137,7 @@ struct GCEMachineTests {
             #expect(try await plane.services.volumes().map(\.holder) == [plane.name, plane.name])
             _ = try await plane.services.roleKeys()
 
+            try await bench.fake("settings", ["guestAttributes": false])
             let (proof, listed) = (try await worker.services.proof(of: "key"), try await plane.services.instances())
             for instance in listed where instance.role == .node {
                 #expect(
@@ -123,6 +146,14 @@ struct GCEMachineTests {
                 )
                 #expect(try await !plane.services.verify(proof, of: "another", by: instance))
             }
+            let asking = try #require(listed.first { $0.name == worker.name })
+            let forged = ["identity": "\(proof["identity", default: ""].dropLast(4))AAAA"]
+            #expect(try await !plane.services.verify(forged, of: "key", by: asking))
+            // A worker of an earlier release sends no token.
+            try await bench.fake("settings", ["guestAttributes": true])
+            #expect(try await !plane.services.verify([:], of: "key", by: asking))
+            _ = try await worker.services.proof(of: "key")
+            #expect(try await plane.services.verify([:], of: "key", by: asking))
             #expect(try await bench.fake("denials") == [])
 
             try await bench.client.change(

@@ -59,6 +59,28 @@ struct GCERefusalTests {
         }
     }
 
+    @Test("a cluster in a shared VPC adds only firewall rules to it, and leaves it as it was") func sharedNetwork()
+        async throws
+    {
+        try await GCEBench.run { bench in
+            let network: JSONValue = ["name": "shared", "autoCreateSubnetworks": false]
+            try await bench.client.change("POST", "projects/testproject/global/networks", body: network)
+            let subnet: JSONValue = ["name": "team", "network": "global/networks/shared", "ipCidrRange": "10.7.0.0/20"]
+            try await bench.client.change("POST", "projects/testproject/regions/us-central1/subnetworks", body: subnet)
+            let before = try await bench.objects()
+            try await bench.create("--network-id testproject/shared --subnets team --network-cidr 10.7.0.0/20")
+            let added = try await bench.objects().keys.filter {
+                before[$0] == nil && $0.hasPrefix("projects/testproject/")
+            }
+            #expect(!added.isEmpty && added.allSatisfy { $0.contains("/firewalls/") })
+            let addresses = try await bench.all("instances").values.map { GCEInstance($0).address }
+            #expect(addresses.count == 3 && addresses.allSatisfy { $0.hasPrefix("10.7.") })
+            try await bench.world.run("set cluster spec.networkID=shared")
+            try await bench.world.run("delete cluster --yes")
+            #expect(try await bench.objects() == before)
+        }
+    }
+
     @Test("what is somebody else's is neither taken over nor deleted") func others() async throws {
         try await GCEBench.run { bench in
             let (global, client) = ("projects/demo-project/global", bench.client)

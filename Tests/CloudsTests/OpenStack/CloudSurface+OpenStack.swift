@@ -9,9 +9,14 @@ import Core
 @testable import Operations
 
 extension CloudSurface {
+    private static let existingNetwork: [String: JSONValue] = [
+        "networkID": "a", "subnets": [["name": "a", "zone": "nova", "id": "a"]],
+    ]
+
     static let openStack = CloudSurface(
         group: ["image": "debian-12"],
         values: [
+            "cloudProvider": "azure",
             "cloudConfig.openstack.blockStorage.bs-version": "v3",
             "cloudConfig.openstack.loadbalancer.method": "SOURCE_IP",
             "cloudConfig.openstack.monitor.delay": "7s", "cloudConfig.openstack.monitor.timeout": "7s",
@@ -21,6 +26,7 @@ extension CloudSurface {
         needs: [
             "api.loadBalancer.": ["api.loadBalancer.class": "Network"],
             "cloudConfig.openstack.": ["api.loadBalancer.type": "Public"],
+            "networkID": existingNetwork, "subnets.[].id": existingNetwork,
         ],
         fixed: ["cloudProvider", "zones"],
         // These are looked up in the cloud, steer the client or an add-on, or state what is so anyway.
@@ -32,7 +38,7 @@ extension CloudSurface {
                 "loadbalancer.floatingSubnet", "loadbalancer.subnetID", "loadbalancer.useOctavia",
                 "router.externalNetwork", "router.externalSubnet",
             ].map { "cloudConfig.openstack.\($0)" }
-        ).union(ticketsInvisible),
+        ).union(ticketsInvisible).union(["networkID", "subnets.[].id", "topology.masters", "topology.nodes"]),
         resources: { cluster, _ in
             try lines(of: cluster) {
                 OpenStackModel(model: $0, borrowed: .init(network: "public", balancerNetwork: "public"), store: "")

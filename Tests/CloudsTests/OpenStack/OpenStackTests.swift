@@ -52,6 +52,38 @@ extension TicketJudge {
             )
             return network["network"]?.text("id") ?? ""
         },
+        use: { bench in
+            let project = try await bench.project()
+            let subnet = try #require(await Subnet.list(in: project).first(where: \.isOwn))
+            let name = "kube_service_kubernetes_shop_front"
+            let balancer = try await project.client.call(
+                .balancer,
+                "POST",
+                "loadbalancers",
+                body: ["loadbalancer": ["name": .string(name), "vip_subnet_id": .string(subnet.id)]]
+            )["loadbalancer"]
+            let external = try await project.client.list("networks", .network, "networks").first {
+                $0["router:external"] == true
+            }
+            let address: JSONValue = [
+                "floating_network_id": external?["id"] ?? .null, "port_id": balancer?["vip_port_id"] ?? .null,
+                "description": "Floating IP for Kubernetes external service shop/front from cluster kubernetes",
+            ]
+            let floating = try await project.client.call(.network, "POST", "floatingips", body: ["floatingip": address])
+            let group: JSONValue = [
+                "name": "lb-sg-1-shop-front",
+                "description": "Security Group for shop/front Service LoadBalancer in cluster demo.example.com",
+            ]
+            try await project.client.call(.network, "POST", "security-groups", body: ["security_group": group])
+            let claim: JSONValue = [
+                "name": "pvc-data", "size": 1, "metadata": ["cinder.csi.openstack.org/cluster": "demo.example.com"],
+            ]
+            let volume = try await project.client.call(.volume, "POST", "volumes", body: ["volume": claim])
+            return Usage(
+                resources: [name, "lb-sg-1", floating["floatingip"]?.text("id") ?? ""],
+                volume: volume["volume"]?.text("id") ?? ""
+            )
+        },
         drifts: { bench in
             let project = try await bench.project()
             @Sendable func first(_ kind: (some CloudKind<OpenStackProject>).Type) async throws -> Resource {
@@ -153,6 +185,79 @@ struct OpenStackTests {
             try await bench.world.run("delete cluster --yes")
             #expect(try await bench.objects() == [])
         }
+    }
+
+    @Test func anExistingNetworkIsUsedAndStaysAsItIs() async throws {
+        try await TicketBench.run(.openStack) { bench in
+            let client = try await bench.project().client
+            let id =
+                try await client.call(.network, "POST", "networks", body: ["network": ["name": "theirs"]])["network"]?
+                .text("id") ?? ""
+            let subnet: JSONValue = [
+                "name": "machines", "network_id": .string(id), "cidr": "10.7.0.0/24", "ip_version": 4,
+            ]
+            try await client.call(.network, "POST", "subnets", body: ["subnet": subnet])
+            let network = "--os-network theirs --subnets machines --network-cidr 10.7.0.0/24"
+            // It belongs to another cluster of the same name.
+            let place = try await client.list("subnets", .network, "subnets", query: ["network_id": id])[0]
+            let balancer: JSONValue = [
+                "name": "kube_service_demo.example.com_shop_front", "vip_subnet_id": place["id"] ?? .null,
+            ]
+            try await client.call(.balancer, "POST", "loadbalancers", body: ["loadbalancer": balancer])
+            #expect(
+                await bench.world.refusal(of: "create cluster \(bench.options) \(network) --yes").contains(
+                    "has no router"
+                )
+            )
+            try await bench.world.run("delete cluster --yes")
+            let options = "\(network) --associate-public-ip=false"
+            try await bench.checkLife(inExisting: options, named: id)
+        }
+    }
+
+    @Test("a cloud whose only provider is OVN gets a load balancer, and a cell that is down costs no server")
+    func ovnAndCells() async throws {
+        try await TicketBench.run(.openStack) { bench in
+            try await bench.fake("settings", ["provider": "ovn"])
+            try await bench.create(
+                "--api-loadbalancer-type public --os-octavia --admin-access 192.0.2.0/24 --node-count 1"
+            )
+            let before = try await bench.all()
+            #expect(before.values.contains { $0["lb_algorithm"] == "SOURCE_IP_PORT" })
+            try await bench.fake("settings", ["cellIsDown": true])
+            for command in ["update", "delete"] {
+                #expect(await bench.world.refusal(of: "\(command) cluster --yes").contains("failed with status 500"))
+            }
+            #expect(try await bench.all() == before)
+        }
+    }
+
+    @Test func aListingStartsAgainIfThePageBeforeHasLostItsLastMember() async throws {
+        try await TicketBench.run(.openStack) { bench in
+            try await bench.fake("settings", ["pageSize": 1, "lostMarkers": 1])
+            let flavors = try await bench.project().client.list("flavors", .compute, "flavors/detail")
+            #expect(flavors.map { $0.text("id") } == ["2", "3", "4"])
+        }
+    }
+
+    @Test func aProfileAndRegionsAreReadAsOpenStackSDKReadsThem() throws {
+        let folder = NSTemporaryDirectory() + "clouds-\(UUID())"
+        try FileManager.default.createDirectory(
+            atPath: "\(folder)/.config/openstack",
+            withIntermediateDirectories: true
+        )
+        defer { try? FileManager.default.removeItem(atPath: folder) }
+        for (name, text) in [
+            "clouds":
+                "clouds: {a: {profile: p, regions: [{name: east}, west], auth: {application_credential_id: i, application_credential_secret: s}}}",
+            "clouds-public":
+                "public-clouds: {p: {auth: {auth_url: 'https://{region_name}.example.com'}, compute_endpoint_override: 'https://nova.example.com'}}",
+        ] { try text.write(toFile: "\(folder)/.config/openstack/\(name).yaml", atomically: false, encoding: .utf8) }
+        let profile = try Profile(environment: ["HOME": folder, "OS_CLOUD": "a"])
+        #expect(
+            profile.url == "https://east.example.com/v3"
+                && profile.endpoint(of: "compute") == "https://nova.example.com"
+        )
     }
 
     @Test func credentialsComeFromAFileOrFromVariables() async throws {

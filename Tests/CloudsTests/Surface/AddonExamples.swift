@@ -52,6 +52,7 @@ struct AddonExamples {
         "clusterAutoscaler.c": ["clusterAutoscaler.expander": "priority"],
         "networking.calico.typhaPrometheus": ["networking.calico.typhaReplicas": 1],
         "networking.calico.vxlanMode": ["networking.calico.encapsulationMode": "vxlan"],
+        "networking.cilium.enableBPFMasquerade": ["networking.cilium.enableNodePort": true],
         "networking.cilium.enableEncryption": ["networking.cilium.encryptionType": "wireguard"],
     ]
 
@@ -78,6 +79,7 @@ struct AddonExamples {
     /// The document with the field's add-on switched on.
     func preparing(_ document: JSONValue, for field: SurfaceTests.Field) -> JSONValue {
         var steps = Self.needs.filter { field.name.hasPrefix($0.key) }.sorted { $0.key < $1.key }.map(\.value)
+        if entry(of: field) == nil, !field.name.hasPrefix("addonOverrides") { steps = [] }
         if let entry = entry(of: field) {
             steps.insert([entry.field: entry.defaults["enabled"] == nil ? [:] : ["enabled": true]], at: 0)
         }

@@ -35,6 +35,7 @@ struct TicketJudge: Sendable, CustomTestStringConvertible {
     let destroy: @Sendable (TicketBench, String) async throws -> Void
     /// Creates objects of other people, and returns a part of each one's name.
     let addOthers: @Sendable (TicketBench) async throws -> String
+    let use: @Sendable (TicketBench) async throws -> Usage
     let drifts: @Sendable (TicketBench) async throws -> [Drift]
 
     static func python(_ script: String) -> [String] {
@@ -190,6 +191,7 @@ struct TicketBench: CommandJudge {
 
     func declare() async throws { try await world.run("create cluster \(options)", input: Self.publicKey) }
     func objects() async throws -> [String] { try await all().keys.sorted() }
+    func use() async throws -> Usage { try await judge.use(self) }
     func drifts() async throws -> [Drift] { try await judge.drifts(self) }
 
     func addOthers() async throws -> @Sendable () async throws -> [String] {
@@ -199,6 +201,24 @@ struct TicketBench: CommandJudge {
                 $0.contains(word)
             }.sorted()
         }
+    }
+
+    /// Creates and deletes a cluster in a network that is there already, of which nothing may change.
+    func checkLife(inExisting network: String, named id: String) async throws {
+        let before = try await all()
+        try await create(network)
+        let added = try await all().filter { before[$0.key] == nil }
+        #expect(!added.keys.contains { ["vpcs/", "networks/", "subnets/", "routers/"].contains(where: $0.hasPrefix) })
+        #expect(added.values.contains { $0.text("vpc_uuid") == id || $0.text("network_id") == id })
+        var elsewhere = world
+        elsewhere.store = MemoryStore(url: "s3://other")
+        #expect(
+            await elsewhere.refusal(of: "create cluster \(options) \(network) --yes").contains(
+                "belong to the cluster of that name"
+            )
+        )
+        try await world.run("delete cluster --yes")
+        #expect(try await all() == before)
     }
 
     /// What the first update of a cluster says that has to fail.

@@ -13,12 +13,14 @@ extension CloudSurface {
             "cloudConfig": ["vSphereDatacenter": "dc", "vSphereDatastore": "store", "vSphereResourcePool": "pool"]
         ],
         group: ["image": "debian-12"],
-        values: ["machineType": "4cpu-8gb", "subnets.[].zone": "b", "zones": ["b"]],
+        values: [
+            "cloudProvider": "azure", "machineType": "4cpu-8gb", "subnets.[].zone": "b", "zones": ["b"],
+        ],
         fixed: ["cloudProvider", "zones"],
-        // These say where the client goes.
+        // These say where the client goes, or which addresses a launch waits for.
         invisible: ticketsInvisible.union([
             "cloudConfig.vSphereDatacenter", "cloudConfig.vSphereDatastore", "cloudConfig.vSphereServer",
-            "subnets.[].name",
+            "networkCIDR", "subnets.[].name",
         ]),
         resources: { cluster, _ in
             try lines(of: cluster) { model in

@@ -56,6 +56,10 @@ extension TicketJudge {
             )
             return "theirs"
         },
+        use: { bench in
+            try await bench.fake("edit", ["machine": "nodes-1.demo.example.com", "action": "claim"])
+            return Usage(resources: [], volume: "fcd")
+        },
         drifts: { bench in
             [("control-plane-a-1", "detach"), ("nodes-1", "destroy"), ("control-plane-a-1", "destroy")].map {
                 machine,
@@ -87,6 +91,33 @@ struct VSphereTests {
             bench.world.variables["GOVC_PASSWORD"] = "mistyped"
             let refusal = await bench.world.refusal(of: "update cluster")
             #expect(refusal.contains("InvalidLogin") && !refusal.contains("mistyped"))
+        }
+    }
+
+    @Test func etcdsDisksAreFollowedThroughStorageVMotionToTheNextMachine() async throws {
+        try await TicketBench.run(.vSphere) { plain in
+            var bench = plain
+            // As govc takes them.
+            bench.world.variables.merge(["GOVC_DATACENTER": "/dc", "GOVC_DATASTORE": "sto*"]) { $1 }
+            try await bench.create("--node-count 1")
+            let name = "control-plane-a-1.demo.example.com"
+            func disks() async throws -> [String] {
+                try await bench.all()["machines/\(name)"]?.list("disks").dropFirst().map { $0.text("uuid") }.sorted()
+                    ?? []
+            }
+            let before = try await disks()
+            try await bench.fake("edit", ["machine": .string(name), "action": "migrate"])
+            #expect(try await bench.plan() == [])
+            try await bench.cloud().deleteMachine("control-plane-a-1", of: CloudWorld.cluster)
+            try await bench.converge()
+            #expect(try await disks() == before && before.count == 2)
+        }
+    }
+
+    @Test func twoClonesWithOneAddressAreRefused() async throws {
+        try await TicketBench.run(.vSphere) { bench in
+            try await bench.fake("settings", ["oneLease": 10])
+            #expect(try await bench.refusal("--node-count 1").contains("the same address 10.78.0.10"))
         }
     }
 

@@ -9,29 +9,42 @@ package struct Route53Zone: DNSZone {
 
     package init(id: String, name: String, client: AWSClient) { (self.id, self.name, self.client) = (id, name, client) }
 
+    /// Route 53 allows an account five requests a second, so names below a common one are read with one listing.
     package func records(named names: [String]) async throws -> [RecordSet] {
-        var sets: [RecordSet] = []
-        for name in names {
-            // The listing starts at the name, and goes on with others.
-            let page = try await client.route53(
-                "ListResourceRecordSets",
-                "hostedzone/\(id)/rrset",
-                query: ["name": "\(name).", "maxitems": "20"]
-            )
-            sets += page.list("ResourceRecordSets").filter { $0["Name"] == "\(name)." }.map { found in
-                // An alias, or a set with a routing policy, is never ours, and so gets a value that no address equals.
-                let others = [found["AliasTarget", "DNSName"], found["SetIdentifier"]].filter { !$0.isEmpty }.map {
-                    "(\($0))"
-                }
-                return RecordSet(
-                    name: name,
-                    type: found["Type"],
-                    ttl: Int(found["TTL"]) ?? 0,
-                    values: found.list("ResourceRecords").map { $0["Value"] } + others
-                )
-            }
+        guard var common = names.first?.split(separator: ".") else { return [] }
+        while !names.allSatisfy({ Self.isAtOrBelow(common.joined(separator: "."), $0) }), !common.isEmpty {
+            common.removeFirst()
         }
-        return sets
+        let start = common.count > name.split(separator: ".").count ? common.joined(separator: ".") : name
+        return try await listing(from: start).map(Self.set).filter { names.contains($0.name) }
+    }
+
+    private static func isAtOrBelow(_ ancestor: String, _ name: String) -> Bool { ".\(name)".hasSuffix(".\(ancestor)") }
+
+    /// The sets at and below a name, which follow each other, and some more.
+    private func listing(from start: String) async throws -> [AWSAnswer] {
+        var query = ["name": "\(start).", "maxitems": "300"]
+        var found: [AWSAnswer] = []
+        while true {
+            let page = try await client.route53("ListResourceRecordSets", "hostedzone/\(id)/rrset", query: query)
+            found += page.list("ResourceRecordSets")
+            guard page["IsTruncated"] == "true", Self.isAtOrBelow("\(start).", page["NextRecordName"]) else {
+                return found
+            }
+            (query["name"], query["type"]) = (page["NextRecordName"], page["NextRecordType"])
+            query["identifier"] = page["NextRecordIdentifier"].isEmpty ? nil : page["NextRecordIdentifier"]
+        }
+    }
+
+    /// An alias, or a set with a routing policy, is never ours, and so gets a value that no address equals.
+    private static func set(_ found: AWSAnswer) -> RecordSet {
+        let others = [found["AliasTarget", "DNSName"], found["SetIdentifier"]].filter { !$0.isEmpty }.map { "(\($0))" }
+        return RecordSet(
+            name: found["Name"],
+            type: found["Type"],
+            ttl: Int(found["TTL"]) ?? 0,
+            values: found.list("ResourceRecords").map { $0["Value"] } + others
+        )
     }
 
     /// The lists keep the order of elements that the schema demands.

@@ -17,14 +17,16 @@ struct DigitalOceanAccount: TicketAccount {
     /// The ID of the team.
     var team: String?
     var region: String?
+    /// The ID of the existing VPC in the spec.
+    var networkID: String?
     private let token, endpoint: String
-    private let rest: RESTClient
+    private var rest: RESTClient
     private let sizes = Memo<[JSONValue]>()
 
     var calls: CloudClient { rest.calls }
 
     /// The variables are those of kops, doctl and Terraform.
-    init(_ context: StoreContext, cluster: String) throws {
+    init(_ context: StoreContext, cluster: String, pace: RequestPace) throws {
         guard
             let token = context.variable("DIGITALOCEAN_ACCESS_TOKEN", "DIGITALOCEAN_TOKEN")?.filter({ !$0.isWhitespace }
             )
@@ -45,6 +47,7 @@ struct DigitalOceanAccount: TicketAccount {
             clock: context.clock,
             trustHint: "add the certificate of its CA to this machine's trusted ones"
         )
+        rest.pace = pace
     }
 
     var names: DigitalOceanNames { DigitalOceanNames(cluster: cluster) }
@@ -86,6 +89,11 @@ struct DigitalOceanAccount: TicketAccount {
         }
     }
 
+    /// The image with a slug or an ID; `nil` if there is none.
+    func image(_ name: String) async throws -> JSONValue? {
+        try await unlessAbsent { try await call("GET", "images/\(PercentEncoding.encode(name))") }?["image"]
+    }
+
     /// Throws unless a machine's size and image can be had in its region.
     func verify(_ order: MachineOrder) async throws {
         let size = order.group.spec.machineType ?? ""
@@ -107,7 +115,7 @@ struct DigitalOceanAccount: TicketAccount {
                 hint: "see them with doctl compute size list"
             )
         }
-        guard try await unlessAbsent({ try await call("GET", "images/\(PercentEncoding.encode(image))") }) != nil else {
+        guard try await self.image(image) != .none else {
             throw order.refusal(
                 of: "image",
                 "there is no image \(image)",

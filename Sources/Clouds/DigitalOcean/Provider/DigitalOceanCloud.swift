@@ -4,10 +4,12 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import Core
+import ObjectStores
+import Platform
 import StateStore
 
 /// The resources of clusters on DigitalOcean.
-struct DigitalOceanCloud: TicketCloud {
+struct DigitalOceanCloud: TicketCloud, NetworkListing {
     let name = DigitalOceanProvider().name
     let context: CloudContext
     let userDataLimit = 64 << 10
@@ -16,16 +18,20 @@ struct DigitalOceanCloud: TicketCloud {
         AnyKind(Droplet.self), AnyKind(LoadBalancer.self), AnyKind(DomainRecord.self),
     ]
     private let owners = Memo<JSONValue>()
+    private let pace: RequestPace
 
-    init(context: CloudContext) { self.context = context }
+    init(context: CloudContext) {
+        self.context = context
+        // A token may make 250 calls in a minute, and the same command makes a few others.
+        pace = RequestPace(perMinute: 240, on: context.requests.clock)
+    }
 
     func connect(to clusterName: String) async throws -> DigitalOceanAccount {
-        var account = try DigitalOceanAccount(context.requests, cluster: clusterName)
+        var account = try DigitalOceanAccount(context.requests, cluster: clusterName, pace: pace)
         let owner = try await owners.value { [account] in try await account.call("GET", "account")["account"] ?? .null }
-        account.region =
-            if let place = context.place { place.region } else {
-                (try? await context.spec(clusterName))?.subnets.first?.zone
-            }
+        let spec = try? await context.spec(clusterName)
+        account.region = context.place?.region ?? spec?.subnets.first?.zone
+        account.networkID = spec?.networkID
         // An account that has never been part of a team has only its own ID.
         account.team = owner["team"]?["uuid"]?.string ?? owner["uuid"]?.string
         return account
@@ -37,8 +43,11 @@ struct DigitalOceanCloud: TicketCloud {
 
     /// Without a VPC, the tag of kops shows that a cluster of that name exists.
     func ownership(of found: Snapshot<DigitalOceanAccount>) -> Ownership {
+        let marked = found.all(Volume.self).first {
+            OwnerMark($0.document.text("description"), of: found.account.cluster)?.rest.isEmpty == false
+        }
         let anchor =
-            (found.own + found.others).first { $0.kind == VPC.schema.kind }
+            marked ?? (found.own + found.others).first { $0.kind == VPC.schema.kind }
             ?? found.others.first { $0.kind == Tag.schema.kind }
         return OwnerMark.ownership(
             of: found.account.cluster,
@@ -57,6 +66,11 @@ struct DigitalOceanCloud: TicketCloud {
                 hint: "see them with doctl compute domain list"
             )
         }
+        if let name = model.publicName, let zone = model.spec.dnsZone, model.found(DomainRecord.self, name) == nil {
+            let cuts = try await account.list("domain_records", "domains/\(zone)/records").filter { $0["type"] == "NS" }
+            try Delegation.refuse(name, in: zone, delegating: cuts.map { "\($0.text("name")).\(zone)" })
+        }
+        try await VPC.requireRoom(for: model, in: account)
         return DigitalOceanModel(model: model, store: context.store.url).objects
     }
 
@@ -69,21 +83,15 @@ struct DigitalOceanCloud: TicketCloud {
     }
 
     /// Others' resources would stop the deletion at the VPC, unless that is a default one, which stays.
-    func checkDeletion(of found: Snapshot<DigitalOceanAccount>) async throws {
-        guard let vpc = found.all(VPC.self).first, vpc.document["default"] != true else { return }
-        let own = Set(found.own.map(\.id))
-        let members = try await found.account.list("members", "vpcs/\(vpc.id)/members").filter {
-            !own.contains(String($0.text("urn").split(separator: ":").last ?? ""))
+    func imageName(of order: MachineOrder, in account: DigitalOceanAccount) async throws -> String? {
+        guard let id = order.group.spec.image, Int(id) != nil else { return nil }
+        return try await account.image(id).map { "\($0.text("distribution")) \($0.text("name"))" }
+    }
+
+    func networks() async throws -> [IPv4CIDR] {
+        try await DigitalOceanAccount(context.requests, cluster: "", pace: pace).list(VPC.path, VPC.path).compactMap {
+            IPv4CIDR($0.text("ip_range"))
         }
-        // A droplet is a member for a moment after it is gone.
-        let guests = members.filter { !$0.text("name").hasSuffix(".\(found.account.cluster)") }.map {
-            "\($0.text("name")) (\($0.text("urn")))"
-        }
-        guard !guests.isEmpty else { return }
-        throw Failure.cloudRefused(
-            "the VPC \(vpc.name) is also used by \(guests.sorted().joined(separator: ", "))",
-            hint: "delete them first, or the Services whose load balancers they are; nothing has been deleted"
-        )
     }
 
     func apiBalancer(of clusterName: String) async throws -> String? {

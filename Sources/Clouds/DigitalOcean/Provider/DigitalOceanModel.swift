@@ -15,12 +15,14 @@ struct DigitalOceanModel {
     private var region: String { spec.subnets[0].zone }
     private var vpcName: String { "vpc-\(names.dashed)" }
 
+    private var network: AttributeValue { spec.networkID.map(AttributeValue.text) ?? VPC.reference(vpcName) }
+
     var objects: [Resource] {
         // No droplet runs without its firewall.
         let first = InstanceRole.allCases.map(firewall) + keys
         let droplets = model.machines(after: first) {
             [
-                "vpc_uuid": VPC.reference(vpcName),
+                "vpc_uuid": network,
                 "tags": .references(names.tags(of: $0.machine.role).map(Tag.reference)),
             ]
         }
@@ -29,7 +31,8 @@ struct DigitalOceanModel {
             model.found(Droplet.self, $0)?["own_tag"]
         }
         let all = Set(InstanceRole.allCases.flatMap(names.tags) + own.filter { !$0.isEmpty })
-        return [vpc] + all.sorted().map { Tag.declared($0, [:]) } + first + volumes + droplets + balancer + record
+        let tags = all.sorted().map { Tag.declared($0, [:]) }
+        return (spec.networkID == nil ? [vpc] : []) + tags + first + volumes + droplets + balancer + record
     }
 
     private var vpc: Resource {
@@ -72,10 +75,14 @@ struct DigitalOceanModel {
                 stated.name,
                 ["size_gigabytes": .number(stated.size), "region": .text(region)]
             )
+            // Without a VPC of its own, these say which state store the cluster belongs to.
+            let mark =
+                spec.networkID == nil
+                ? OwnerMark(names.cluster, stated.name) : OwnerMark(names.cluster, stated.name, store: store)
             volume.creationMembers =
                 [
                     "name": .string(names.volume(stated.name)),
-                    "description": .string(OwnerMark(names.cluster, stated.name).description),
+                    "description": .string(mark.description),
                 ]
             return volume
         }
@@ -92,7 +99,7 @@ struct DigitalOceanModel {
         var balancer = LoadBalancer.declared(
             name,
             [
-                "vpc_uuid": VPC.reference(vpcName),
+                "vpc_uuid": network,
                 "network": .text(stated.scope == .internal ? "INTERNAL" : "EXTERNAL"),
                 "tag": Tag.reference(names.tag(of: .controlPlane)),
                 "status": .text("active"), "firewall.allow": .texts(sources.map { "cidr:\($0)" }),

@@ -25,7 +25,7 @@ package struct DigitalOceanProvider: TicketProvider {
         imageOfNewGroups: image
     )
     package let support = FieldSupport(
-        features: [.machineTypes, .firewall, .sshKey, .loadBalancer, .dnsZone, .balancerNames],
+        features: [.machineTypes, .firewall, .sshKey, .loadBalancer, .dnsZone, .balancerNames, .existingNetwork],
         cluster: ["cloudConfig": .fields(["csiDriver": .any, "manageStorageClasses": .any])],
         remedy: "remove it, it has no effect on DigitalOcean yet"
     )
@@ -54,6 +54,15 @@ package struct DigitalOceanProvider: TicketProvider {
                     top.key("subnets").index(other).key("zone"),
                     "a cluster on DigitalOcean is in one region",
                     remedy: "use \(spec.subnets[0].zone)"
+                )
+            )
+        }
+        for number in spec.subnets.indices where spec.subnets[number].id != nil {
+            problems.append(
+                SpecProblem(
+                    top.key("subnets").index(number).key("id"),
+                    "is not supported, since a VPC has no subnets",
+                    remedy: "remove it"
                 )
             )
         }

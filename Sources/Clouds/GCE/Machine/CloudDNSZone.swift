@@ -7,6 +7,7 @@ package import Platform
 /// A managed zone of Cloud DNS, which applies a change as a whole, and deletes only a set that is exactly as given.
 package struct CloudDNSZone: DNSZone {
     package let id, name: String
+    package private(set) var isPrivate = false
     private let client: GoogleClient
 
     package init(id: String, name: String, client: GoogleClient) {
@@ -29,6 +30,7 @@ package struct CloudDNSZone: DNSZone {
             )
         }
         self.init(id: found[0].text("name"), name: String(found[0].text("dnsName").dropLast()), client: client)
+        isPrivate = found[0]["visibility"] == "private"
     }
 
     package var path: String { "projects/\(client.project)/managedZones/\(id)" }

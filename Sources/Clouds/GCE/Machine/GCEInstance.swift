@@ -23,11 +23,15 @@ package struct GCEInstance: Sendable {
 }
 
 extension GoogleClient {
-    /// The machines of a cluster, sorted by name; `fields` limits what is said of each.
-    package func instances(of names: GCENames, fields: String? = nil) async throws -> [GCEInstance] {
-        try await listInAllZones("instances", filter: names.labelFilter, fields: fields).filter(names.owns).map(
-            GCEInstance.init
-        ).sorted { $0.name < $1.name }
+    /// The machines of a cluster, sorted by name.
+    package func instances(of names: GCENames) async throws -> [GCEInstance] {
+        names.instances(among: try await listInZones("instances", filter: names.labelFilter))
+    }
+}
+
+extension GCENames {
+    func instances(among documents: [JSONValue]) -> [GCEInstance] {
+        documents.filter(owns).map(GCEInstance.init).sorted { $0.name < $1.name }
     }
 }
 

@@ -13,11 +13,13 @@ struct GCEMachine {
     let client: GoogleClient
     private let metadata: MetadataServer
     private let names: GCENames
+    private let identities: IdentityTokens
 
     /// Its client tries less often, since an agent comes back anyway.
     init(boot: BootConfig, context: StoreContext) {
         client = GoogleClient(
             project: boot.placement?.project ?? "",
+            region: GCENames.region(ofZone: boot.placement?.zone ?? "") ?? "",
             context: context,
             tokens: GoogleTokens(context),
             attempts: 2
@@ -25,6 +27,7 @@ struct GCEMachine {
         self.boot = boot
         metadata = MetadataServer(context: context)
         names = GCENames(boot.clusterName)
+        identities = IdentityTokens(context: context)
     }
 
     private var zone: String { "projects/\(client.project)/zones/\(boot.placement?.zone ?? "")" }
@@ -63,13 +66,14 @@ extension GCEMachine: VolumeAttaching {
 }
 
 extension GCEMachine: InstanceListing, Attestation {
-    /// Only a machine itself can write its guest attributes, so one is its proof.
+    /// The proof of earlier releases, which only a machine itself can write; an organisation may forbid guest attributes.
     private static let attribute = "kopslite/admission"
 
     func instances() async throws -> [CloudInstance] {
         let fields =
-            "name,selfLink,description,labels,status,creationTimestamp,networkInterfaces(networkIP,accessConfigs/natIP)"
-        return try await client.instances(of: names, fields: fields).map { found in
+            "id,name,selfLink,description,labels,status,creationTimestamp,networkInterfaces(networkIP,accessConfigs/natIP)"
+        let (documents, failure) = try await client.survey("instances", filter: names.labelFilter, fields: fields)
+        let instances = names.instances(among: documents).map { found in
             var instance = CloudInstance(
                 name: found.name,
                 group: found.group,
@@ -79,10 +83,13 @@ extension GCEMachine: InstanceListing, Attestation {
             )
             // A group repairs a machine by creating a new one with the same name.
             instance.created = found.document.time("creationTimestamp")
+            instance.id = found.document["id"]?.string
             instance.details = ["path": found.path]
             instance.publicAddress = found.publicAddress
             return instance
         }
+        if let failure { throw PartialListing(instances, because: failure) }
+        return instances
     }
 
     func hasLaunched(node name: String, providerID: String?) -> Bool {
@@ -90,16 +97,26 @@ extension GCEMachine: InstanceListing, Attestation {
     }
 
     func proof(of subject: String) async throws -> [String: String] {
-        try await metadata.ask("instance/guest-attributes/\(Self.attribute)", putting: subject)
-        return [:]
+        // For control planes that have not been upgraded yet.
+        _ = try? await metadata.ask("instance/guest-attributes/\(Self.attribute)", putting: subject)
+        let query = "audience=\(IdentityTokens.audience(of: subject))&format=full"
+        return ["identity": try await metadata.ask("instance/service-accounts/default/identity?\(query)")]
     }
 
     func verify(_ proof: [String: String], of subject: String, by instance: CloudInstance) async throws -> Bool {
-        let path = "\(instance.details["path", default: ""])/getGuestAttributes"
-        let found = try await unlessAbsent {
-            try await client.call(.compute, "GET", path, query: ["variableKey": Self.attribute])
+        if let token = proof["identity"] {
+            guard let machine = try await identities.machine(in: token, for: subject) else { return false }
+            return machine.text("instance_id") == instance.id && machine.text("project_id") == client.project
         }
-        return found?["variableValue"]?.string == subject
+        let path = "\(instance.details["path", default: ""])/getGuestAttributes"
+        do {
+            return try await client.call(.compute, "GET", path, query: ["variableKey": Self.attribute]).text(
+                "variableValue"
+            ) == subject
+        } catch let failure as Failure where failure.kind == .permanent && !failure.isCloudDenial {
+            // A machine without the attribute must not keep the others waiting.
+            return false
+        }
     }
 
     func roleKeys() async throws -> RoleKeys {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
+package import CloudClients
 package import Core
 import FoundationEssentials
 import HTTP
@@ -16,13 +16,14 @@ package struct GoogleClient: Sendable {
         case secrets = "secretmanager"
     }
 
-    package let project: String
+    package let project, region: String
     private let context: StoreContext
     private let tokens: GoogleTokens
-    private let calls: CloudClient
+    package let calls: CloudClient
+    private let regions = Memo<JSONValue>()
 
-    package init(project: String, context: StoreContext, tokens: GoogleTokens, attempts: Int = 8) {
-        (self.project, self.context, self.tokens) = (project, context, tokens)
+    package init(project: String, region: String, context: StoreContext, tokens: GoogleTokens, attempts: Int = 8) {
+        (self.project, self.region, self.context, self.tokens) = (project, region, context, tokens)
         calls = CloudClient(http: context.http, clock: context.clock, attempts: attempts)
     }
 
@@ -70,22 +71,61 @@ package struct GoogleClient: Sendable {
                 path,
                 query: query.merging(token.map { ["pageToken": $0] } ?? [:]) { $1 }
             )
+            if page["warning"]?["code"] == "UNREACHABLE" || !page.list("unreachables").isEmpty {
+                throw Failure.cloudUnavailable("\(method) \(path) failed: a part of the answer cannot be reached")
+            }
             return (page[member].map { $0.array ?? [$0] } ?? [], page.text("nextPageToken"))
         }
     }
 
-    /// The project's resources of one type in all zones.
-    package func listInAllZones(
+    /// The cluster's region, with its zones and quotas.
+    package func describeRegion() async throws -> JSONValue {
+        try await regions.value { try await call(.compute, "GET", "projects/\(project)/regions/\(region)") }
+    }
+
+    /// The resources of one type in those zones of the region that answer, and the failure of the first that does not.
+    ///
+    /// A listing across zones would depend on all other regions, and would show a zone that is down as an empty one.
+    package func survey(
+        _ collection: String,
+        filter: String? = nil,
+        fields: String? = nil
+    ) async throws -> (found: [JSONValue], failure: Failure?) {
+        let query = ["filter": filter, "fields": fields.map { "nextPageToken,warning,items(\($0))" }].compactMapValues(
+            \.self
+        )
+        let zones = try await describeRegion().list("zones").compactMap(\.string).map(\.resourceName)
+        return try await withThrowingTaskGroup(of: ([JSONValue], Failure?).self) { listings in
+            for zone in zones {
+                listings.addTask {
+                    do {
+                        return (
+                            try await list(
+                                "items",
+                                .compute,
+                                "projects/\(project)/zones/\(zone)/\(collection)",
+                                query: query
+                            ), nil
+                        )
+                    } catch var failure as Failure where failure.kind == .transient {
+                        failure.message = "the zone \(zone) cannot be reached: \(failure.message)"
+                        return ([], failure)
+                    }
+                }
+            }
+            return try await listings.reduce(([], nil)) { ($0.0 + $1.0, $0.1 ?? $1.1) }
+        }
+    }
+
+    /// The resources of one type in the region's zones; throws unless all of them answer.
+    package func listInZones(
         _ collection: String,
         filter: String? = nil,
         fields: String? = nil
     ) async throws -> [JSONValue] {
-        let query = ["filter": filter, "fields": fields.map { "nextPageToken,items/*/\(collection)(\($0))" }]
-            .compactMapValues(\.self)
-        let pages = try await list("items", .compute, "projects/\(project)/aggregated/\(collection)", query: query)
-        return pages.flatMap { $0.object ?? [:] }.filter { $0.key.hasPrefix("zones/") }.flatMap {
-            $0.value[collection]?.array ?? []
-        }
+        let (found, failure) = try await survey(collection, filter: filter, fields: fields)
+        if let failure { throw failure }
+        return found
     }
 
     /// Changes something in Compute Engine, and waits until that is done.
@@ -98,7 +138,7 @@ package struct GoogleClient: Sendable {
         // All attempts have one ID, so that a repetition gets the first operation.
         let query = query.merging(["requestId": UUID().uuidString.lowercased()]) { $1 }
         let started = try await call(.compute, method, path, query: query, body: body)
-        let finished = try await wait {
+        let finished = try await calls.wait(upTo: .seconds(600), because: "until \(method) \(path) has finished") {
             let operation =
                 started["status"] == "DONE"
                 ? started : try await call(.compute, "GET", started.text("selfLink").resourcePath)
@@ -107,14 +147,6 @@ package struct GoogleClient: Sendable {
         guard let finished else { throw Failure.cloudUnavailable("\(method) \(path) has not finished in ten minutes") }
         guard finished["error"] != nil else { return }
         throw GoogleError(operation: finished, of: "\(method) \(path)", project: project).failure
-    }
-
-    /// Asks until there is a value; `nil` after ten minutes.
-    package func wait<Value>(
-        upTo limit: Duration = .seconds(600),
-        for outcome: () async throws -> Value?
-    ) async throws -> Value? {
-        try await calls.wait(upTo: limit, for: outcome)
     }
 
     /// The variables are those of gcloud.

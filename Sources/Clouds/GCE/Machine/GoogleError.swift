@@ -13,6 +13,8 @@ struct GoogleError {
     /// In lower case and without underscores, since calls and operations spell them differently.
     private var reasons: Set<String> = []
     private var message = ""
+    /// The project against which Google counts the call, which may be that of the credentials.
+    private var consumer: String?
 
     init(_ outcome: Result<HTTPResponse, FetchError>, of call: String, _ service: GoogleClient.Service, project: String)
     {
@@ -23,6 +25,9 @@ struct GoogleError {
             let error = (try? JSONValue(parsing: response.body))?["error"] ?? [:]
             status = response.status
             message = error["message"]?.string ?? "status \(response.status)"
+            consumer =
+                error.list("details").compactMap { $0["metadata"]?["consumer"]?.string?.resourceName }.first
+                ?? message.firstMatch(of: /in project (\S+) before/).map { String($0.1) }
             reasons = Self.reasons((error.list("errors") + error.list("details")).map { $0.text("reason") })
         }
     }
@@ -44,15 +49,26 @@ struct GoogleError {
         let isTooFast =
             status == 429 || reasons.contains { $0.hasSuffix("ratelimitexceeded") || $0.hasSuffix("rateexceeded") }
         // A zone that has no machines left also answers with 503, but asking again does not help.
-        if status == 0 || status >= 500 && !reasons.contains(where: { $0.hasPrefix("zoneresourcepool") }) || isTooFast {
+        if status == 0
+            || status >= 500 && status != 501 && !reasons.contains(where: { $0.hasPrefix("zoneresourcepool") })
+            || isTooFast
+        {
             return .cloudUnavailable(text)
         }
         if !reasons.isDisjoint(with: ["servicedisabled", "accessnotconfigured"]) {
             let api = "\(service.rawValue).googleapis.com"
+            let lacking = consumer ?? project
+            let subject =
+                lacking == project
+                ? "spec.project: \(project)" : "the project \(lacking), against which Google counts the call,"
             return .cloudRefused(
-                "spec.project: \(project) lacks the API \(api)",
-                hint: "run gcloud services enable \(api) --project \(project)"
+                "\(subject) lacks the API \(api)",
+                hint: "run gcloud services enable \(api) --project \(lacking)"
             )
+        }
+        // It has the status of a lost race.
+        if let constraint = message.firstMatch(of: /constraints\/[\w.]*\w/) {
+            return .cloudRefused(text, hint: "change the spec, or have the project exempted from \(constraint.0)")
         }
         if reasons.contains("quotaexceeded") { return .cloudQuota(text) }
         if !reasons.isDisjoint(with: ["resourceinusebyanotherresource", "resourcenotready"]) {

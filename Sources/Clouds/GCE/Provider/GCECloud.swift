@@ -29,10 +29,11 @@ struct GCECloud: ObjectCloud {
     init(context: CloudContext) { (self.context, tokens) = (context, GoogleTokens(context.requests)) }
 
     func client(for clusterName: String) async throws -> GoogleClient {
-        guard let project = try await context.place(of: clusterName, by: GCEProvider()).settings.text("project") else {
+        let place = try await context.place(of: clusterName, by: GCEProvider())
+        guard let project = place.settings.text("project") else {
             throw Failure.cloudRefused("the project of \(clusterName) is not known", hint: "name it with --project")
         }
-        return GoogleClient(project: project, context: context.requests, tokens: tokens)
+        return GoogleClient(project: project, region: place.region, context: context.requests, tokens: tokens)
     }
 
     func connect(to clusterName: String) async throws -> GCEProject {
@@ -96,7 +97,8 @@ struct GCECloud: ObjectCloud {
             project: project,
             context: context,
             images: try await Image.all(of: launch.cluster, project.client),
-            sizes: sizes
+            sizes: sizes,
+            existing: try await ExistingNetwork(of: launch.cluster, in: project)
         )
         try refuseMoves(by: model, beside: found)
 
@@ -126,8 +128,21 @@ struct GCECloud: ObjectCloud {
                 hint: "put it back, and move to a new group instead"
             )
         }
+        if let network = found.all(Network.self).first, model.existing != nil {
+            throw network.refusal(ofNetwork: model.spec.networkID, insteadOf: network.name)
+        }
         if let subnet = found.all(Subnetwork.self).first, subnet.name != model.subnetName {
             throw subnet.refusal(of: "spec.subnets[0].name", from: subnet.name, to: model.subnetName)
+        }
+        let wanted =
+            model.existing?.subnetURL?.resourcePath
+            ?? "\(model.project.path)/regions/\(model.project.region)/subnetworks/\(model.subnetName)"
+        for template in found.all(InstanceTemplate.self) {
+            let old =
+                template.document["properties"]?["networkInterfaces"]?[0]?.text("subnetwork").resourcePath ?? wanted
+            if old != wanted {
+                throw template.refusal(of: "spec.networkID with spec.subnets[0].id", from: old, to: wanted)
+            }
         }
         for machine in found.all(Instance.self) {
             let old = machine.document["serviceAccounts"]?[0]?.text("email") ?? ""
@@ -144,30 +159,23 @@ struct GCECloud: ObjectCloud {
     ) async throws -> [PlanEntry] {
         guard case .byGroups(let launch) = desired.launch else { return changes }
         let check = PlanCheck(found: found, context: context, groups: launch.cluster.groups, declared: declared)
-        return try await check.run(on: changes)
+        var warnings: [String] = []
+        if found.account.hasOSLogin, launch.cluster.sshCredential != nil {
+            warnings.append(
+                "the project uses OS Login, so machines ignore the cluster's SSH key; log in with gcloud compute ssh"
+            )
+        }
+        if let zone = found.account.dnsZone, zone.isPrivate, changes.contains(where: { $0.kind == Network.schema.kind })
+        {
+            warnings.append(
+                "spec.dnsZone: the private zone \(zone.id) does not answer in the cluster's new network; for clients there,"
+                    + " add that network with gcloud dns managed-zones update after the update"
+            )
+        }
+        return try await check.run(on: changes).warning(of: warnings)
     }
 
     /// Others' resources would stop the deletion at the network, when the machines are gone already.
-    func checkDeletion(of found: Snapshot<GCEProject>) async throws {
-        guard let network = found.all(Network.self).first else { return }
-        let project = found.account
-        let machines = try await project.client.listInAllZones(
-            "instances",
-            fields: "selfLink,description,networkInterfaces/network"
-        )
-        let guests = machines.filter {
-            !project.names.owns($0)
-                && $0.list("networkInterfaces").contains { $0.text("network").resourcePath == network.id }
-        }
-        let users =
-            guests.map { $0.text("selfLink").resourcePath }
-            + found.others.filter { $0.document.text("network").resourcePath == network.id }.map(\.id)
-        guard !users.isEmpty else { return }
-        throw Failure.cloudRefused(
-            "the network \(network.name) is also used by \(users.sorted().joined(separator: ", "))",
-            hint: "delete or move these first; nothing has been deleted"
-        )
-    }
 
     func terraformModule(for desired: DesiredCloud, in project: GCEProject) -> TerraformModule {
         let place = ["project": project.client.project, "region": project.region]

@@ -20,10 +20,16 @@ package struct GCEProject: CloudAccount {
     /// The quotas of the project and of the region.
     let quotas: [JSONValue]
     let zones: [String]
+    /// Whether the project has switched OS Login on, so that machines ignore the SSH keys in their metadata.
+    let hasOSLogin: Bool
+    /// The project that has the cluster's network, and with it its firewall rules; another one for a shared VPC.
+    let networkProject: String
     /// The zone in the spec; `nil` if the project does not have it.
     var dnsZone: CloudDNSZone?
 
     var path: String { "projects/\(client.project)" }
+    /// The description of firewall rules; a shared VPC may have clusters of one name in several projects.
+    var firewallMark: String { networkProject == client.project ? names.mark : "\(names.mark) in \(client.project)" }
 
     /// The ID of a role's own service account.
     func accountID(of role: InstanceRole) -> String { names.suffixed(role.rawValue, limit: 30) }
@@ -55,7 +61,7 @@ extension GCEProject {
         }
         guard
             let found = try await unlessAbsent({
-                try await client.call(.compute, "GET", "projects/\(client.project)/regions/\(place.region)")
+                try await client.describeRegion()
             })
         else {
             throw Failure.cloudNotFound(
@@ -66,6 +72,23 @@ extension GCEProject {
         sharedAccount = place.settings.sharedAccount.map {
             $0 == "default" ? project.text("defaultServiceAccount") : $0
         }
+        hasOSLogin =
+            project["commonInstanceMetadata"]?.list("items").contains {
+                $0["key"] == "enable-oslogin" && $0.text("value").lowercased() == "true"
+            } == true
+        // The spec may have been changed, or be lost.
+        let templates = try await client.list(
+            "items",
+            .compute,
+            "projects/\(client.project)/global/instanceTemplates",
+            query: ["fields": "nextPageToken,items(description,properties/networkInterfaces/subnetwork)"]
+        )
+        let subnet = templates.first(where: GCENames(cluster).owns)?["properties"]?["networkInterfaces"]?[0]?.text(
+            "subnetwork"
+        )
+        networkProject =
+            subnet?.resourcePath.split(separator: "/").dropFirst().first.map(String.init)
+            ?? place.networkID.flatMap(ExistingNetwork.parts)?.project ?? client.project
         zones = found.list("zones").compactMap(\.string).map(\.resourceName)
         // Where both have a metric, the project's is about global resources, of which a cluster has none.
         let regional = found.list("quotas")

@@ -8,13 +8,35 @@ import GCEMachine
 extension GCEProvider {
     package func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue] {
         let names = GCENames(cluster.metadata.name)
+        let (existing, subnet) = (cluster.spec.networkID.flatMap(ExistingNetwork.parts), cluster.spec.subnets.first)
         var parameters: [String: JSONValue] = [
-            "network": .string(names.plain),
-            "subnetwork": .string(names.suffixed(cluster.spec.subnets.first?.name ?? "")),
+            "cluster": .string(names.plain), "network": .string(existing?.name ?? names.plain),
+            "networkProject": existing?.project.map(JSONValue.string) ?? .null,
+            "subnetwork": .string(subnet?.id ?? names.suffixed(subnet?.name ?? "")),
             "nodeTag": .string(names.tag(InstanceRole.node.rawValue)),
         ]
         if let zone = cluster.spec.dnsZone { parameters[zone.contains(".") ? "zoneName" : "zoneID"] = .string(zone) }
         return parameters
+    }
+
+    /// The workers that cannot attach the disks of the default StorageClass.
+    func claimWarnings(in check: ClusterCheck) -> [SpecProblem] {
+        let config = check.full.cloudSettings.part("cloudConfig")
+        let driver = config?.part("gcpPDCSIDriver")
+        guard driver?.flag("enabled") != false, config?.flag("manageStorageClasses") != false else { return [] }
+        let name = driver?.text("defaultStorageClassName") ?? "balanced-csi"
+        let type = name == "balanced-storage" ? "hyperdisk-balanced" : "pd-\(name.prefix { $0 != "-" })"
+        return check.groups.compactMap { group in
+            let spec = group.completed(in: check.cluster, by: self).spec
+            let possible = MachineSeries(of: spec.machineType).diskTypes
+            guard spec.role.role == .node, !possible.contains(type) else { return nil }
+            return SpecProblem(
+                SpecPath("spec", "cloudConfig", "gcpPDCSIDriver", "defaultStorageClassName"),
+                "\(name) makes disks of \(type), which the \(spec.machineType ?? "") machines of \(group.metadata.name) cannot attach",
+                remedy:
+                    "set it to \(possible.contains("pd-balanced") ? "balanced-csi" : "balanced-storage"), or name that class in their claims"
+            )
+        }
     }
 
     /// Each zone has a managed group, and an equal share of the limits.

@@ -42,7 +42,7 @@ package struct GCEProvider: CloudProvider {
         features: [
             .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .regionalSubnets, .privateTopology,
             .loadBalancer, .dnsZone,
-            .terraform,
+            .existingNetwork, .terraform,
         ],
         cluster: [
             "project": project,
@@ -58,6 +58,8 @@ package struct GCEProvider: CloudProvider {
         ],
         remedy: "remove it, it has no effect on GCE yet"
     )
+
+    package let options = [ProviderOption("gce-service-account", field: "spec.cloudConfig.gceServiceAccount")]
 
     package init() {}
 

@@ -6,6 +6,13 @@ import GCEMachine
 
 /// What GCE does not allow an instance group.
 extension GCEProvider {
+    /// The projects of Google's public images on which nodeup cannot run.
+    private static let otherMakers: Set<Substring> = [
+        "almalinux-cloud", "centos-cloud", "cos-cloud", "fedora-cloud", "fedora-coreos-cloud", "opensuse-cloud",
+        "oracle-linux-cloud", "rhel-cloud", "rhel-sap-cloud", "rocky-linux-cloud", "suse-cloud", "suse-sap-cloud",
+        "windows-cloud",
+    ]
+
     package func problems(in check: GroupCheck) -> [SpecProblem] {
         let name = check.group.metadata.name
         let cluster = check.cluster.spec
@@ -46,6 +53,7 @@ extension GCEProvider {
     private func launchProblems(of group: InstanceGroupSpec, in cluster: ClusterSpec) -> [SpecProblem] {
         let isScript = cluster.cloudSettings.usesStartupScript
         let image = group.image ?? ""
+        let maker = Image.path(of: image, in: "p")?.split(separator: "/")[1] ?? ""
         let type = group.machineType ?? ""
         let isSpot = group.cloudSettings.text("gcpProvisioningModel") == "SPOT"
         let unset = "remove it, or the cluster's spec.cloudConfig.gceUseStartupScript"
@@ -55,8 +63,12 @@ extension GCEProvider {
                 "use PROJECT/NAME, PROJECT/family/FAMILY, or the name of one of your own"
             ),
             (
-                "image", image.hasPrefix("debian-cloud/") && !isScript, "has no cloud-init",
+                "image", maker == "debian-cloud" && !isScript, "has no cloud-init",
                 "set the cluster's spec.cloudConfig.gceUseStartupScript"
+            ),
+            (
+                "image", Self.otherMakers.contains(maker), "is neither Debian nor Ubuntu, which nodeup needs",
+                "use an image of Ubuntu, which has cloud-init too"
             ),
             (
                 "machineType", !Self.isName(type, upTo: 63), "\"\(type)\" is not a machine type",
@@ -94,7 +106,8 @@ extension GCEProvider {
             )
         }
         if let member = members.first(where: { !possible.contains($0.diskType) }) {
-            let remedy = "use another machine type, or in a new cluster set the members' volumeType to \(choices)"
+            let remedy =
+                "use another machine type, or in a new cluster set the members' volumeType to \(choices) (--etcd-storage-type)"
             problems.append(
                 SpecProblem(
                     Self.spec.key("machineType"),

@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 
-/// Which disks the machines of a type can have.
+/// What the machines of a type can have and do.
 ///
 /// - Source: "Machine series support" for Persistent Disk and for Hyperdisk, by Google Cloud.
 struct MachineSeries {
     /// The types of disk, of which the first is the default of root disks.
     let diskTypes: [String]
+    /// Whether GCE can move a running machine to another host, which it cannot with a GPU or without a hypervisor.
+    let canMigrate: Bool
 
     init(of machineType: String?) {
         let series = (machineType ?? "").prefix { $0 != "-" }
         let generation = Int(series.drop(while: \.isLetter).prefix(while: \.isNumber)) ?? 1
+        canMigrate =
+            !["a", "g", "h"].contains(series.prefix(1)) && !series.hasPrefix("ct")
+            && machineType?.hasSuffix("-metal") != true
         let hyperdisk = ["hyperdisk-balanced"]
         diskTypes =
             switch generation {

@@ -20,7 +20,7 @@ struct ManagedGroup {
     let document: JSONValue
 
     static func all(of names: GCENames, _ client: GoogleClient) async throws -> [Self] {
-        try await client.listInAllZones(InstanceGroupManager.collection).filter(names.owns).map {
+        try await client.listInZones(InstanceGroupManager.collection).filter(names.owns).map {
             Self(client: client, document: $0)
         }.sorted { $0.path < $1.path }
     }
@@ -93,7 +93,7 @@ struct Membership {
 extension GoogleClient {
     /// One of a cluster's machines, in whichever zone it is.
     func instance(named name: String, of names: GCENames) async throws -> GCEInstance? {
-        try await listInAllZones("instances", filter: "name = \"\(name)\"").first {
+        try await listInZones("instances", filter: "name = \"\(name)\"").first {
             names.owns($0) && $0.text("name") == name
         }.map(GCEInstance.init)
     }

@@ -42,7 +42,9 @@ struct PlanCheck {
         guard context.checksAccount, context.target.feature == nil,
             context.requests.variable("KOPSLITE_SKIP_GCE_CHECKS") != "1"
         else { return changes }
-        let created = changes.filter { $0.action == .create }
+        // The permissions and quotas for the firewall rules of a shared VPC are those of its host project.
+        let isShared = project.networkProject != project.client.project
+        let created = changes.filter { $0.action == .create && !(isShared && $0.kind == Firewall.schema.kind) }
         let missing = try await missingPermissions(for: created)
         let excesses = excesses(of: created, cores: cores)
         let lack = "the caller lacks \(missing.map(GoogleRole.explaining).joined(separator: "; "))"

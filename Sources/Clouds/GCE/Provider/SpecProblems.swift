@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Clouds
 package import ClusterAPI
 import Core
 import GCEMachine
@@ -49,7 +50,19 @@ extension GCEProvider {
                 )
             )
         }
+        if let id = full.networkID, ExistingNetwork.parts(of: id) == nil {
+            problems.append(
+                SpecProblem(
+                    Self.spec.key("networkID"),
+                    "\"\(id)\" is not a network",
+                    remedy: "use NAME, or PROJECT/NAME for a shared VPC"
+                )
+            )
+        }
+        let host = full.networkID.flatMap(ExistingNetwork.parts)?.project
+        let isShared = host != nil && host != full.cloudSettings.text("project")
         return problems + etcdProblems(of: full)
+            + check.subnetIDProblems(missing: isShared ? "only its host project can add one to a shared VPC" : nil)
     }
 
     package func warnings(in check: ClusterCheck) -> [SpecProblem] {
@@ -80,7 +93,7 @@ extension GCEProvider {
                 SpecProblem(path.key("subnets"), "the cluster's only subnet is used instead", remedy: "remove it")
             )
         }
-        return warnings
+        return warnings + claimWarnings(in: check)
     }
 
     private func subnetProblems(of spec: ClusterSpec) -> [SpecProblem] {
@@ -98,6 +111,10 @@ extension GCEProvider {
             (
                 path.key("name"), !Self.isName(subnet.name, upTo: 52), "cannot be the name of a subnet on GCE",
                 "use up to 52 small letters, digits and dashes"
+            ),
+            (
+                path.key("id"), !Self.isName(subnet.id ?? "a", upTo: GCENames.limit), "is not the name of a subnet",
+                "leave out its project and its region"
             ),
             (
                 path.key("type"), subnet.type == .utility, "must be Public or Private, found Utility",

@@ -18,7 +18,7 @@ struct OpenStackClient: Sendable {
     }
 
     private let profile: Profile
-    private let trust: TLSIdentity?
+    let trust: TLSIdentity?
     private let rest: RESTClient
     private let sessions: Memo<Session>
 
@@ -59,16 +59,27 @@ struct OpenStackClient: Sendable {
         _ path: String,
         query: [String: String] = [:]
     ) async throws -> [JSONValue] {
-        try await calls.list { next in
-            let page = try await call(service, "GET", next ?? path.querying(query))
-            let link =
-                page.list("\(member)_links").first { $0["rel"] == "next" }?["href"] ?? page["links"]?["next"]
-                ?? page["next"]
-            // Behind a proxy, a link may name the wrong host.
-            return (
-                page.list(member),
-                page.list(member).isEmpty ? "" : link?.string.map { path + $0.drop { $0 != "?" } } ?? ""
-            )
+        var attempts = 0
+        while true {
+            var isFirstPage = true
+            do {
+                return try await calls.list { next in
+                    isFirstPage = next == nil
+                    let page = try await call(service, "GET", next ?? path.querying(query))
+                    let link =
+                        page.list("\(member)_links").first { $0["rel"] == "next" }?["href"] ?? page["links"]?["next"]
+                        ?? page["next"]
+                    // Behind a proxy, a link may name the wrong host.
+                    return (
+                        page.list(member),
+                        page.list(member).isEmpty ? "" : link?.string.map { path + $0.drop { $0 != "?" } } ?? ""
+                    )
+                }
+            } catch let failure as Failure where !isFirstPage && failure.kind == .permanent {
+                // A page starts after a member of the one before, and is refused if that has been deleted meanwhile.
+                attempts += 1
+                if attempts == 5 { throw Failure.cloudUnavailable(failure.message) }
+            }
         }
     }
 
@@ -86,7 +97,7 @@ struct OpenStackClient: Sendable {
         if service == .compute { headers.append(("OpenStack-API-Version", "compute 2.64")) }
         // The first that lets an attached volume grow.
         if service == .volume { headers.append(("OpenStack-API-Version", "volume 3.42")) }
-        let url = "\(try Self.endpoint(of: service, in: session))/\(path)"
+        let url = "\(try endpoint(of: service, in: session))/\(path)"
         return try await rest.send(
             HTTPRequest(
                 method: method,
@@ -112,7 +123,7 @@ struct OpenStackClient: Sendable {
             let project = answer["project"]?["id"]?.string
         else {
             throw Failure.cloudRefused(
-                "\(FetchError.shown(profile.url)) gives no token for a project: \(Self.reason(in: response))",
+                "\(FetchError.shown(profile.url)) gives no token for a project: \(response.reason ?? "status \(response.status)")",
                 hint: "check the credentials, which may have expired, with openstack token issue"
             )
         }
@@ -137,11 +148,10 @@ struct OpenStackClient: Sendable {
         )
     }
 
-    /// A service's URL with the version of its API.
-    private static func endpoint(of service: Service, in session: Session) throws -> String {
-        guard
-            let listed = (service == .volume ? session.endpoints["volumev3"] : nil)
-                ?? session.endpoints[service.rawValue]
+    /// A service's URL with the version of its API, which a catalogue may leave out; Cinder has several types.
+    private func endpoint(of service: Service, in session: Session) throws -> String {
+        let types = service == .volume ? ["volumev3", service.rawValue, "block-store", "volume"] : [service.rawValue]
+        guard let listed = types.compactMap(profile.endpoint).first ?? types.compactMap({ session.endpoints[$0] }).first
         else {
             throw Failure.cloudNotFound(
                 "the region \(session.region) has no \(service.rawValue) service",
@@ -149,12 +159,19 @@ struct OpenStackClient: Sendable {
             )
         }
         let base = listed.replacing(/\/+$/, with: "")
-        let versions: [Service: String] = [.network: "/v2.0", .image: "/v2", .dns: "/v2", .balancer: "/v2/lbaas"]
-        return versions[service].map { base.replacing(/\/v2(\.0)?$/, with: "") + $0 } ?? base
+        let isVersioned = base.firstMatch(of: /[^\/]\/v\d[\d.]*(\/|$)/) != nil
+        let root = base.replacing(/\/v2(\.\d+)?$/, with: "")
+        return switch service {
+        case .compute: isVersioned ? base : "\(base)/v2.1"
+        case .volume: isVersioned ? base : "\(base)/v3/\(session.project)"
+        case .network: "\(root)/v2.0"
+        case .image, .dns: "\(root)/v2"
+        case .balancer: "\(root)/v2/lbaas"
+        }
     }
 
     private static func failure(of call: String, _ response: HTTPResponse) -> Failure {
-        let message = "\(call) failed: \(reason(in: response))"
+        let message = "\(call) failed: \(response.reason ?? "status \(response.status)")"
         // Each service has another status for a quota: 403, 409 or 413.
         if response.status != 404, message.lowercased().contains("quota") || response.status == 413 {
             return .cloudQuota(message)
@@ -163,15 +180,8 @@ struct OpenStackClient: Sendable {
         case 401, 403: .cloudDenied(message, hint: "give the credentials a role in the project that allows this")
         case 404: .cloudNotFound(message)
         case 409: .cloudInUse(message)
-        case 500...: .cloudUnavailable(message)
+        case 500, 502...: .cloudUnavailable(message)
         default: .cloudRefused(message)
         }
-    }
-
-    /// Each service wraps its message in another way.
-    private static func reason(in response: HTTPResponse) -> String {
-        let parts = [response.document] + (response.document.object ?? [:]).values
-        return parts.lazy.compactMap { $0["message"]?.string ?? $0["faultstring"]?.string }.first
-            ?? "status \(response.status)"
     }
 }

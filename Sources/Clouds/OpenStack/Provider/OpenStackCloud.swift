@@ -4,6 +4,8 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import Core
+import HTTP
+import Platform
 import StateStore
 
 /// The resources of clusters in a project of OpenStack.
@@ -29,7 +31,9 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
             sessions: sessions,
             skippingVerification: settings?.flag("insecureSkipVerify") == true
         )
-        return try await OpenStackProject(client: client, cluster: clusterName)
+        var project = try await OpenStackProject(client: client, cluster: clusterName)
+        project.networkID = (try? await context.spec(clusterName))?.networkID
+        return project
     }
 
     /// The spec names no region, so that counts as a part of the account.
@@ -38,12 +42,15 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
     }
 
     func ownership(of found: Snapshot<OpenStackProject>) -> Ownership {
-        let network = (found.own + found.others).first { $0.kind == Network.schema.kind }
+        let marked = found.all(Volume.self).first {
+            OwnerMark($0.document.text("description"), of: found.account.cluster)?.rest.isEmpty == false
+        }
+        let anchor = marked ?? (found.own + found.others).first { $0.kind == Network.schema.kind }
         return OwnerMark.ownership(
             of: found.account.cluster,
             in: context.store.url,
-            by: network,
-            marked: network?.document["description"]?.string
+            by: anchor,
+            marked: anchor?.document["description"]?.string
         )
     }
 
@@ -52,16 +59,14 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
         let balancer = model.spec.openStack.part("loadbalancer")
         var borrowed = OpenStackModel.Borrowed()
         // Without a setting, the router stays where it is, even if the cloud has got more external networks.
-        let used = model.found(Router.self, project.dashed)?.document["external_gateway_info"]?["network_id"]?.string
         borrowed.network = try await project.externalNetwork(
-            router?.text("externalNetwork") ?? used,
-            in: "router.externalNetwork"
+            of: model.spec,
+            besideRouter: model.found(Router.self, project.dashed)
         )
+        try await borrowed.findMachineNetwork(of: model, in: project)
         borrowed.balancerNetwork = borrowed.network
-        if let stated = balancer?.text("floatingNetworkID") ?? balancer?.text("floatingNetwork"),
-            model.spec.api?.loadBalancer != nil
-        {
-            borrowed.balancerNetwork = try await project.externalNetwork(stated, in: "loadbalancer.floatingNetwork")
+        if model.spec.api?.loadBalancer != nil, let stated = try await project.balancerNetwork(of: model.spec) {
+            borrowed.balancerNetwork = stated
         }
         if let stated = router?.text("externalSubnet"), let network = borrowed.network {
             borrowed.gatewaySubnet = try await project.subnet(stated, of: network, in: "router.externalSubnet")
@@ -69,7 +74,7 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
         if let stated = balancer?.text("floatingSubnet"), let network = borrowed.balancerNetwork {
             borrowed.balancerSubnet = try await project.subnet(stated, of: network, in: "loadbalancer.floatingSubnet")
         }
-        if model.publicName != nil, let zone = model.spec.dnsZone {
+        if let name = model.publicName, let zone = model.spec.dnsZone {
             borrowed.dnsZone = try await RecordSet.zones(in: project).first { $0.text("name") == "\(zone)." }?.text(
                 "id"
             )
@@ -79,10 +84,26 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
                     hint: "see them with openstack zone list"
                 )
             }
+            if model.found(RecordSet.self, name) == nil {
+                let sets = try await project.client.list(
+                    "recordsets",
+                    .dns,
+                    "zones/\(borrowed.dnsZone ?? "")/recordsets"
+                ).filter { $0["type"] == "NS" }
+                try Delegation.refuse(name, in: zone, delegating: sets.map { String($0.text("name").dropLast()) })
+            }
         }
         let objects = OpenStackModel(model: model, borrowed: borrowed, store: context.store.url).objects
         // What the cloud lacks is refused now, and not after the first machines have been launched.
+        if borrowed.lacksRouter, objects.contains(where: { $0.kind == FloatingIP.schema.kind }) {
+            throw Failure.cloudRefused(
+                "spec.networkID: \(model.spec.networkID ?? "") has no router, which floating addresses need",
+                hint: "add one that leads to the external network, or give each group associatePublicIp: false"
+            )
+        }
+        for order in model.orders where model.isNew(order.machine.name) { try await project.requireZone(of: order) }
         for volume in objects where volume.kind == Volume.schema.kind && model.found(Volume.self, volume.name) == nil {
+            try await project.requireVolumeZone(volume["availability_zone"])
             try await project.require(
                 volume["volume_type"],
                 among: ("volume_types", .volume, "types"),
@@ -104,32 +125,41 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
     }
 
     func describe(_ order: MachineOrder, in project: OpenStackProject) async throws -> String {
-        try await project.requireZone(of: order)
-        return try await
+        try await
             "\(project.flavor(of: order).text("name")) with \(project.image(of: order).text("name")) in \(order.machine.zone)"
     }
 
     /// Others' ports would stop the deletion at the network, when the machines are gone already.
-    func checkDeletion(of found: Snapshot<OpenStackProject>) async throws {
-        guard let network = found.all(Network.self).first else { return }
-        let own = Set(found.own.map(\.id))
-        let balancers = found.all(LoadBalancer.self).map(\.id)
-        let guests = try await found.account.client.list("ports", .network, "ports", query: ["network_id": network.id])
-            .filter { port in
-                // Octavia gives its own machines ports too.
-                let isOfBalancer =
-                    balancers.contains { (port.text("device_id") + port.text("name")).contains($0) }
-                    || port.text("name").hasPrefix("octavia-lb-vrrp-")
-                    || port["device_owner"] == "ovn-lb-hm:distributed"
-                return !own.contains(port.text("id")) && !port.text("device_owner").hasPrefix("network:")
-                    && !isOfBalancer
-            }
-        guard !guests.isEmpty else { return }
-        let names = guests.map { "\($0.text("id")) (\($0.text("name")))" }.sorted().joined(separator: ", ")
-        throw Failure.cloudRefused(
-            "the network \(network.name) is also used by the ports \(names)",
-            hint: "delete them first, or the Services whose load balancers they belong to; nothing has been deleted"
-        )
+    func imageName(of order: MachineOrder, in project: OpenStackProject) async throws -> String? {
+        try await project.image(of: order).text("name")
+    }
+
+    /// What the controller and the CSI driver would otherwise guess, or not trust.
+    func addonParameters(
+        of cluster: ResolvedCluster,
+        beside found: Snapshot<OpenStackProject>
+    ) async throws -> [String: String] {
+        let (project, spec) = (found.account, cluster.cluster.spec)
+        var parameters: [String: String] = [:]
+        // The file may have a private key too.
+        let certificates =
+            project.client.trust?.authorities.matches(of: /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/)
+            ?? []
+        if !certificates.isEmpty { parameters["authorities"] = certificates.map { "\($0.0)\n" }.joined() }
+        guard spec.addonSettings.values["cloudControllerManager"] != nil || !spec.addonOverrides.isEmpty else {
+            return parameters
+        }
+        let external = try await project.externalNetwork(of: spec, besideRouter: found.all(Router.self).first)
+        parameters["floatingNetworkID"] = try await project.balancerNetwork(of: spec) ?? external
+        // Unless it is told, the controller asks for amphora.
+        let offered =
+            try await unlessHidden { try await project.client.list("providers", .balancer, "providers") }?.map {
+                $0.text("name")
+            } ?? []
+        if spec.balancerProvider == nil, !offered.contains("amphora"), offered.contains(LoadBalancer.Provider.ovn) {
+            parameters["balancerProvider"] = LoadBalancer.Provider.ovn
+        }
+        return parameters
     }
 
     func apiBalancer(of clusterName: String) async throws -> String? {

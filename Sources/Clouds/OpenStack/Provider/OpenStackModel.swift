@@ -15,16 +15,20 @@ struct OpenStackModel {
         var balancerNetwork: String?
         var balancerSubnet: String?
         var dnsZone: String?
+        /// The existing network, and its subnets by their names in the spec; `nil` and empty if the cluster has its own.
+        var machineNetwork: String?
+        var lacksRouter = false
+        var subnets: [String: String] = [:]
     }
 
     let model: LaunchModel
     let borrowed: Borrowed
     let store: String
 
-    private var spec: ClusterSpec { model.spec }
+    var spec: ClusterSpec { model.spec }
     private var name: String { model.cluster.name }
     private var dashed: String { name.replacing(".", with: "-") }
-    private var settings: CloudSettings { spec.openStack }
+    var settings: CloudSettings { spec.openStack }
 
     var objects: [Resource] {
         let shared = network + groups + keys
@@ -48,7 +52,12 @@ struct OpenStackModel {
         return shared + InstanceRole.allCases.map(firewall) + volumes + servers + front + record(among: front)
     }
 
+    func subnet(_ name: String) -> AttributeValue {
+        borrowed.subnets[name].map(AttributeValue.text) ?? Subnet.reference(name)
+    }
+
     private var network: [Resource] {
+        guard borrowed.machineNetwork == nil else { return [] }
         var network = Network.declared(name, ["name": .text(name), "admin_state_up": .flag(true)])
         network.creationMembers = hints(in: "network").merging([
             "description": .string(OwnerMark(name, name, store: store).description)
@@ -131,7 +140,14 @@ struct OpenStackModel {
                 "availability_zone": zone.map(AttributeValue.text),
                 "volume_type": member?.cloudSettings.text("volumeType").map(AttributeValue.text),
             ]
-            return Volume.declared(volume.name, attributes.compactMapValues(\.self))
+            var declared = Volume.declared(volume.name, attributes.compactMapValues(\.self))
+            // Without a network of its own, these say which state store the cluster belongs to.
+            if borrowed.machineNetwork != nil {
+                declared.creationMembers["description"] = .string(
+                    OwnerMark(name, volume.name, store: store).description
+                )
+            }
+            return declared
         }
     }
 
@@ -144,78 +160,25 @@ struct OpenStackModel {
         var port = Port.declared(
             machine,
             [
-                "name": .text("port-\(machine)-\(dashed)"), "network_id": Network.reference(name),
+                "name": .text("port-\(machine)-\(dashed)"),
+                "network_id": borrowed.machineNetwork.map(AttributeValue.text) ?? Network.reference(name),
                 "security_groups": .references([SecurityGroup.reference(order.machine.role.rawValue)] + added),
             ]
         )
         // A port that is in use keeps its subnet, since another one would replace its server.
-        if old == nil || model.isNew(machine) { port.attributes["subnet_id"] = Subnet.reference(order.subnet.name) }
+        if old == nil || model.isNew(machine) { port.attributes["subnet_id"] = subnet(order.subnet.name) }
         let isPublic =
             order.subnet.type != .private && order.group.spec.cloudSettings.flag("associatePublicIp") != false
         guard isPublic, let external = borrowed.network else { return [port] }
         return [port, floatingIP(machine, of: port, in: external)]
     }
 
-    private func floatingIP(_ name: String, of holder: Resource, in network: String) -> Resource {
-        FloatingIP.declared(
+    func floatingIP(_ name: String, of holder: Resource, in network: String) -> Resource {
+        var address = FloatingIP.declared(
             name,
-            [
-                "floating_network_id": .text(network), "port_id": .reference(holder.reference),
-                "router_id": Router.reference(dashed),
-            ]
+            ["floating_network_id": .text(network), "port_id": .reference(holder.reference)]
         )
-    }
-
-    private func balancer(among ports: [Resource]) -> [Resource] {
-        guard let stated = spec.api?.loadBalancer else { return [] }
-        let own = settings.part("loadbalancer")
-        let monitor = settings.part("monitor")
-        let planes = model.controlPlanes.map(\.name)
-        // Machines reach the load balancer too, so their own network is admitted.
-        let sources =
-            spec.kubernetesApiAccess.contains("0.0.0.0/0")
-            ? [] : spec.kubernetesApiAccess.compactMap { IPv4CIDR($0) } + [model.cluster.networkCIDR]
-        let attributes: [String: AttributeValue?] = [
-            "vip_subnet_id": Subnet.reference((spec.subnets.first { $0.type != .private } ?? spec.subnets[0]).name),
-            "provider": own?.text("provider").flatMap { $0 == "octavia" ? nil : .text($0) },
-            "flavor_id": own?.text("flavorID").map(AttributeValue.text),
-            // Declaring that it has not failed is what replaces one that has.
-            "failed": model.found(LoadBalancer.self, LoadBalancer.name)?.isSet("failed") == true ? .flag(false) : nil,
-            "listener.protocol_port": .number(model.cluster.network.apiPort),
-            // OVN's provider supports neither this list nor round robin.
-            "listener.allowed_cidrs": .texts(own?.text("provider") == "ovn" ? [] : sources.map(\.description)),
-            "pool.lb_algorithm": .text(
-                own?.text("method") ?? (own?.text("provider") == "ovn" ? "SOURCE_IP_PORT" : "ROUND_ROBIN")
-            ),
-            "healthmonitor.delay": .number(monitor?.seconds("delay") ?? 10),
-            "healthmonitor.timeout": .number(monitor?.seconds("timeout") ?? 5),
-            "healthmonitor.max_retries": .number(monitor?.number("maxRetries") ?? 3),
-            "members": .references(
-                ports.filter { $0.kind == Port.schema.kind && planes.contains($0.name) }.map {
-                    .reference($0.reference)
-                }
-            ),
-        ]
-        let balancer = LoadBalancer.declared(LoadBalancer.name, attributes.compactMapValues(\.self))
-        guard stated.scope == .public, let external = borrowed.balancerNetwork else { return [balancer] }
-        var address = floatingIP(LoadBalancer.name, of: balancer, in: external)
-        address.creationMembers["subnet_id"] = borrowed.balancerSubnet.map(JSONValue.string)
-        return [balancer, address]
-    }
-
-    /// The name leads to the load balancer or else to the control planes, each by its floating address if it has one.
-    private func record(among objects: [Resource]) -> [Resource] {
-        guard let publicName = model.publicName else { return [] }
-        let holders = spec.api?.loadBalancer == nil ? model.controlPlanes.map(\.name) : [LoadBalancer.name]
-        let targets = holders.compactMap { holder in objects.last { $0.name == holder } }
-        var record = RecordSet.declared(
-            publicName,
-            [
-                "zone_name": .text("\(spec.dnsZone ?? "")."), "ttl": .number(60),
-                "records": .references(targets.map { .reference($0.reference) }),
-            ]
-        )
-        record.creationMembers["zone_id"] = borrowed.dnsZone.map(JSONValue.string)
-        return [record]
+        if borrowed.machineNetwork == nil { address.attributes["router_id"] = Router.reference(dashed) }
+        return address
     }
 }

@@ -13,6 +13,8 @@ struct OpenStackProject: TicketAccount {
     var orders: [MachineOrder] = []
     let client: OpenStackClient
     let id, region, cluster: String
+    /// The name or ID of the existing network in the spec.
+    var networkID: String?
     private let flavors = Memo<[JSONValue]>()
     private let zones = Memo<[JSONValue]>()
 
@@ -83,6 +85,20 @@ struct OpenStackProject: TicketAccount {
         )
     }
 
+    /// Cinder has zones of its own, which often are not Nova's.
+    func requireVolumeZone(_ zone: String) async throws {
+        guard !zone.isEmpty,
+            let answer = try await unlessHidden({ try await client.call(.volume, "GET", "os-availability-zone") })
+        else { return }
+        let names = answer.list("availabilityZoneInfo").map { $0.text("zoneName") }
+        guard !names.contains(zone) else { return }
+        throw Failure.cloudRefused(
+            "Cinder has no zone \(zone) for etcd's volumes",
+            hint:
+                "set spec.cloudConfig.openstack.blockStorage.override-volume-az to one of \(names.joined(separator: ", "))"
+        )
+    }
+
     /// Throws if a field names something that a listing lacks, as far as the project may see that.
     func require(
         _ name: String,
@@ -99,6 +115,22 @@ struct OpenStackProject: TicketAccount {
                 hint: "use one of \(names.joined(separator: ", "))"
             )
         }
+    }
+
+    /// The ID of the external network for a cluster's floating addresses; a router that exists keeps its own.
+    func externalNetwork(of spec: ClusterSpec, besideRouter router: Resource?) async throws -> String? {
+        let used = router?.document["external_gateway_info"]?["network_id"]?.string
+        return try await externalNetwork(
+            spec.openStack.part("router")?.text("externalNetwork") ?? used,
+            in: "router.externalNetwork"
+        )
+    }
+
+    /// The ID of the external network that the spec names for load balancers.
+    func balancerNetwork(of spec: ClusterSpec) async throws -> String? {
+        let settings = spec.openStack.part("loadbalancer")
+        guard let stated = settings?.text("floatingNetworkID") ?? settings?.text("floatingNetwork") else { return nil }
+        return try await externalNetwork(stated, in: "loadbalancer.floatingNetwork")
     }
 
     /// The ID of the external network that a field names; by default the only one, or `nil` if there is none.

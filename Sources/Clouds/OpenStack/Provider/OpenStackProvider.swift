@@ -35,7 +35,7 @@ package struct OpenStackProvider: TicketProvider {
     package let support = FieldSupport(
         features: [
             .machineTypes, .firewall, .anyProtocol, .sshKey, .ownNetwork, .privateTopology, .loadBalancer, .dnsZone,
-            .balancerNames,
+            .balancerNames, .existingNetwork,
         ],
         cluster: [
             "cloudConfig": .fields([
@@ -68,6 +68,7 @@ package struct OpenStackProvider: TicketProvider {
     )
 
     package let options = [
+        ProviderOption("os-network", field: "spec.networkID"),
         ProviderOption("os-ext-net", field: "spec.cloudConfig.openstack.router.externalNetwork"),
         ProviderOption("os-ext-subnet", field: "spec.cloudConfig.openstack.router.externalSubnet"),
         ProviderOption("os-dns-servers", field: "spec.cloudConfig.openstack.router.dnsServers"),
@@ -90,7 +91,7 @@ package struct OpenStackProvider: TicketProvider {
 
     /// A subnet without a range gets a free sixteenth of the network.
     package func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec) {
-        for index in spec.subnets.indices where spec.subnets[index].cidr == nil {
+        for index in spec.subnets.indices where spec.subnets[index].cidr == nil && spec.subnets[index].id == nil {
             let parts = (0..<16).compactMap { spec.networkCIDR?.subnet(addingBits: 4, number: $0) }
             spec.subnets[index].cidr = parts.first { part in !spec.subnets.contains { $0.cidr?.overlaps(part) == true }
             }
@@ -102,7 +103,9 @@ package struct OpenStackProvider: TicketProvider {
     }
 
     package func problems(in check: ClusterCheck) -> [SpecProblem] {
-        let small = check.full.subnets.enumerated().filter { $1.cidr?.prefix ?? 32 > 29 }.map { number, _ in
+        let small = check.full.subnets.enumerated().filter { $1.id == nil && $1.cidr?.prefix ?? 32 > 29 }.map {
+            number,
+            _ in
             SpecProblem(
                 SpecPath("spec", "subnets").index(number).key("cidr"),
                 "has no room for machines",
@@ -110,6 +113,7 @@ package struct OpenStackProvider: TicketProvider {
             )
         }
         return commonProblems(in: check) + small + labelProblems(check.full.cloudLabels)
+            + check.subnetIDProblems(missing: "an existing network is never changed")
     }
 
     package func problems(in check: GroupCheck) -> [SpecProblem] {
@@ -142,6 +146,14 @@ package struct OpenStackProvider: TicketProvider {
         return problems
     }
 
+    /// An update adds what it finds in the project; see ``OpenStackCloud/addonParameters(of:beside:)``.
+    package func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue] {
+        [
+            "authorities": .null, "floatingNetworkID": .null,
+            "balancerProvider": cluster.spec.balancerProvider.map(JSONValue.string) ?? .null,
+        ]
+    }
+
     package func cloud(in context: CloudContext) -> any Cloud { OpenStackCloud(context: context) }
 
     /// Labels become a server's metadata, whose keys Nova restricts.
@@ -161,4 +173,9 @@ package struct OpenStackProvider: TicketProvider {
 
 extension ClusterSpec {
     var openStack: CloudSettings { cloudSettings.part("cloudConfig")?.part("openstack") ?? CloudSettings() }
+
+    /// The provider of load balancers; `nil` for the cloud's default, which kops calls `octavia`.
+    var balancerProvider: String? {
+        openStack.part("loadbalancer")?.text("provider").flatMap { $0 == "octavia" ? nil : $0 }
+    }
 }

@@ -13,12 +13,15 @@ struct Profile: Sendable {
     private let values: [String: String]
 
     var url: String {
-        let url = String((values["auth_url"] ?? "").reversed().drop { $0 == "/" }.reversed())
+        let url = (values["auth_url"] ?? "").replacing("{region_name}", with: region ?? "").replacing(/\/+$/, with: "")
         return url.hasSuffix("/v3") ? url : url + "/v3"
     }
-    var region: String? { values["region_name"] }
+    var region: String? { values["region_name"] ?? values["regions"] }
     /// Older files say `publicURL` where the catalogue says `public`.
     var interface: String { (values["interface"] ?? values["endpoint_type"] ?? "public").replacing("URL", with: "") }
+
+    /// The address that takes the place of the catalogue's for a type of service.
+    func endpoint(of type: String) -> String? { values["\(type.replacing("-", with: "_"))_endpoint_override"] }
 
     init(environment: [String: String]) throws {
         var values: [String: String] = [:]
@@ -34,11 +37,18 @@ struct Profile: Sendable {
                     hint: "put the file into ~/.config/openstack, or name it in OS_CLIENT_CONFIG_FILE"
                 )
             }
+            let inherited = try (open["profile"] ?? open["cloud"]).map {
+                try Self.profile($0, of: open, named: values["client_vendor_file"], environment)
+            }
             // Variables that were exported for another cloud must not mix with the entry.
             let chosen = values.filter { ["region_name", "interface", "cacert"].contains($0.key) }
-            values = values.filter { $0.key == "password" }.merging(open) { $1 }.merging(secret ?? [:]) { $1 }.merging(
-                chosen
-            ) { $1 }
+            values = values.filter { $0.key == "password" }.merging(inherited ?? [:]) { $1 }.merging(open) { $1 }
+                .merging(secret ?? [:]) { $1 }.merging(
+                    chosen
+                ) { $1 }
+        }
+        for name in ["cacert", "cert", "key"] {
+            if let home = environment["HOME"] { values[name] = values[name]?.replacing(/^~(?=\/)/, with: home) }
         }
         self.values = values
         guard values["auth_url"] != nil,
@@ -111,6 +121,21 @@ struct Profile: Sendable {
         ]
     }
 
+    /// The settings that an entry takes from `clouds-public.yaml`; those that are built into openstacksdk are not known here.
+    private static func profile(
+        _ name: String,
+        of entry: [String: String],
+        named: String?,
+        _ environment: [String: String]
+    ) throws -> [String: String] {
+        if let found = try Self.entry(name, in: "clouds-public", named: named, environment) { return found }
+        guard entry["auth_url"] == nil else { return [:] }
+        throw Failure.cloudDenied(
+            "clouds.yaml names the profile \(name), which no clouds-public.yaml has",
+            hint: "put that file beside it, or add the cloud's auth_url to the entry"
+        )
+    }
+
     /// A cloud's entry in the first file of that name, in openstacksdk's order; `nil` if there is no such file.
     private static func entry(
         _ cloud: String,
@@ -133,7 +158,8 @@ struct Profile: Sendable {
                 hint: "check it with openstack --os-cloud \(cloud) token issue"
             )
         }
-        guard root["clouds"]?[cloud] == nil, file == "clouds" else { return root["clouds"]?[cloud].map(flattened) }
+        let found = root[file == "clouds-public" ? "public-clouds" : "clouds"]?[cloud]
+        guard found == nil, file == "clouds" else { return found.map(flattened) }
         let names = root["clouds"]?.mapping?.compactMap { $0.key.scalar?.string } ?? []
         throw Failure.cloudDenied(
             "OS_CLOUD: \(path) has no cloud \(cloud)",
@@ -148,6 +174,10 @@ struct Profile: Sendable {
         for (key, value) in node.mapping ?? [:] {
             let name = (key.scalar?.string ?? "").replacing("-", with: "_")
             if let text = value.scalar?.string, !text.isEmpty { own[name] = text }
+            // The first region is the default.
+            if name == "regions", let first = value.sequence?.first {
+                own[name] = (first["name"] ?? first).scalar?.string
+            }
             if name == "auth" { own.merge(flattened(value)) { $1 } }
             // YAML's merge key, with which several entries share settings.
             if name == "<<" {

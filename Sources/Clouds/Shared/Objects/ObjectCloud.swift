@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import CloudObjects
+package import ClusterAPI
 import Convergence
 import Core
 import ObjectStores
@@ -33,14 +34,25 @@ package protocol ObjectCloud: SharedAccount {
     ) async throws -> [PlanEntry]
     /// The account with what the kinds need besides their objects to establish `desired`.
     func readying(_ account: Account, for desired: DesiredCloud) throws -> Account
-    /// Throws if others depend on the found objects.
-    func checkDeletion(of found: Snapshot<Account>) async throws
+    /// What the cluster's controllers have made for Services, in the order in which it can be deleted.
+    func serviceResources(beside found: Snapshot<Account>) async throws -> [ServiceResource]
+    /// A line for each volume of a claim, which no deletion removes.
+    func claimedVolumes(beside found: Snapshot<Account>) async throws -> [String]
+    /// Throws if anything but some resources of Services depends on the found objects.
+    func checkDeletion(of found: Snapshot<Account>, with services: [ServiceResource]) async throws
+    /// As ``AddonInforming/addonParameters(of:)``.
+    func addonParameters(of cluster: ResolvedCluster, beside found: Snapshot<Account>) async throws -> [String: String]
     /// A module without resources.
     func terraformModule(for desired: DesiredCloud, in account: Account) -> TerraformModule
 }
 
 extension ObjectCloud {
     package func readying(_ account: Account, for desired: DesiredCloud) throws -> Account { account }
+
+    package func addonParameters(
+        of cluster: ResolvedCluster,
+        beside found: Snapshot<Account>
+    ) async throws -> [String: String] { [:] }
 
     package func snapshot(of clusterName: String) async throws -> any CloudSnapshot { try await look(at: clusterName) }
 
@@ -66,36 +78,6 @@ extension ObjectCloud {
         location(of: try await connect(to: clusterName)).account ?? ""
     }
 
-    package func inventory(toDelete clusterName: String) async throws -> CloudInventory {
-        let snapshot = try await look(at: clusterName)
-        try await checkDeletion(of: snapshot.found)
-        var inventory = CloudInventory(machines: snapshot.inventory.machines)
-        let machines = Set(inventory.machines.map(\.name))
-        inventory.others = snapshot.found.own.filter { !machines.contains($0.name) }.map { [$0.kind, $0.name, $0.id] }
-        inventory.location = location(of: snapshot.found.account)
-        return inventory
-    }
-
-    package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
-        let found = try await look(at: clusterName).found
-        try await checkDeletion(of: found)
-        for stage in try found.deletion() {
-            try await stage.apply(
-                on: found.account,
-                reader: found.account,
-                approved: stage.changes,
-                options: options,
-                reportsWhenDone: true,
-                progress: progress
-            )
-        }
-    }
-
-    package func deleteOwn(of clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws -> [String] {
-        try await delete(clusterName, progress: progress)
-        return []
-    }
-
     var options: ConvergeOptions { ConvergeOptions(width: 8, clock: context.requests.clock) }
 
     /// The found objects of a cluster; throws if they are somebody else's.
@@ -109,12 +91,16 @@ extension ObjectCloud {
     }
 }
 
-private struct ObjectSnapshot<Cloud: ObjectCloud>: CloudSnapshot {
+private struct ObjectSnapshot<Cloud: ObjectCloud>: AddonInforming {
     let cloud: Cloud
     let found: Snapshot<Cloud.Account>
     let inventory: CloudInventory
 
     func location() -> CloudLocation? { cloud.location(of: found.account) }
+
+    func addonParameters(of cluster: ResolvedCluster) async throws -> [String: String] {
+        try await cloud.addonParameters(of: cluster, beside: found)
+    }
 
     func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
         let (target, files, declared) = try await work(for: desired)

@@ -41,6 +41,31 @@ package struct LaunchModel {
         existing[ResourceReference(kind: Kind.schema.kind, name: name)]
     }
 
+    /// The cluster's own objects of a kind, as they were found.
+    package func all<Kind: CloudKind>(_ kind: Kind.Type) -> [Resource] {
+        existing.values.filter { $0.kind == Kind.schema.kind && $0.isOwn }.sorted { $0.name < $1.name }
+    }
+
+    /// Throws if a machine that has been launched with a volume would get a blank one, since its own is not listed.
+    func requireVolumesOfLaunchedMachines() throws {
+        for order in orders {
+            guard let old = found(machine: order.machine.name)?.machine, ["running", "stopped"].contains(old.state)
+            else { continue }
+            // The digest covers the names of a machine's volumes, and every control plane has the main one.
+            let hadAll = old.launchDigest[.disk] == order.machine.launchDigest[.disk]
+            let lost = order.volumes.first {
+                existing[ResourceReference(kind: "volume", name: $0.name)] == nil
+                    && (hadAll || $0.name.hasSuffix(".etcd-main"))
+            }
+            guard let lost else { continue }
+            throw Failure.cloudRefused(
+                "the cloud does not list the volume \(lost.name), although its machine \(old.name) exists, and a new one would be blank",
+                hint:
+                    "try again later, or put the volume back where it was; if it is really lost, first run kopslite delete instance \(old.name) --name \(cluster.name) --yes"
+            )
+        }
+    }
+
     /// The control planes that exist afterwards; a rolling update orders only the one that it replaces.
     package var controlPlanes: [ResolvedMachine] {
         cluster.machines.filter { machine in

@@ -17,11 +17,15 @@ package protocol TicketCloud: ObjectCloud, MachineDeleting, APIAddressing where 
 
     /// What a machine would be launched as, for a plan; throws if the cloud does not have that.
     func describe(_ order: MachineOrder, in account: Account) async throws -> String
+    /// The name of a machine's image, if its spec may have only an ID.
+    func imageName(of order: MachineOrder, in account: Account) async throws -> String?
 }
 
 extension TicketCloud {
     /// A bound for the script and the join document, with `additionalUserData` beside them.
     private static var ownUserData: Int { 24 << 10 }
+
+    package func imageName(of order: MachineOrder, in account: Account) async throws -> String? { nil }
 
     package func inventory(of found: Snapshot<Account>) -> CloudInventory {
         func names(_ kinds: String...) -> [String] { found.own.filter { kinds.contains($0.kind) }.map(\.name) }
@@ -46,6 +50,7 @@ extension TicketCloud {
         beside found: Snapshot<Account>
     ) async throws -> (declared: [Resource], spared: [Resource]) {
         let model = try self.model(of: desired, beside: found.own + found.others)
+        try model.requireVolumesOfLaunchedMachines()
         // A control plane that is being replaced keeps its addresses.
         let kept = desired.retained.union(model.cluster.machines.filter { $0.role == .controlPlane }.map(\.name))
             .subtracting(desired.machines.map(\.name))
@@ -72,11 +77,21 @@ extension TicketCloud {
         beside found: Snapshot<Account>
     ) async throws -> [PlanEntry] {
         var changes = changes
+        var descriptions: [String: String] = [:]
         let orders = try model(of: desired, beside: found.own).orders
         for index in changes.indices
         where changes[index].kind == LaunchedMachine.kind && changes[index].action == .create {
             guard let order = orders.first(where: { $0.machine.name == changes[index].name }) else { continue }
-            changes[index].notes.append(try await checked(order, in: found.account))
+            // The machines of a group in one zone are alike, and each check costs calls.
+            let place = "\(order.machine.instanceGroup) \(order.machine.zone)"
+            if descriptions[place] == nil {
+                descriptions[place] = try await checked(order, in: found.account)
+                let image = try await imageName(of: order, in: found.account) ?? ""
+                changes[index].warnings += [UnsupportedImage.warning(aboutResolved: image, of: order.group)].compactMap(
+                    \.self
+                )
+            }
+            changes[index].notes.append(descriptions[place, default: ""])
             do { try order.requireTicket() } catch  where context.isPreview || !context.checksAccount {
                 changes[index].notes.append("warning: it cannot be launched yet: \(error)")
             }
@@ -133,7 +148,13 @@ extension CloudKind {
         _ create: () async throws -> Void
     ) async throws {
         do { try await create() } catch let failure as Failure where failure.kind == .transient {
-            guard try await calls.wait(upTo: .seconds(30), for: { try await read(machine, in: account) }) != nil else {
+            guard
+                try await calls.wait(
+                    upTo: .seconds(30),
+                    because: failure.message,
+                    for: { try await read(machine, in: account) }
+                ) != nil
+            else {
                 throw failure
             }
         }
@@ -146,7 +167,11 @@ extension CloudKind {
         with calls: CloudClient,
         reason: (Resource) -> String
     ) async throws -> Resource {
-        let settled = try await calls.wait(upTo: .seconds(900)) {
+        let settled = try await calls.wait(
+            upTo: .seconds(900),
+            because: "until it runs and has an address",
+            startingWith: .seconds(2)
+        ) {
             try await read(machine, in: account).flatMap {
                 $0.launchedMachine?.state == .launching ? nil : $0
             }

@@ -20,6 +20,7 @@ struct Datacenter: TicketAccount {
     /// The UUID of its vCenter.
     let identity: String
     private let settings: CloudSettings
+    private let finder: InventoryFinder
     private let views = Memo<ManagedObject>()
 
     /// The folder in the datastore that has etcd's disks.
@@ -36,15 +37,22 @@ struct Datacenter: TicketAccount {
         let center = settings.text("vSphereDatacenter") ?? ""
         let storage = settings.text("vSphereDatastore") ?? ""
         path = "/" + center.trimmingPrefix("/")
-        datastoreName = String(storage.split(separator: "/").last ?? "")
+
         identity = try await client.session().services.first("instanceUuid")?.text ?? client.host
-        object = try await Self.find(["Datacenter"], at: [path], field: "cloudConfig.vSphereDatacenter", client)
-        datastore = try await Self.find(
-            ["Datastore"],
-            at: [Self.path(of: storage, in: "\(path)/datastore")],
-            field: "cloudConfig.vSphereDatastore",
-            client
+        object = try await InventoryFinder(client: client, root: client.service("rootFolder")).require(
+            ["Datacenter"],
+            center,
+            in: "",
+            field: "cloudConfig.vSphereDatacenter"
         )
+        finder = InventoryFinder(client: client, root: object)
+        datastore = try await finder.require(
+            ["Datastore"],
+            storage,
+            in: "\(path)/datastore",
+            field: "cloudConfig.vSphereDatastore"
+        )
+        datastoreName = try await Self.name(of: datastore, statedAs: storage, client)
     }
 
     /// Both UUIDs of a machine, whose first half says that it is the cluster's; nobody changes them by accident, and a clone gets others.
@@ -55,70 +63,80 @@ struct Datacenter: TicketAccount {
 
     /// The cluster's machines, wherever in the datacenter they have been moved.
     func machines() async throws -> [ManagedObject] {
-        let view = try await views.value {
-            let arguments = [
-                Element("container", object), Element("type", "VirtualMachine"), Element("recursive", "true"),
-            ]
-            guard
-                let view = ManagedObject(
-                    try await client.call("CreateContainerView", on: client.service("viewManager"), arguments)
-                )
-            else { throw Failure.cloudUnavailable("vCenter has made no view") }
-            return view
+        let view = try await views.value { try await finder.view(of: "VirtualMachine") }
+        let all = try await client.properties(["config.instanceUuid", "name", "runtime.connectionState"], of: [view])
+        // vCenter has no configuration of a machine whose host or datastore is down.
+        for (_, values) in all where values["config.instanceUuid"] == nil {
+            guard let name = values["name"]?.text, name.hasSuffix(".\(cluster)"),
+                let state = values["runtime.connectionState"]?.text, state != "connected"
+            else { continue }
+            throw Failure.cloudRefused(
+                "vCenter cannot reach the machine \(name), which is \(state)",
+                hint: "bring its host and its datastore back, or remove it from the inventory"
+            )
         }
-        return try await client.properties(["config.instanceUuid"], of: [view]).filter {
+        return all.filter {
             $0.values["config.instanceUuid"]?.text.lowercased().hasPrefix(uuid(of: "").prefix(18)) == true
         }.map(\.object)
     }
 
     /// The folder for new machines; by default the top of the datacenter.
     func folder() async throws -> ManagedObject {
-        try await Self.find(
+        try await finder.require(
             ["Folder"],
-            at: [Self.path(of: settings.text("vSphereFolder") ?? "", in: "\(path)/vm")],
-            field: "cloudConfig.vSphereFolder",
-            client
+            settings.text("vSphereFolder") ?? "",
+            in: "\(path)/vm",
+            field: "cloudConfig.vSphereFolder"
         )
     }
 
-    /// The name of a cluster of hosts stands for its own pool.
     func pool() async throws -> ManagedObject {
-        let stated = Self.path(of: settings.text("vSphereResourcePool") ?? "", in: "\(path)/host")
-        return try await Self.find(
+        try await finder.require(
             ["ResourcePool"],
-            at: [stated, "\(stated)/Resources"],
-            field: "cloudConfig.vSphereResourcePool",
-            client
+            settings.text("vSphereResourcePool") ?? "",
+            in: "\(path)/host",
+            field: "cloudConfig.vSphereResourcePool"
         )
     }
 
     func template(of order: MachineOrder) async throws -> ManagedObject {
-        let stated = Self.path(of: order.group.spec.image ?? "", in: "\(path)/vm")
-        guard let template = try await Self.find(["VirtualMachine"], at: [stated], client) else {
-            throw order.refusal(
-                of: "image",
-                "there is no template \(stated)",
-                hint: "use a path that govc find -type m shows"
-            )
+        let stated = order.group.spec.image ?? ""
+        let found = try await finder.all(["VirtualMachine"], stated, in: "\(path)/vm")
+        guard found.count == 1 else {
+            let problem =
+                found.isEmpty
+                ? "there is no template \(InventoryFinder.path(of: stated, in: "\(path)/vm"))"
+                : "\(found.count) templates match \(stated)"
+            throw order.refusal(of: "image", problem, hint: "use a path that govc find -type m shows")
         }
-        return template
+        return found[0]
+    }
+
+    private static func name(
+        of object: ManagedObject,
+        statedAs stated: String,
+        _ client: VSphereClient
+    ) async throws -> String {
+        let last = String(stated.split(separator: "/").last ?? "")
+        guard last.contains(where: "*?[".contains) else { return last }
+        return try await client.properties(["name"], of: [object]).first?.values["name"]?.text ?? last
     }
 
     /// The backing of a network card; `nil` if machines stay in their template's network.
     func networkBacking() async throws -> Element? {
         guard let stated = settings.text("vSphereNetwork") else { return nil }
-        let network = try await Self.find(
+        let network = try await finder.require(
             ["Network", "DistributedVirtualPortgroup"],
-            at: [Self.path(of: stated, in: "\(path)/network")],
-            field: "cloudConfig.vSphereNetwork",
-            client
+            stated,
+            in: "\(path)/network",
+            field: "cloudConfig.vSphereNetwork"
         )
         // A standard network is known by its name, and a distributed port group by its switch and its key.
         guard network.type != "Network" else {
             return Element(
                 "backing",
                 type: "VirtualEthernetCardNetworkBackingInfo",
-                [Element("deviceName", String(stated.split(separator: "/").last ?? ""))]
+                [Element("deviceName", try await Self.name(of: network, statedAs: stated, client))]
             )
         }
         let group = try await client.properties(["key", "config.distributedVirtualSwitch"], of: [network]).first?.values
@@ -139,7 +157,7 @@ struct Datacenter: TicketAccount {
             let browser = ManagedObject(
                 try await client.properties(["browser"], of: [datastore]).first?.values["browser"]
             )
-        else { return nil }
+        else { throw Failure.cloudUnavailable("the datastore \(datastoreName) cannot be browsed") }
         let arguments = [
             Element("datastorePath", diskFolder), Element("searchSpec", [Element("matchPattern", "*")]),
         ]
@@ -150,36 +168,4 @@ struct Datacenter: TicketAccount {
     }
 
     /// As in govc, a path that is not absolute starts in the datacenter's folder for that type.
-    private static func path(of stated: String, in folder: String) -> String {
-        stated.hasPrefix("/") ? stated : stated.isEmpty ? folder : "\(folder)/\(stated)"
-    }
-
-    private static func find(
-        _ types: [String],
-        at paths: [String],
-        field: String,
-        _ client: VSphereClient
-    ) async throws -> ManagedObject {
-        guard let found = try await find(types, at: paths, client) else {
-            throw Failure.cloudRefused(
-                "spec.\(field): there is no \(types[0]) \(paths[0])",
-                hint: "use a path that govc find shows"
-            )
-        }
-        return found
-    }
-
-    private static func find(
-        _ types: [String],
-        at paths: [String],
-        _ client: VSphereClient
-    ) async throws -> ManagedObject? {
-        for path in paths {
-            let found = try await ManagedObject(
-                client.call("FindByInventoryPath", on: client.service("searchIndex"), [Element("inventoryPath", path)])
-            )
-            if let found, types.contains(found.type) { return found }
-        }
-        return nil
-    }
 }

@@ -22,8 +22,28 @@ struct MachineConfiguration {
     /// What its guest reports.
     var addresses: [String] { values["guest.net"]?.children.flatMap { $0.all("ipAddress").map(\.text) } ?? [] }
 
-    func option(_ key: String) -> String? {
-        values["config.extraConfig"]?.children.first { $0["key"] == key }?["value"]
+    /// Its `extraConfig`.
+    var options: [String: String] {
+        (values["config.extraConfig"]?.children ?? []).reduce(into: [:]) { $0[$1["key"] ?? ""] = $1["value"] }
+    }
+
+    func option(_ key: String) -> String? { options[key] }
+
+    var etcdDisks: [EtcdDisk] { EtcdDisk.all(of: self) }
+
+    /// The files of the disks that are neither its own nor known as etcd's, such as those of claims.
+    var otherFiles: [String] { disks.filter { !isOwn($0) }.map(\.file).filter { !etcdDisks.map(\.file).contains($0) } }
+
+    /// Whether a file is in a folder that is called like the machine's own, on any datastore.
+    func hasInFolderOfItsName(_ file: String) -> Bool {
+        func folder(_ path: String) -> [Substring] { Array(path.drop { $0 != "]" }.split(separator: "/").dropLast()) }
+        return folder(file) == folder(values["config.files.vmPathName"]?.text ?? "")
+    }
+
+    /// Whether a file is in the machine's own folder.
+    private func hasInFolder(_ file: String) -> Bool {
+        file.split(separator: "/").dropLast()
+            == values["config.files.vmPathName"]?.text.split(separator: "/").dropLast()
     }
 
     /// The changes that take away all disks but its own, whose files stay.
@@ -33,9 +53,7 @@ struct MachineConfiguration {
 
     /// Whether a disk is in the machine's own folder, and not independent as those of etcd and of claims are.
     private func isOwn(_ disk: XMLElement) -> Bool {
-        let home = values["config.files.vmPathName"]?.text.split(separator: "/").dropLast()
-        return disk.file.split(separator: "/").dropLast() == home
-            && disk.first("diskMode")?.text.hasPrefix("independent") != true
+        hasInFolder(disk.file) && disk.first("diskMode")?.text.hasPrefix("independent") != true
     }
 
     /// The change that makes the first of its own disks so many GiB large; `nil` if it is.
@@ -66,7 +84,7 @@ struct MachineConfiguration {
         }
     }
 
-    /// The changes that attach those of some files that it lacks, outside of its snapshots; `nil` if it has no SCSI controller with room.
+    /// The changes that attach some files, outside of its snapshots; `nil` if it has no SCSI controller with room.
     func attachments(of files: [String]) -> [Element]? {
         guard let controller = devices.first(where: { $0["sharedBus"] != nil })?["key"] else {
             return files.isEmpty ? [] : nil
@@ -75,9 +93,8 @@ struct MachineConfiguration {
         let free = (0...15).filter { unit in
             unit != 7 && !devices.contains { $0["controllerKey"] == controller && $0["unitNumber"] == "\(unit)" }
         }
-        let missing = files.filter { file in !disks.contains { $0.file == file } }
-        guard missing.count <= free.count else { return nil }
-        return zip(missing, free).map { file, unit in
+        guard files.count <= free.count else { return nil }
+        return zip(files, free).map { file, unit in
             let backing = Element(
                 "backing",
                 type: "VirtualDiskFlatVer2BackingInfo",
@@ -113,4 +130,6 @@ struct MachineConfiguration {
 extension XMLElement {
     /// The file of this disk.
     var file: String { first("backing")?["fileName"] ?? "" }
+    /// The UUID of this disk, which its guest sees as the serial number.
+    var uuid: String { first("uuid")?.text ?? "" }
 }

@@ -95,7 +95,7 @@ struct VSphereClient: Sendable {
         guard let task = ManagedObject(try await call(method, on: object, arguments, isRepeatable: isRepeatable)) else {
             throw Failure.cloudUnavailable("\(method) has started no task")
         }
-        let info = try await calls.wait(upTo: .seconds(3600)) {
+        let info = try await calls.wait(upTo: .seconds(3600), because: "until the task \(method) has ended") {
             let info = try await properties(["info.state", "info.error", "info.result"], of: [task]).first?.values
             return ["success", "error"].contains(info?["info.state"]?.text) ? info : nil
         }
@@ -109,10 +109,11 @@ struct VSphereClient: Sendable {
         throw Self.failure(of: method, error.first("fault")?.schemaType, error["localizedMessage"])
     }
 
-    /// Some properties of objects of one type, or of the machines in a view, from all pages.
+    /// Some properties of objects of one type, or of those in a view, from all pages.
     func properties(
         _ paths: [String],
-        of objects: [ManagedObject]
+        of objects: [ManagedObject],
+        viewing viewed: String = "VirtualMachine"
     ) async throws -> [(object: ManagedObject, values: [String: XMLElement])] {
         guard let type = objects.first?.type else { return [] }
         let isView = type == "ContainerView"
@@ -126,7 +127,7 @@ struct VSphereClient: Sendable {
             [
                 Element(
                     "propSet",
-                    [Element("type", isView ? "VirtualMachine" : type)] + paths.map { Element("pathSet", $0) }
+                    [Element("type", isView ? viewed : type)] + paths.map { Element("pathSet", $0) }
                 )
             ]
                 + objects.map { Element("objectSet", [Element("obj", $0)] + (isView ? inside : [])) }

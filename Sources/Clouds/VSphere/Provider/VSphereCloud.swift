@@ -67,7 +67,19 @@ struct VSphereCloud: TicketCloud {
         return "\(order.group.spec.machineType ?? "") from \(order.group.spec.image ?? "")"
     }
 
-    func checkDeletion(of found: Snapshot<Datacenter>) throws {
+    /// The controller makes no load balancers here.
+    func serviceResources(beside found: Snapshot<Datacenter>) -> [ServiceResource] { [] }
+
+    func claimedVolumes(beside found: Snapshot<Datacenter>) async throws -> [String] {
+        try await VirtualMachine.configurations(in: found.account).flatMap(\.otherFiles).sorted().map { "disk \($0)" }
+    }
+
+    func checkDeletion(of found: Snapshot<Datacenter>, with services: [ServiceResource]) async throws {
+        let planes = found.all(VirtualMachine.self).filter { $0.machine?.role == .controlPlane }.map(\.id)
+        for machine in try await VirtualMachine.configurations(in: found.account)
+        where planes.contains(machine.object.id) {
+            try found.account.refuseLosingMovedDisks(of: machine)
+        }
         try DiskFolder.requireOwn(found.all(DiskFolder.self).first, in: found.account)
     }
 

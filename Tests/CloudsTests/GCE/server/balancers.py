@@ -1,4 +1,4 @@
-"""Regional passthrough load balancers: health checks, backend services and forwarding rules."""
+"""Regional passthrough load balancers: health checks, backend services, target pools and forwarding rules."""
 from . import addresses
 from .errors import check, required
 from .kinds import Kind, defaults
@@ -55,6 +55,22 @@ class BackendServices(Kind):
         return [item.get('network'), *item.get('healthChecks', ()), *(backend.get('group') for backend in item.get('backends', ()))]
 
 
+class HttpHealthChecks(Kind):
+    collection, noun = 'httpHealthChecks', 'httpHealthCheck'
+    used_by = ('targetPools',)
+
+
+class TargetPools(Kind):
+    collection, noun = 'targetPools', 'targetPool'
+    used_by = ('forwardingRules',)
+
+    def prepare(self, path, item, old):
+        item['healthChecks'] = [refer(path, url, 'httpHealthChecks', 'healthChecks') for url in item.get('healthChecks', ())]
+
+    def references(self, item):
+        return item.get('healthChecks', [])
+
+
 class ForwardingRules(Kind):
     collection, noun = 'forwardingRules', 'forwardingRule'
     changeable = ('networkTier', 'allowGlobalAccess')
@@ -66,10 +82,13 @@ class ForwardingRules(Kind):
             return
         defaults(item, description='', loadBalancingScheme='EXTERNAL', IPProtocol='TCP', networkTier='PREMIUM')
         scheme = item['loadBalancingScheme']
-        item['backendService'] = refer(path, required(item, 'backendService'), 'backendServices', 'backendService')
-        service = find(path_of(item['backendService']))
-        check(service['loadBalancingScheme'] == scheme, 'loadBalancingScheme', scheme, "Must be the backend service's scheme.")
-        check(service['protocol'] in (item['IPProtocol'], 'UNSPECIFIED'), 'IPProtocol', item['IPProtocol'], "Must be the backend service's protocol.")
+        if 'target' in item:
+            item['target'] = refer(path, item['target'], 'targetPools', 'target')
+        else:
+            item['backendService'] = refer(path, required(item, 'backendService'), 'backendServices', 'backendService')
+            service = find(path_of(item['backendService']))
+            check(service['loadBalancingScheme'] == scheme, 'loadBalancingScheme', scheme, "Must be the backend service's scheme.")
+            check(service['protocol'] in (item['IPProtocol'], 'UNSPECIFIED'), 'IPProtocol', item['IPProtocol'], "Must be the backend service's protocol.")
         self.prepare_ports(item)
         if scheme == 'INTERNAL':
             item['subnetwork'] = refer(path, required(item, 'subnetwork'), 'subnetworks', 'subnetwork')
@@ -99,7 +118,7 @@ class ForwardingRules(Kind):
             item['portRange'] = ports if '-' in ports else f'{ports}-{ports}'
 
     def references(self, item):
-        return [item.get('backendService'), item.get('network'), item.get('subnetwork'), PREFIX + addresses.reserved().get(item.get('IPAddress'), '')]
+        return [item.get('backendService'), item.get('target'), item.get('network'), item.get('subnetwork'), PREFIX + addresses.reserved().get(item.get('IPAddress'), '')]
 
     def inserted(self, path, item):
         addresses.note_user(item['IPAddress'], path, True)

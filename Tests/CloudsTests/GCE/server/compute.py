@@ -64,6 +64,8 @@ def inventory(call):
 
 
 def list_plain(call):
+    if call.parameters.get('zone') in world.settings['unreachableZones']:
+        raise Failure(503, 'backendError', 'The service is currently unavailable.')
     return list_answer(call, listing(call, 'items', {path: item for path, item in inventory(call).items() if path.startswith(call.path + '/')}))
 
 
@@ -77,6 +79,8 @@ def list_aggregated(call):
     for scope in ['zones/' + zone for zone in ZONES] if zonal else ['regions/' + region for region in REGIONS]:
         scopes.setdefault(scope, {'warning': {'code': 'NO_RESULTS_ON_PAGE', 'message': f"There are no results for scope '{scope}' on this page.",
                                               'data': [{'key': 'scope', 'value': scope}]}})
+    for zone in world.settings['unreachableZones'] if zonal else ():
+        scopes['zones/' + zone] = {'warning': {'code': 'UNREACHABLE', 'message': f"The scope 'zones/{zone}' is unreachable."}}
     return list_answer(call, {'items': scopes} | more)
 
 
@@ -180,6 +184,8 @@ def register():
         handles('compute.' + name, 'list')(list_plain)
     for name in ('global', 'region', 'zone'):
         handles(f'compute.{name}Operations', 'get wait')(lambda call: operations.poll(call.path))
+    handles('compute.healthChecks', 'list')(list_plain)  # the global ones, which the cloud controller makes
+    handles('compute.healthChecks', 'insert delete')(mutate)
     handles('compute.autoscalers', 'list')(list_plain)  # gcloud asks before it deletes a group
     handles('compute.machineTypes', 'aggregatedList')(list_aggregated)
     handles('compute.images', 'get getFromFamily')(lambda call: catalogue.image(call.path))

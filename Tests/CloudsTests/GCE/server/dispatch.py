@@ -12,6 +12,7 @@ from . import (
     control,
     discovery,
     errors,
+    identity,
     members,
     metadata,
     operations,
@@ -95,6 +96,8 @@ def route(request):
         return control.respond(request)
     if request.verb == 'POST' and request.path in ('/token', '/sts/v1/token'):
         return tokens.respond(request)
+    if request.path == '/oauth2/v3/certs':
+        return json_answer(identity.certificates())
     found = API.fullmatch(request.path)
     world.requests += bool(found)
     operations.advance()

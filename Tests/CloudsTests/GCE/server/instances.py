@@ -29,7 +29,7 @@ def attributes(instance):
 
 
 def has_guest_attributes(instance):
-    return attributes(instance).get('enable-guest-attributes', '').upper() in ('TRUE', 'Y', 'YES', '1')
+    return world.settings['guestAttributes'] and attributes(instance).get('enable-guest-attributes', '').upper() in ('TRUE', 'Y', 'YES', '1')
 
 
 def free_disk(path, source):

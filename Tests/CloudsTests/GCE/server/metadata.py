@@ -4,6 +4,7 @@ import json
 import re
 from urllib.parse import unquote, urlsplit
 
+from . import identity
 from .instances import attributes, has_guest_attributes
 from .links import every, name_of, project_of, scope_of
 from .web import Answer
@@ -98,6 +99,10 @@ def respond(request):
     root = tree(path, instance)
     if parts[:2] + parts[3:] == ['instance', 'service-accounts', 'token'] and parts[2] in root['instance']['service-accounts']:
         return token(instance)
+    if parts[:2] + parts[3:] == ['instance', 'service-accounts', 'identity'] and parts[2] in root['instance']['service-accounts']:
+        if not request.query.get('audience'):
+            return answer(400, 'non-empty audience parameter required')
+        return answer(200, identity.token(path, instance, request.query))
     return read(request, root, parts)
 
 

@@ -4,7 +4,7 @@ from ipaddress import ip_network
 from . import neutron
 from .errors import Malformed, Refusal
 from .schema import ADDRESS, CIDR, NULL, UUID, between, text
-from .world import drop, every, find
+from .world import drop, every, find, world
 
 TITLES = {'loadbalancers': 'Load Balancer', 'listeners': 'Listener', 'pools': 'Pool', 'members': 'Member', 'healthmonitors': 'Health Monitor'}
 PORT, SECONDS, TIMEOUT = between(1, 65535), between(0, 2 ** 31), between(0, 2 ** 31)
@@ -59,7 +59,7 @@ def existing(collection, key):
 
 
 def create_balancer(balancer):
-    if balancer.setdefault('provider', 'amphora') not in ('amphora', 'octavia'):
+    if balancer.setdefault('provider', world.settings['provider']) not in (world.settings['provider'], 'octavia'):
         raise Refusal(400, f"Provider '{balancer['provider']}' is not enabled.")
     if balancer.get('flavor_id') or balancer.get('availability_zone'):
         raise Refusal(400, 'Validation failure: Invalid flavor_id or availability zone.')
@@ -84,11 +84,17 @@ def normalise_cidrs(listener):
     listener['allowed_cidrs'] = sorted({str(block) for block in blocks}) or None
 
 
+def unsupported(balancer, what):
+    return Refusal(501, f"Provider '{balancer['provider']}' does not support a requested option: it does not support {what}.")
+
+
 def create_listener(listener):
     balancer = mutable(get('loadbalancers', listener.pop('loadbalancer_id')))
     if every('listeners', loadbalancers=[link(balancer)], protocol_port=listener['protocol_port'], protocol=listener['protocol']):
         raise Refusal(409, f"Another Listener on this Load Balancer is already using protocol {listener['protocol']} and port {listener['protocol_port']}")
     normalise_cidrs(listener)
+    if listener['allowed_cidrs'] and balancer['provider'] == 'ovn':
+        raise unsupported(balancer, 'allowed_cidrs option')
     if listener.setdefault('default_pool_id', None):
         get('pools', listener['default_pool_id'])['listeners'].append(link(listener))
     defaults = {'connection_limit': -1, 'timeout_client_data': 50000, 'timeout_member_data': 50000, 'timeout_member_connect': 5000}
@@ -101,8 +107,8 @@ def create_pool(pool):
         raise Malformed('Validation failure: Must provide at least one of: loadbalancer_id, listener_id')
     listener = get('listeners', pool.pop('listener_id')) if 'listener_id' in pool else None
     balancer = mutable(listener or get('loadbalancers', pool['loadbalancer_id']))
-    if pool['lb_algorithm'] == 'SOURCE_IP_PORT':
-        raise Refusal(501, "Provider 'amphora' does not support a requested option: Amphora provider does not support SOURCE_IP_PORT algorithm.")
+    if (pool['lb_algorithm'] == 'SOURCE_IP_PORT') != (balancer['provider'] == 'ovn'):
+        raise unsupported(balancer, pool['lb_algorithm'] + ' algorithm')
     if listener:
         if listener['default_pool_id']:
             raise Refusal(409, 'Only one default pool can be associated with this listener.')

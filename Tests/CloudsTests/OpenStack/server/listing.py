@@ -45,7 +45,8 @@ def page(request, items, lost_marker=400):
     limit = min(int(request.query.get('limit', 0)) or 2 ** 31, world.settings['pageSize'])
     if marker := request.query.get('marker'):
         ids = [item['id'] for item in items]
-        if marker not in ids:
+        if marker not in ids or world.settings['lostMarkers']:
+            world.settings['lostMarkers'] = max(world.settings['lostMarkers'] - 1, 0)
             raise Refusal(lost_marker, f'marker [{marker}] not found')
         items = items[ids.index(marker) + 1:]
     if len(items) < limit:

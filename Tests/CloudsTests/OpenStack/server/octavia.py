@@ -5,7 +5,7 @@ from .errors import Malformed, Refusal
 from .listing import NOT_FIELDS, filtered, linked_page
 from .routes import route
 from .schema import check, unwrap
-from .world import PROJECT, add, every, exceeds, find, later, new_id, now
+from .world import PROJECT, add, every, exceeds, find, later, new_id, now, world
 
 LBAAS = r'/load-balancer/v2(?:\.0)?/lbaas'
 ROOT, MEMBERS = LBAAS + '/(loadbalancers|listeners|pools|healthmonitors)', LBAAS + '/pools/*/members'
@@ -137,4 +137,4 @@ def replace_members(request, key):
 
 @route('GET', LBAAS + '/providers')
 def providers(_):
-    return {'providers': [{'name': 'amphora', 'description': 'The Octavia Amphora driver.'}]}
+    return {'providers': [{'name': world.settings['provider'], 'description': 'The only driver.'}]}

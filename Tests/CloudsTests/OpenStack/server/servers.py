@@ -48,7 +48,8 @@ def chosen(request):
 
 @route('GET', ROOT + '/servers/detail')
 def details(request):
-    return linked_page(request, 'servers', chosen(request), view)
+    """By default Nova silently leaves out the servers of a cell that is down."""
+    return linked_page(request, 'servers', [] if world.settings['cellIsDown'] else chosen(request), view)
 
 
 @route('GET', ROOT + '/servers')
@@ -58,6 +59,8 @@ def index(request):
 
 @route('GET', ROOT + '/servers/*')
 def show(request, key):
+    if world.settings['cellIsDown']:
+        raise Refusal(500, 'Unexpected API Error.')
     groups = [group['id'] for group in every('server-groups') if key in group['members']]
     return {'server': view(request, get('servers', key) | {'server_groups': groups})}
 

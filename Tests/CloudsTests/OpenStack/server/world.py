@@ -5,7 +5,8 @@ from datetime import UTC, datetime, timedelta
 
 PROJECT, OTHER_PROJECT, USER = 'd0e1' * 8, 'ad01' * 8, '05e2' * 8
 ZONES = ('nova', 'zone-b', 'zone-c')
-SETTINGS = {'pageSize': 1000, 'rateLimitEvery': 0, 'quotas': {}, 'failServers': 0, 'polls': 3}
+SETTINGS = {'pageSize': 1000, 'rateLimitEvery': 0, 'quotas': {}, 'failServers': 0, 'polls': 3, 'provider': 'amphora', 'cellIsDown': False,
+            'lostMarkers': 0}
 
 
 @dataclass

@@ -16,6 +16,7 @@ var (
 	complaints = []string{}
 	settings   = struct {
 		FailPowerOn int // so many of the next power-ons end in InsufficientResourcesFault
+		OneLease    int // if not 0, the host number that DHCP gives every clone, as it does those with one machine ID
 		PageSize    int // the most objects in one answer of the property collector
 		TaskPolls   int // RetrievePropertiesEx shows each new task as running so many times
 	}{PageSize: 100}
@@ -29,7 +30,8 @@ type record = map[string]interface{}
 //	GET complaints   the requests that were refused because they break the schema
 //	POST settle      gives the running machines their addresses
 //	POST settings    any of the settings above
-//	POST edit        {"machine", "action"}: detach (all disks but the first), destroy, poweroff or rename (to NAME-renamed)
+//	POST edit        {"machine", "action"}: detach (all disks but the first), destroy, poweroff, rename (to NAME-renamed),
+//	                 migrate (Storage vMotion, which takes its disks into its folder) or claim (attaches fcd/pvc.vmdk)
 func serveControl(w http.ResponseWriter, r *http.Request) {
 	body := json.NewDecoder(io.LimitReader(r.Body, 1<<20))
 	body.DisallowUnknownFields()
@@ -126,6 +128,23 @@ func edit(name, action string) error {
 			}
 		}
 		failure = changeDevices(vm, changes)
+	case "migrate":
+		for index, disk := range disks(vm.Config.Hardware.Device) {
+			if target := homeOf(vm).child(fmt.Sprintf("%s_%d.vmdk", name, index)); index > 0 && failure == nil {
+				if failure = fileOf(disk).moveDisk(target); failure == nil {
+					failure = bind(disk, target)
+				}
+			}
+		}
+	case "claim":
+		claim, unit := file("fcd/pvc.vmdk"), int32(15)
+		_ = os.Mkdir(file("fcd").local(), 0o700)
+		claim.createDisk(1024, true)
+		backing := &types.VirtualDiskFlatVer2BackingInfo{DiskMode: "persistent"}
+		backing.FileName = claim.String()
+		disk := &types.VirtualDisk{}
+		disk.ControllerKey, disk.UnitNumber, disk.Backing = disks(vm.Config.Hardware.Device)[0].ControllerKey, &unit, backing
+		failure = changeDevices(vm, []types.BaseVirtualDeviceConfigSpec{&types.VirtualDeviceConfigSpec{Operation: "add", Device: disk}})
 	case "destroy":
 		powerOff(ownContext(), vm)
 		failure = destroy(ownContext(), vm)

@@ -151,6 +151,29 @@ func queryDiskUUID(request *types.QueryVirtualDiskUuid) soap.HasFault {
 	return &methods.QueryVirtualDiskUuidBody{Res: &types.QueryVirtualDiskUuidResponse{Returnval: spelt}}
 }
 
+func moveDisk(request *types.MoveVirtualDisk_Task) fault {
+	source, failure := parseFile(request.SourceDatacenter, request.SourceName)
+	if failure != nil {
+		return failure
+	}
+	target, failure := parseFile(request.DestDatacenter, request.DestName)
+	if failure == nil {
+		failure = source.lock(nil)
+	}
+	if failure != nil {
+		return failure
+	}
+	return source.moveDisk(target)
+}
+
+func (f file) moveDisk(target file) fault {
+	if target.exists() {
+		return target.failure(os.ErrExist)
+	}
+	_ = os.Rename(f.extent().local(), target.extent().local())
+	return f.failure(os.Rename(f.local(), target.local()))
+}
+
 func deleteDisk(owner *reference, name string) fault {
 	disk, failure := parseFile(owner, name)
 	if failure == nil {

@@ -35,6 +35,9 @@ func bootGuests(all bool) {
 
 // lease returns 0 if the subnet is full.
 func lease(vm *machine) int {
+	if settings.OneLease != 0 {
+		leases[vm] = settings.OneLease
+	}
 	taken := map[int]bool{}
 	for _, host := range leases {
 		taken[host] = true

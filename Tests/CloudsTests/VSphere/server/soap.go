@@ -129,6 +129,7 @@ var taskAnswers = map[string]soap.HasFault{
 	"PowerOffVM_Task":          &methods.PowerOffVM_TaskBody{},
 	"Destroy_Task":             &methods.Destroy_TaskBody{},
 	"CreateVirtualDisk_Task":   &methods.CreateVirtualDisk_TaskBody{},
+	"MoveVirtualDisk_Task":     &methods.MoveVirtualDisk_TaskBody{},
 	"DeleteVirtualDisk_Task":   &methods.DeleteVirtualDisk_TaskBody{},
 	"DeleteDatastoreFile_Task": &methods.DeleteDatastoreFile_TaskBody{},
 	"SearchDatastore_Task":     &methods.SearchDatastore_TaskBody{},
@@ -167,6 +168,8 @@ func mend(method *simulator.Method) handler {
 		return func(context) soap.HasFault { return queryDiskUUID(request) }
 	case *types.CreateVirtualDisk_Task:
 		return task("VirtualDiskManager", func(context) (types.AnyType, fault) { return createDisk(request) })
+	case *types.MoveVirtualDisk_Task:
+		return action("VirtualDiskManager", func(context) fault { return moveDisk(request) })
 	case *types.DeleteVirtualDisk_Task:
 		return action("VirtualDiskManager", func(context) fault { return deleteDisk(request.Datacenter, request.Name) })
 	case *types.DeleteDatastoreFile_Task:

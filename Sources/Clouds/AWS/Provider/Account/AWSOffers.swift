@@ -8,6 +8,7 @@ actor AWSOffers {
     struct Image: Sendable {
         let id: String
         let rootDevice: String
+        var name = ""
     }
 
     private var images: [String: Image] = [:]
@@ -30,7 +31,7 @@ actor AWSOffers {
             guard let newest = found.max(by: { $0["creationDate"] < $1["creationDate"] }) else {
                 throw Self.refusal(group, "image", "\(client.region) has no image \(name) for x86_64")
             }
-            images[name] = Image(id: newest["imageId"], rootDevice: newest["rootDeviceName"])
+            images[name] = Image(id: newest["imageId"], rootDevice: newest["rootDeviceName"], name: newest["name"])
         }
         return images
     }

@@ -57,16 +57,21 @@ struct ClusterDeletion {
     /// Reports each object once it is gone.
     func run(_ progress: (PlanEntry) -> Void) async throws {
         let account = found.account
-        for stage in DeletionStage.allCases {
-            let target = try AWSSnapshot.Target(declared: [], found: objects.filter { DeletionStage(of: $0) == stage })
-            try await target.apply(
-                on: account,
-                reader: account,
-                approved: target.changes,
-                options: account.convergeOptions,
-                reportsWhenDone: true,
-                progress: progress
-            )
+        try await Activity.counting(objects.count { DeletionStage(of: $0) != nil }) {
+            for stage in DeletionStage.allCases {
+                let target = try AWSSnapshot.Target(
+                    declared: [],
+                    found: objects.filter { DeletionStage(of: $0) == stage }
+                )
+                try await target.apply(
+                    on: account,
+                    reader: account,
+                    approved: target.changes,
+                    options: account.convergeOptions,
+                    reportsWhenDone: true,
+                    progress: progress
+                )
+            }
         }
     }
 

@@ -63,8 +63,9 @@ struct NATGateway: AWSObject {
     private func awaitOutcome(of made: AWSAnswer, _ client: AWSClient) async throws {
         let query: JSONValue = ["NatGatewayId": [.string(made["natGatewayId"])]]
         var gateway = made
+        let pauses = Wait(on: client.clock)
         for _ in 0..<60 where gateway["state"] == "pending" {
-            try await client.clock.sleep(for: .seconds(10))
+            try await pauses.pause(for: .seconds(10), because: "the NAT gateway is still pending")
             let found = try await client.unlessAbsent { try await $0.call(.ec2, "DescribeNatGateways", query) }
             gateway = found?.list("natGatewaySet").first ?? gateway
         }

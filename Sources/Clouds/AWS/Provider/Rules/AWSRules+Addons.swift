@@ -19,6 +19,7 @@ extension AWSProvider {
         var parameters: [String: JSONValue] = [
             "roles": .object(Dictionary(roles) { first, _ in first }),
             "hasProvider": .bool(cluster.oidcAudiences != nil),
+            "ownedTags": .object(["kubernetes.io/cluster/\(cluster.metadata.name)": "owned"]),
         ]
         if let zone = cluster.spec.dnsZone {
             parameters[AWSNames.isHostedZoneID(zone) ? "zoneID" : "zoneName"] = .string(zone)

@@ -4,6 +4,7 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import Core
+import Platform
 
 extension AWSSnapshot {
     /// What an update may change or delete: never the VPC, or a volume or IPv6 that has left the spec.
@@ -64,7 +65,7 @@ extension AWSSnapshot {
         }
     }
 
-    func refuseTakenNames(of resources: [Target.Object]) async throws {
+    func refuseTakenNames(of resources: [Target.Object], in zone: (id: String, name: String)?) async throws {
         let existing = Set(objects.map { $0.reference })
         let missing = resources.filter { !existing.contains($0.reference) }
         try await cloud.nameConflicts.check(missing, in: account)
@@ -78,6 +79,13 @@ extension AWSSnapshot {
             )
         }
         for case let record as DNSRecord in missing {
+            do {
+                try await zone.map { Route53Zone(id: $0.id, name: $0.name, client: account.client) }?.requireAuthority(
+                    over: [record.host])
+            } catch var failure as Failure {
+                failure.message = "spec.dnsZone: \(failure.message)"
+                throw failure
+            }
             guard try await record.namesake(in: account) != nil else { continue }
             let hint = "delete that record, or choose another name"
             throw SharedResources.refusal("dnsZone", "\(record.host) already leads to something else", hint)

@@ -120,7 +120,9 @@ struct AWSSnapshot: CloudSnapshot {
     func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
         let (target, files, _) = try await work(for: desired)
         let networks = objects.compactMap { $0 as? VPC }
-        let changes = target.changes.map { DHCPAssociation.explained($0, among: networks) }
+        let changes = target.changes.map { DHCPAssociation.explained($0, among: networks) }.warning(
+            of: try await warnings(about: desired)
+        )
         if files == nil, cloud.checksAccount {
             return try await AccountCheck(account, isPreview: cloud.isPreview).run(on: changes)
         }
@@ -161,7 +163,7 @@ struct AWSSnapshot: CloudSnapshot {
         declared += model.untemplated
         try refuseDoubling(of: declared, namedIDs: declaration.cluster.cluster.document.texts)
         try await refuseForeignIssuer(in: model)
-        try await refuseTakenNames(of: declared)
+        try await refuseTakenNames(of: declared, in: model.sharedResources.zone)
         var found = try managed(besides: declared) + model.queueSurvey.overlooked
         if model.needsHostNames, let place = found.firstIndex(where: { $0 is VPC }), let vpc = found[place] as? VPC {
             found[place] = try await vpc.readingHostNames(in: account).erased

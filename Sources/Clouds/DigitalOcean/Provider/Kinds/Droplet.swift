@@ -14,58 +14,89 @@ enum Droplet: CloudKind {
     ])
 
     static func list(in account: DigitalOceanAccount) async throws -> [Resource] {
-        // A droplet also has the volumes of claims, which must not look like a difference.
-        async let volumes = Volume.list(in: account).map(\.id)
-        return try await droplets(volumes: volumes, in: account)
-    }
-
-    static func read(_ resource: Resource, in account: DigitalOceanAccount) async throws -> Resource? {
-        try await droplets(volumes: nil, in: account).first {
-            resource.id.isEmpty ? $0.name == resource.name : $0.id == resource.id
+        async let listed = documents(in: account)
+        let volumes = try await Volume.list(in: account)
+        var documents = try await listed
+        // A listing may lag, and a droplet that has one of etcd's volumes must not be launched twice.
+        for id in volumes.flatMap({ $0.document.list("droplet_ids") })
+        where !documents.contains(where: { $0["id"] == id }) {
+            documents += [try await document(id.scalarText ?? "", in: account)].compactMap(\.self)
         }
-    }
-
-    /// Without `volumes`, the cluster's own are those that have been seen before.
-    private static func droplets(
-        volumes: [String]?,
-        in account: DigitalOceanAccount
-    ) async throws -> [Resource] {
         var all: [Resource] = []
-        for var document in try await account.list("droplets", "droplets", query: ["tag_name": account.names.tag]) {
-            let id = "\(document.number("id"))"
-            let tags = document.list("tags").compactMap(\.string)
-            // One that has lost its own tag still has its name and its role.
-            let role = InstanceRole.allCases.first { tags.contains(account.names.tag(of: $0)) }
-            let named = role.map { (name: String(document.text("name").prefix { $0 != "." }), mark: "\($0.rawValue):") }
-            guard let (name, mark) = tags.compactMap(account.names.machine).first ?? named else { continue }
-            var machine = LaunchedMachine(name, mark: mark)
-            machine.address = address("private", of: document)
-            machine.publicAddress = address("public", of: document)
-            machine.state = ["active": .running, "new": .launching][document.text("status")] ?? .stopped
-            // One whose creation has failed stays new.
-            if machine.state == .launching,
-                try await unlessAbsent({ try await account.list("actions", "droplets/\(id)/actions") })?.contains(
-                    where: { $0["status"] == "errored" }) == true
-            {
-                machine.state = .failed
+        for document in documents {
+            // A droplet also has the volumes of claims, which must not look like a difference.
+            if let droplet = try await describing(document, in: account, isOwnVolume: volumes.map(\.id).contains) {
+                all.append(droplet)
             }
-            machine.zone = document["region"]?.text("slug") ?? ""
-            machine.created = try? Date(document.text("created_at"), strategy: .iso8601)
-            machine.volumes = document.list("volume_ids").compactMap(\.string).filter {
-                volumes?.contains($0) ?? (account.ids.object(withID: $0) != nil)
-            }
-            // Tags that others have added are left out, so that they are no difference.
-            document["tags"] = .array(
-                tags.filter(account.names.tags(of: mark.hasPrefix("node") ? .node : .controlPlane).contains).map(
-                    JSONValue.string
-                )
-            )
-            document["own_tag"] = tags.first { account.names.machine(in: $0) != nil }.map(JSONValue.string)
-            var droplet = found(name, id: id, document)
-            droplet.aliases = [machine.publicAddress].compactMap(\.self)
-            all.append(machine.describing(droplet))
         }
         return all
+    }
+
+    /// By its ID once that is known, since each machine that is being launched is read again and again.
+    static func read(_ resource: Resource, in account: DigitalOceanAccount) async throws -> Resource? {
+        var found: JSONValue?
+        if let id = resource.id.isEmpty ? account.ids.id(of: resource.reference) : resource.id {
+            found = try await document(id, in: account)
+        }
+        if found == .none, resource.id.isEmpty {
+            found = try await documents(in: account).first { identity(of: $0, in: account)?.name == resource.name }
+        }
+        guard let found else { return nil }
+        return try await describing(found, in: account) { account.ids.object(withID: $0) != nil }
+    }
+
+    /// Droplets with a GPU are only listed on request, and then not by a tag.
+    private static func documents(in account: DigitalOceanAccount) async throws -> [JSONValue] {
+        let plain = try await account.list("droplets", "droplets", query: ["tag_name": account.names.tag])
+        let others = try await account.list("droplets", "droplets", query: ["type": "gpus"])
+        return plain + others.filter { other in !plain.contains { $0["id"] == other["id"] } }
+    }
+
+    private static func document(_ id: String, in account: DigitalOceanAccount) async throws -> JSONValue? {
+        try await unlessAbsent { try await account.call("GET", "droplets/\(id)") }?["droplet"]
+    }
+
+    /// Returns `nil` for a droplet that is not the cluster's.
+    private static func identity(
+        of droplet: JSONValue,
+        in account: DigitalOceanAccount
+    ) -> (name: String, mark: String)? {
+        let tags = droplet.list("tags").compactMap(\.string)
+        guard tags.contains(account.names.tag) else { return nil }
+        // One that has lost its own tag still has its name and its role.
+        let role = InstanceRole.allCases.first { tags.contains(account.names.tag(of: $0)) }
+        let named = role.map { (name: String(droplet.text("name").prefix { $0 != "." }), mark: "\($0.rawValue):") }
+        return tags.compactMap(account.names.machine).first ?? named
+    }
+
+    private static func describing(
+        _ answer: JSONValue,
+        in account: DigitalOceanAccount,
+        isOwnVolume: (String) -> Bool
+    ) async throws -> Resource? {
+        guard let (name, mark) = identity(of: answer, in: account) else { return nil }
+        var document = answer
+        let id = "\(document.number("id"))"
+        let tags = document.list("tags").compactMap(\.string)
+        var machine = LaunchedMachine(name, mark: mark)
+        machine.address = address("private", of: document)
+        machine.publicAddress = address("public", of: document)
+        machine.state = ["active": .running, "new": .launching][document.text("status")] ?? .stopped
+        // One whose creation has failed stays new.
+        if machine.state == .launching {
+            let actions = try await unlessAbsent { try await account.list("actions", "droplets/\(id)/actions") } ?? []
+            if actions.contains(where: { $0["status"] == "errored" }) { machine.state = .failed }
+        }
+        machine.zone = document["region"]?.text("slug") ?? ""
+        machine.created = try? Date(document.text("created_at"), strategy: .iso8601)
+        machine.volumes = document.list("volume_ids").compactMap(\.string).filter(isOwnVolume)
+        // Tags that others have added are left out, so that they are no difference.
+        let shared = account.names.tags(of: mark.hasPrefix("node") ? .node : .controlPlane)
+        document["tags"] = .array(tags.filter(shared.contains).map(JSONValue.string))
+        document["own_tag"] = tags.first { account.names.machine(in: $0) != nil }.map(JSONValue.string)
+        var droplet = found(name, id: id, document)
+        droplet.aliases = [machine.publicAddress].compactMap(\.self)
+        return machine.describing(droplet)
     }
 
     private static func address(_ type: String, of droplet: JSONValue) -> String? {
@@ -100,7 +131,8 @@ enum Droplet: CloudKind {
             "ssh_keys": .array(order.cluster.sshCredential.map { [.string($0.fingerprint)] } ?? []),
         ]
         try await createOnce(resource, in: account, with: account.calls) {
-            try await account.call("POST", "droplets", body: body)
+            let id = try await account.call("POST", "droplets", body: body)["droplet"]?.number("id")
+            if let id { account.ids.remember("\(id)", as: resource.reference) }
         }
         try await finish(resource, in: account)
     }

@@ -69,6 +69,7 @@ enum Volume: DigitalOceanKind {
                 guard
                     try await account.calls.wait(
                         upTo: .seconds(60),
+                        because: failure.message,
                         for: { try await holders() == [.int(droplet)] ? true : nil }
                     ) != nil
                 else { throw failure }

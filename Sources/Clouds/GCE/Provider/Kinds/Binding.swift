@@ -111,8 +111,17 @@ extension Binding {
     /// The policy's `etag` keeps a change by somebody else from being lost.
     private static func set(_ own: [JSONValue], for name: String, in project: GCEProject) async throws {
         let (service, path) = holder(in: project) ?? (.iam, "")
-        let isDone = try await project.client.wait { () -> Bool? in
+        let race = "others keep changing the policy of \(path)"
+        var refused: (etag: JSONValue?, failure: Failure)?
+        let isDone = try await project.client.calls.wait(upTo: .seconds(600), because: race) { () -> Bool? in
             var policy = try await policy(in: project)
+            // Cloud Storage gives an organisation's refusal the status of an outdated etag.
+            if let refused, service == .storage, refused.etag == policy["etag"] {
+                throw Failure.cloudRefused(
+                    refused.failure.message,
+                    hint: "have the organisation's policies allow that member on \(path)"
+                )
+            }
             let others = policy.list("bindings").filter {
                 $0["condition"]?.text("title") != title(of: name, in: project)
             }
@@ -126,10 +135,11 @@ extension Binding {
                 }
                 return true
             } catch let failure as Failure where failure.isCloudConflict {
+                refused = (policy["etag"], failure)
                 return nil
             }
         }
-        if isDone == nil { throw Failure.cloudConflict("others keep changing the policy of \(path)") }
+        if isDone == nil { throw Failure.cloudConflict(race) }
     }
 }
 

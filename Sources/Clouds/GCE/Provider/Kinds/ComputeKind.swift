@@ -13,6 +13,8 @@ protocol ComputeKind: CloudKind where Account == GCEProject {
 
 enum ComputeScope {
     case global
+    /// Global, in the project that has the network.
+    case network
     case region
     /// That of the attribute `zone`.
     case zone
@@ -51,11 +53,19 @@ extension ComputeKind {
     }
 
     static func naming(_ resource: Resource, in project: GCEProject) -> [String: HCL] {
-        ["name": .text(resource.name), "description": .text(project.names.mark)]
+        var arguments: [String: HCL] = ["name": .text(resource.name), "description": .text(mark(in: project))]
+        if scope == .network, project.networkProject != project.client.project {
+            arguments["project"] = .text(project.networkProject)
+        }
+        return arguments
+    }
+
+    private static func mark(in project: GCEProject) -> String {
+        scope == .network ? project.firewallMark : project.names.mark
     }
 
     static func listed(in project: GCEProject, filter: String? = nil) async throws -> [JSONValue] {
-        if scope == .zone { return try await project.client.listInAllZones(collection, filter: filter) }
+        if scope == .zone { return try await project.client.listInZones(collection, filter: filter) }
         return try await project.client.list(
             "items",
             .compute,
@@ -72,7 +82,7 @@ extension ComputeKind {
             document.text("name"),
             id: document.text("selfLink").resourcePath,
             plain,
-            isOwn: project.names.owns(document)
+            isOwn: document.text("description") == mark(in: project)
         )
         // A forwarding rule names an address by its number.
         resource.aliases = document["address"]?.string.map { [$0] } ?? []
@@ -82,7 +92,7 @@ extension ComputeKind {
     static func insert(_ resource: Resource, in project: GCEProject) async throws {
         var body = resource.document
         body["name"] = .string(resource.name)
-        body["description"] = .string(project.names.mark)
+        body["description"] = .string(mark(in: project))
         body["zone"] = nil
         try await project.client.change("POST", folder(in: project, zone: resource["zone"]), body: body)
     }
@@ -123,6 +133,7 @@ extension ComputeKind {
     private static func folder(in project: GCEProject, zone: String = "") -> String {
         switch scope {
         case .global: "\(project.path)/global/\(collection)"
+        case .network: "projects/\(project.networkProject)/global/\(collection)"
         case .region: "\(project.path)/regions/\(project.region)/\(collection)"
         case .zone: "\(project.path)/zones/\(zone)/\(collection)"
         }

@@ -6,7 +6,7 @@ import GCEMachine
 /// A rule that lets traffic reach machines with some tags.
 enum Firewall: ComputeKind {
     static let collection = "firewalls"
-    static let scope = ComputeScope.global
+    static let scope = ComputeScope.network
     static let schema = KindSchema(
         "firewall",
         terraform: "google_compute_firewall",

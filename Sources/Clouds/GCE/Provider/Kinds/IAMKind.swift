@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudClients
 import CloudObjects
 import GCEMachine
 
@@ -12,7 +13,7 @@ extension IAMKind {
         in project: GCEProject,
         until isShown: (Resource?) -> Bool
     ) async throws {
-        _ = try await project.client.wait(upTo: .seconds(120)) {
+        _ = try await project.client.calls.wait(upTo: .seconds(120), because: "until IAM lists the change") {
             isShown(try await list(in: project).first { $0.name == resource.name }) ? true : nil
         }
     }

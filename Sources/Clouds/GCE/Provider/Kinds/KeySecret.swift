@@ -29,6 +29,17 @@ enum KeySecret: CloudKind {
         let client = project.client
         let path = path(in: project)
         guard var secret = try await unlessAbsent({ try await client.call(.secrets, "GET", path) }) else { return [] }
+        // All else is only looked for in one region, where a cluster of another would look as if it were gone.
+        if let region = secret["replication"]?["userManaged"]?["replicas"]?[0]?["location"]?.string,
+            region != project.region, secret["annotations"]?.text(clusterAnnotation) == project.names.cluster
+        {
+            throw found(project.names.keys, id: path, secret).refusal(
+                of: "the cluster's region",
+                from: region,
+                to: project.region,
+                hint: "name the region \(region)"
+            )
+        }
         let latest = try await unlessAbsent { try await client.call(.secrets, "GET", "\(path)/versions/latest") }
         let noted = secret["annotations"]?.text(keysAnnotation) ?? ""
         let start = "\(latest?.text("name").resourceName ?? ""):"

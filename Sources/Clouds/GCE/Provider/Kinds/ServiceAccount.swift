@@ -40,7 +40,7 @@ enum ServiceAccount: IAMKind {
         // Until all of IAM knows the account, access to its policy may be denied.
         let path =
             "\(project.path)/serviceAccounts/\(project.email(of: InstanceRole(rawValue: resource.name) ?? .node)):getIamPolicy"
-        _ = try await project.client.wait(upTo: .seconds(60)) {
+        _ = try await project.client.calls.wait(upTo: .seconds(60), because: "until all of IAM knows the account") {
             try? await project.client.call(.iam, "POST", path, query: ["options.requestedPolicyVersion": "3"])
         }
     }

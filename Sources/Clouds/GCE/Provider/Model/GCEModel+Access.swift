@@ -40,7 +40,7 @@ extension GCEModel {
     private var controlPlaneBindings: [Resource] {
         let permissions = [
             "disks.list", "disks.use", "instances.attachDisk", "instances.getGuestAttributes", "instances.list",
-            "zoneOperations.get",
+            "regions.get", "zoneOperations.get",
         ]
         let role = CustomRole.declared(
             CustomRole.name,

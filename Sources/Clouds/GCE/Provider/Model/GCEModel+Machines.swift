@@ -52,6 +52,24 @@ extension GCEModel {
             }
     }
 
+    /// Our pod networks use a tunnel, and organisations often forbid forwarding; what the operator shapes may need it.
+    private var mayRoutePods: Bool {
+        spec.networking?.cni != nil
+            || spec.addonOverrides.contains { $0.name.replacing("-", with: "") == cluster.network.podNetwork }
+    }
+
+    /// What cluster-autoscaler knows of a group that has no machine.
+    ///
+    /// - Source: cluster-autoscaler's `cloudprovider/gce/templates.go`, which needs a `=` in every taint.
+    private func autoscalerHints(of group: InstanceGroup) -> String {
+        let labels = group.spec.nodeLabels.sorted(by: <).map { "\($0)=\($1)" }
+        let taints = group.spec.taints.map { $0.contains("=") ? $0 : $0.replacing(":", with: "=:") }
+        let lists = [("node_labels", labels), ("node_taints", taints)].filter { !$1.isEmpty }.map {
+            ";\($0)=\($1.joined(separator: ","))"
+        }
+        return "AUTOSCALER_ENV_VARS: os_distribution=ubuntu;arch=amd64;os=linux" + lists.joined()
+    }
+
     private func template(of group: InstanceGroup) throws -> Resource {
         let role = group.spec.role.role
         let settings = group.spec.cloudSettings
@@ -66,20 +84,22 @@ extension GCEModel {
             names.suffixed(group.metadata.name),
             [
                 "instance_description": .text(names.mark), "machine_type": .text(group.spec.machineType ?? ""),
-                "can_ip_forward": .flag(true),
+                "can_ip_forward": .flag(mayRoutePods),
                 "labels": labels, "tags": tags(of: role), "metadata": .map(try metadata(of: group)),
                 "disk.boot": .flag(true), "disk.auto_delete": .flag(true),
                 "disk.source_image": .text(images[group.spec.image ?? ""]?.path ?? ""),
                 "disk.disk_size_gb": .number(group.spec.rootVolumeSize ?? 0),
                 "disk.disk_type": .text(group.spec.rootDiskType),
-                "disk.labels": labels, "network_interface.subnetwork": Subnetwork.reference(subnetName),
+                "disk.labels": labels, "network_interface.subnetwork": subnetwork,
                 "network_interface.access_config": .blocks(
                     hasPublicAddress(group) ? [["network_tier": .text("PREMIUM")]] : []
                 ),
                 "scheduling.provisioning_model": .text(isSpot ? "SPOT" : "STANDARD"),
                 "scheduling.preemptible": .flag(isSpot),
                 "scheduling.automatic_restart": .flag(!isSpot),
-                "scheduling.on_host_maintenance": .text(isSpot ? "TERMINATE" : "MIGRATE"),
+                "scheduling.on_host_maintenance": .text(
+                    isSpot || !MachineSeries(of: group.spec.machineType).canMigrate ? "TERMINATE" : "MIGRATE"
+                ),
                 "service_account.email": account(of: role),
                 "service_account.scopes": .texts(scopes.map { "https://www.googleapis.com/auth/\($0)" }),
             ]
@@ -103,7 +123,11 @@ extension GCEModel {
             spec.cloudSettings.usesStartupScript ? "startup-script" : "user-data": launch.unknown.contains(.userData)
                 ? .pending : .file(userData),
         ]
-        if group.spec.role.role == .node { metadata["enable-guest-attributes"] = .text("TRUE") }
+        if group.spec.role.role == .node {
+            // Control planes of earlier releases know no other proof.
+            metadata["enable-guest-attributes"] = .text("TRUE")
+            metadata["kube-env"] = .text(autoscalerHints(of: group))
+        }
         // Ubuntu has a group admin, so its guest agent cannot create a user of that name.
         let user = images[group.spec.image ?? ""]?.path.contains("ubuntu") == true ? "ubuntu" : "admin"
         metadata["ssh-keys"] = cluster.sshCredential.map { .text("\(user):\($0.line)") }

@@ -6,25 +6,29 @@ import GCEMachine
 
 extension GCEModel {
     private var subnet: SubnetSpec { spec.subnets[0] }
-    private var ownNetwork: AttributeValue { Network.reference(names.plain) }
+    private var networkLink: AttributeValue { existing.map { .text($0.url) } ?? Network.reference(names.plain) }
     var subnetName: String { names.suffixed(subnet.name) }
+    var subnetwork: AttributeValue { existing?.subnetURL.map(AttributeValue.text) ?? Subnetwork.reference(subnetName) }
 
     var network: [Resource] {
-        let objects = [
-            Network.declared(names.plain, ["auto_create_subnetworks": .flag(false)]),
-            Subnetwork.declared(
-                subnetName,
-                [
-                    "network": ownNetwork, "ip_cidr_range": .text(subnet.cidr?.description ?? ""),
-                    "private_ip_google_access": .flag(true),
-                ]
-            ),
-        ]
+        // The way out of an existing subnet is its owner's business.
+        guard existing?.subnetURL == nil else { return [] }
+        let own = existing == nil ? [Network.declared(names.plain, ["auto_create_subnetworks": .flag(false)])] : []
+        let objects =
+            own + [
+                Subnetwork.declared(
+                    subnetName,
+                    [
+                        "network": networkLink, "ip_cidr_range": .text(subnet.cidr?.description ?? ""),
+                        "private_ip_google_access": .flag(true),
+                    ]
+                )
+            ]
         // Machines without a public address need NAT for their downloads.
         guard cluster.groups.contains(where: { !hasPublicAddress($0) }) else { return objects }
         let name = names.suffixed("nat")
         return objects + [
-            Router.declared(name, ["network": ownNetwork]),
+            Router.declared(name, ["network": networkLink]),
             RouterNAT.declared(
                 name,
                 [
@@ -114,7 +118,7 @@ extension GCEModel {
         Firewall.declared(
             names.suffixed(name),
             [
-                "network": ownNetwork, "disabled": .flag(false),
+                "network": networkLink, "disabled": .flag(false),
                 "allow": .blocks(ports.map { ["protocol": .text($0), "ports": .texts($1)] }),
                 "source_ranges": .texts(ranges), "source_tags": source.map(tags) ?? .list([]),
                 "target_tags": tags(of: role),
@@ -129,7 +133,7 @@ extension GCEModel {
         let service = names.suffixed("api")
         let front = isInternal ? "api-\(subnet.name)" : "api"
         let scheme = AttributeValue.text(isInternal ? "INTERNAL" : "EXTERNAL")
-        let place = isInternal ? Subnetwork.reference(subnetName) : .text("")
+        let place = isInternal ? subnetwork : .text("")
         let groups = cluster.groups.filter { $0.spec.role.role == .controlPlane }.flatMap { group in
             group.spec.zones.map { InstanceGroupManager.reference(names.manager(of: group.metadata.name, in: $0)) }
         }

@@ -15,6 +15,7 @@ struct GCEModel {
     /// By their names in the specs.
     let images: [String: Image]
     let sizes: GroupSizes
+    var existing: ExistingNetwork?
 
     var cluster: ResolvedCluster { launch.cluster }
     var spec: ClusterSpec { cluster.cluster.spec }

@@ -7,6 +7,14 @@ import Core
 
 /// The API servers' load balancer in Octavia, with its listener, pool, monitor and members, none of which can be changed while another is.
 enum LoadBalancer: OpenStackKind {
+    /// What depends on the driver behind Octavia.
+    enum Provider {
+        /// It keeps the addresses of clients, and supports neither a list of them nor round robin.
+        static let ovn = "ovn"
+
+        static func method(of provider: String?) -> String { provider == ovn ? "SOURCE_IP_PORT" : "ROUND_ROBIN" }
+    }
+
     static let name = "api"
     static let service = OpenStackClient.Service.balancer
     static let member = "loadbalancer"
@@ -59,7 +67,9 @@ enum LoadBalancer: OpenStackKind {
             resource.document.object?.filter { ["vip_subnet_id", "provider", "flavor_id"].contains($0.key) } ?? [:]
         )
         document["name"] = "api.\(project.cluster)"
-        try await complete(post(document, as: resource, in: project).text("id"), as: resource, in: project)
+        var plain = resource
+        plain.creationMembers = [:]
+        try await complete(post(document, as: plain, in: project).text("id"), as: resource, in: project)
     }
 
     static func update(
@@ -80,16 +90,26 @@ enum LoadBalancer: OpenStackKind {
         try await project.client.calls.repeating {
             // There are four parts, and each may have to be created and then corrected.
             for _ in 1...8 {
-                guard
-                    let (method, path, body) = try await nextChange(
-                        to: active(id, in: project),
-                        as: resource,
-                        in: project
-                    )
-                else { return }
+                let found = try await active(id, in: project)
+                let wanted = suiting(resource, provider: found.text("provider"))
+                guard let (method, path, body) = try await nextChange(to: found, as: wanted, in: project) else {
+                    return
+                }
                 try await project.client.call(service, method, path, body: body)
             }
         }
+    }
+
+    /// Adds what a plan has left open, since only an existing load balancer tells which provider is the cloud's default.
+    private static func suiting(_ resource: Resource, provider: String) -> Resource {
+        var whole = resource
+        if whole.document["pool"] == .none {
+            whole.document["pool"] = ["lb_algorithm": .string(Provider.method(of: provider))]
+        }
+        if let sources = resource.creationMembers["allowed_cidrs"], provider != Provider.ovn {
+            whole.document["listener"]?["allowed_cidrs"] = sources
+        }
+        return whole
     }
 
     /// The load balancer with its parts, once Octavia takes another change.

@@ -20,7 +20,9 @@ enum Network: OpenStackKind {
         let all = try await documents(in: project)
         let own = try await own(among: all, in: project)
         return own.isEmpty
-            ? all.filter { $0.text("name") == project.cluster }.map {
+            ? all.filter {
+                $0.text("name") == project.cluster && ![$0.text("id"), project.cluster].contains(project.networkID)
+            }.map {
                 found(project.cluster, id: $0.text("id"), $0, isOwn: false)
             } : own
     }

@@ -19,7 +19,14 @@ enum Server: OpenStackKind {
     static func list(in project: OpenStackProject) async throws -> [Resource] {
         // A server also has the volumes of claims, which must not look like a difference.
         async let volumes = Volume.list(in: project)
-        let servers = try await own(among: documents(in: project), in: project)
+        var documents = try await documents(in: project)
+        // Nova leaves out the servers of a cell that is down, but fails if it is asked for one of them.
+        for port in try await Port.list(in: project) {
+            let id = port.document.text("device_id")
+            guard !id.isEmpty, !documents.contains(where: { $0.text("id") == id }) else { continue }
+            documents += [try await document(id, in: project)].compactMap(\.self)
+        }
+        let servers = try await own(among: documents, in: project)
         let own = try await volumes.map(\.id)
         return servers.map { describing($0, withVolumes: own, in: project) }
     }
@@ -76,6 +83,7 @@ enum Server: OpenStackKind {
     }
 
     static func create(_ resource: Resource, in project: OpenStackProject) async throws {
+        try await release(resource.document.text("port"), in: project)
         let body = try await request(for: resource, in: project)
         try await createOnce(resource, in: project, with: project.client.calls) {
             try await project.client.call(.compute, "POST", path, body: body)
@@ -98,6 +106,19 @@ enum Server: OpenStackKind {
             )
         }
         try await finish(resource, in: project)
+    }
+
+    /// Neutron may go on naming a deleted server as a port's device, and Nova then refuses that port.
+    private static func release(_ port: String, in project: OpenStackProject) async throws {
+        guard let former = try await Port.document(port, in: project)?.text("device_id"), !former.isEmpty,
+            try await document(former, in: project) == nil
+        else { return }
+        try await project.client.call(
+            .network,
+            "PUT",
+            "ports/\(port)",
+            body: ["port": ["device_id": "", "device_owner": ""]]
+        )
     }
 
     /// Waits for the launch, since Nova attaches no volume before it has ended; an interrupted run goes on here.

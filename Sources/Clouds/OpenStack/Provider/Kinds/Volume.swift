@@ -79,7 +79,10 @@ enum Volume: OpenStackKind {
             volume?.list("attachments").contains { $0.text("server_id") == server } == true
         }
         var volume: JSONValue?
-        _ = try await project.client.calls.wait(upTo: .seconds(120)) {
+        _ = try await project.client.calls.wait(
+            upTo: .seconds(120),
+            because: "until another server has let go of the volume \(id)"
+        ) {
             volume = try await settled(id, in: project)
             return volume?["status"] == "in-use" && !isAttached(volume) ? nil : true
         }

@@ -69,12 +69,16 @@ enum Disk: CloudKind {
         [Attribute("size", .number, .refused("spec.etcdClusters[].etcdMembers[].volumeSize"))]
     )
 
+    /// Those in the cluster's folder, and those that have been moved with their machines.
     static func list(in center: Datacenter) async throws -> [Resource] {
-        try await center.files()?.compactMap { file in
-            file.wholeMatch(of: /(.+)\.(\d+)gb\.vmdk/).map {
-                found(String($0.1), id: "\(center.diskFolder)/\(file)", ["size": .string(String($0.2))])
+        async let machines = VirtualMachine.configurations(in: center)
+        let files = try await center.files() ?? []
+        let attached = try await machines.flatMap(\.etcdDisks).filter(\.isAttached).map(\.name)
+        return Set(files + attached).compactMap { file in
+            EtcdDisk.volume(ofFile: file).map {
+                found($0.name, id: "\(center.diskFolder)/\(file)", ["size": .string($0.size)])
             }
-        } ?? []
+        }
     }
 
     static func create(_ resource: Resource, in center: Datacenter) async throws {

@@ -19,7 +19,7 @@ enum VirtualMachine: CloudKind {
     private static let addressKey = "kopslite.address"
 
     static func list(in center: Datacenter) async throws -> [Resource] {
-        try await configurations(of: center.machines(), in: center).compactMap { configuration in
+        try await configurations(in: center).compactMap { configuration in
             guard let mark = OwnerMark(configuration.option(markKey), of: center.cluster) else { return nil }
             var machine = LaunchedMachine(mark.name, mark: mark.rest)
             machine.address = configuration.option(addressKey)
@@ -29,7 +29,7 @@ enum VirtualMachine: CloudKind {
                 try? Date($0.text.replacing(/\.\d+/, with: ""), strategy: .iso8601)
             }
             // A machine also has its root disk and those of claims, which must not look like a difference.
-            machine.volumes = configuration.disks.map(\.file).filter { $0.hasPrefix(center.diskFolder + "/") }
+            machine.volumes = configuration.etcdDisks.filter(\.isAttached).map(center.home)
             return machine.describing(
                 found(mark.name, id: configuration.object.id, [storeKey: .string(configuration.option(storeKey) ?? "")])
             )
@@ -84,7 +84,8 @@ enum VirtualMachine: CloudKind {
         let files = try (resource.attributes["volumes"]?.referenced ?? []).map(center.id)
         try await center.client.calls.repeating {
             var machine = try await configuration(of: found, in: center)
-            guard var changes = machine.attachments(of: files) else {
+            let attached = machine.etcdDisks.filter(\.isAttached).map(center.home)
+            guard var changes = machine.attachments(of: files.filter { !attached.contains($0) }) else {
                 throw order.refusal(
                     of: "image",
                     "has no SCSI controller with room for etcd's disks",
@@ -100,10 +101,11 @@ enum VirtualMachine: CloudKind {
                 ].compactMap(\.self)
             }
             try await reconfigure(machine, changes, in: center)
+            machine = try await configuration(of: found, in: center)
+            try await reconfigure(machine, machine.etcdDisks.map(\.note), in: center)
             guard isNew else { return }
             if !machine.isOn {
-                machine = try await configuration(of: found, in: center)
-                try await reconfigure(machine, guestInfo(of: order, with: machine.disks, in: center), in: center)
+                try await reconfigure(machine, guestInfo(of: order, with: machine.etcdDisks, in: center), in: center)
                 try await center.client.run("PowerOnVM_Task", on: machine.object)
             }
             try await reconfigure(
@@ -120,11 +122,13 @@ enum VirtualMachine: CloudKind {
             guard let machine = try await unlessAbsent({ try await configuration(of: found, in: center) }) else {
                 return
             }
+            if found.machine?.role == .controlPlane { try center.refuseLosingMovedDisks(of: machine) }
             if machine.isOn { try await center.client.run("PowerOffVM_Task", on: machine.object) }
-            try await reconfigure(machine, machine.detachments, in: center)
+            try await reconfigure(machine, machine.detachments + machine.etcdDisks.map(\.note), in: center)
             guard try await configuration(of: found, in: center).detachments.isEmpty else {
                 throw Failure.cloudUnavailable("it still has disks that must not be deleted")
             }
+            try await center.bringHome(machine.etcdDisks)
             try await center.client.run("Destroy_Task", on: machine.object)
         }
     }
@@ -132,7 +136,7 @@ enum VirtualMachine: CloudKind {
     /// What cloud-init reads; it blanks the user-data afterwards.
     private static func guestInfo(
         of order: MachineOrder,
-        with disks: [XMLElement],
+        with disks: [EtcdDisk],
         in center: Datacenter
     ) async throws -> [Element] {
         let uuid = center.uuid(of: order.machine.name)
@@ -140,7 +144,7 @@ enum VirtualMachine: CloudKind {
             at: MachinePlacement(providerID: "vsphere://\(uuid)", instanceType: order.group.spec.machineType)
         ) { volume in
             let file = try center.id(of: Disk.reference(volume.name))
-            volume.serial = disks.first { $0.file == file }?.first("uuid")?.text.lowercased().filter { $0 != "-" }
+            volume.serial = disks.first { center.home(of: $0) == file }?.uuid.lowercased().filter { $0 != "-" }
         }
         var metadata: JSONValue = [
             "instance-id": .string(uuid), "local-hostname": .string(order.machine.name), "redact": ["userdata"],
@@ -163,7 +167,10 @@ enum VirtualMachine: CloudKind {
         _ center: Datacenter
     ) async throws -> String {
         var reported: [String] = []
-        let address = try await center.client.calls.wait(upTo: .seconds(600)) {
+        var lack: String {
+            "no address in \(cluster.networkCIDR), but reports \(reported.isEmpty ? "none" : reported.joined(separator: ", "))"
+        }
+        let address = try await center.client.calls.wait(upTo: .seconds(600), because: "it has \(lack)") {
             reported = try await configuration(of: found, in: center).addresses
             return reported.first {
                 // A control plane may also report the address that all of them share.
@@ -172,11 +179,19 @@ enum VirtualMachine: CloudKind {
         }
         guard let address else {
             throw Failure.cloudRefused(
-                "after ten minutes it has no address in \(cluster.networkCIDR), but reports \(reported.isEmpty ? "none" : reported.joined(separator: ", "))",
+                "after ten minutes it has \(lack)",
                 hint: "check that the template has open-vm-tools, that the network has DHCP, and spec.networkCIDR"
             )
         }
-        return address
+        let twin = try await configurations(in: center).first {
+            $0.object.id != found.id && $0.isOn && $0.addresses.contains(address)
+        }
+        guard let twin else { return address }
+        throw Failure.cloudRefused(
+            "it has the same address \(address) as \(OwnerMark(twin.option(markKey), of: center.cluster)?.name ?? twin.object.id)",
+            hint:
+                "empty /etc/machine-id in the template, by which DHCP tells its clones apart, and delete both machines"
+        )
     }
 
     private static func reconfigure(
@@ -193,6 +208,10 @@ enum VirtualMachine: CloudKind {
         guard let machine = try await configurations(of: [ManagedObject("VirtualMachine", found.id)], in: center).first
         else { throw Failure.cloudNotFound("it is gone") }
         return machine
+    }
+
+    static func configurations(in center: Datacenter) async throws -> [MachineConfiguration] {
+        try await configurations(of: center.machines(), in: center)
     }
 
     /// One by one, if one of them has just been destroyed.

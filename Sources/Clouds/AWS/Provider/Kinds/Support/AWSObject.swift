@@ -38,8 +38,9 @@ extension AWSObject {
         if Self.trustsCreation, await account.created.contains(reference) { return self }
         var found = try await current(in: account)
         let backoff = Backoff(first: .milliseconds(250), longest: .seconds(8))
+        let pauses = Wait(on: account.client.clock)
         for attempt in 1...7 where !attributes.allSatisfy({ found?.attributes[$0] == $1 }) {
-            try await account.client.clock.sleep(for: backoff.wait(after: attempt))
+            try await pauses.pause(for: backoff.wait(after: attempt), because: "AWS does not show the change yet")
             found = try await current(in: account)
         }
         return found

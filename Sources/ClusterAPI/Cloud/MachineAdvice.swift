@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Words for what an operator does to one machine, which name only commands that work in the cluster's cloud.
+package struct MachineAdvice: Sendable, Equatable {
+    private let cluster: String
+    /// Whether `toolbox exec` works.
+    package let entersMachines: Bool
+    private let startsMachines: Bool
+
+    /// Without the facts, the advice is that for machines on this host.
+    package init(for cluster: String, _ facts: CloudFacts?) {
+        self.cluster = cluster
+        startsMachines = facts == nil || facts?.launching == .onThisHost
+        entersMachines = startsMachines || facts?.launching == .byEnrollment
+    }
+
+    /// How to run a command on a machine.
+    package func running(_ command: String, on machine: String) -> String {
+        entersMachines ? "kopslite toolbox exec \(machine) --name \(cluster) -- \(command)" : "\(command) on \(machine)"
+    }
+
+    /// How to get a stopped machine back.
+    package func starting(_ machine: String) -> String {
+        if startsMachines { return "start it with kopslite toolbox start \(machine) --name \(cluster)" }
+        return entersMachines
+            ? "switch it on"
+            : "start it in the cloud, or replace it with kopslite rolling-update cluster \(cluster) --yes"
+    }
+}
+
+extension ResolvedCluster {
+    package var advice: MachineAdvice { MachineAdvice(for: name, facts) }
+}

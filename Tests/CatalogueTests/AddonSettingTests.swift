@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import Testing
+
+@testable import Catalogue
+@testable import ClusterAPI
+@testable import CommandTesting
+@testable import Operations
+
+/// What a setting, or the cloud, asks of an add-on beyond its own field.
+struct AddonSettingTests {
+    private func recipe(
+        of name: String,
+        _ fields: String,
+        in cloud: String,
+        found: [String: String] = [:]
+    ) throws -> JSONValue {
+        let addons = Catalogue.standard.addons(of: try SampleSpecs.resolved(fields, in: cloud), found: found) { _ in
+            true
+        }
+        return try #require(addons.first { $0.name == name }).recipe
+    }
+
+    @Test(arguments: KnownClouds.supported.all.map(\.name))
+    func ciliumNeverPassesByTheFilterOfTheMetadataService(cloud: String) throws {
+        let values = try recipe(
+            of: "cilium",
+            "networking: {cilium: {enableBPFMasquerade: true}}, kubeProxy: {enabled: false}",
+            in: cloud
+        )["values"]
+        #expect(
+            (values?["bpf"]?["hostLegacyRouting"] == true)
+                == KnownClouds.supported.named(cloud)?.facts.metadataAnswersPods
+        )
+        #expect(values?["kubeProxyReplacementHealthzBindAddr"] == "0.0.0.0:10256")
+    }
+
+    @Test(arguments: [
+        (
+            "openstack-cloud-controller", "cloudControllerManager: {cloudProvider: openstack}", "openstack",
+            [
+                "lb-provider = ovn", "lb-method = SOURCE_IP_PORT", "floating-network-id = outside", "ca-file = ",
+                "PRIVATE CA",
+            ]
+        ),
+        (
+            "openstack-cinder-csi-driver",
+            "cloudConfig: {csiDriver: {enabled: true}, openstack: {blockStorage: {ignore-volume-az: true}}}",
+            "openstack",
+            ["--with-topology=false", "ca-file = ", "PRIVATE CA"]
+        ),
+        ("flannel", "networking: {flannel: {}}", "digitalocean", ["--iface=$(HOST_IP)"]),
+        ("kube-router", "networking: {kuberouter: {}}", "aws", ["portmap", "--strict-external-ip-validation=false"]),
+        ("gce-pd-csi-driver", "", "gce", ["hyperdisk-balanced"]),
+    ])
+    func itGetsWhatItNeedsThere(name: String, fields: String, cloud: String, texts: [String]) throws {
+        let found = ["balancerProvider": "ovn", "floatingNetworkID": "outside", "authorities": "PRIVATE CA"]
+        let whole = String(decoding: try recipe(of: name, fields, in: cloud, found: found).encoded(), as: UTF8.self)
+        #expect(texts.filter { !whole.contains($0) } == [])
+    }
+}
