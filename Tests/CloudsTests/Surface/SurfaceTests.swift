@@ -134,7 +134,8 @@ struct SurfaceTests {
     private static func isUnsupported(_ field: Field, _ error: any Error) -> Bool {
         let phrases = [
             "is not supported", "is not a supported setting", "is only supported on", "has no effect on bare metal",
-            "bare metal has nothing", "bare-metal machines are not launched", "cloud cannot restrict",
+            "bare metal has nothing", "bare-metal machines are not launched", "the local cloud cannot restrict",
+            "the metal cloud cannot restrict", "the vsphere cloud cannot restrict",
             "needs a name server outside of",
         ]
         let problems: [SpecProblem] = (error as? InvalidCluster)?.errors.flatMap(\.problems) ?? []
