@@ -38,7 +38,8 @@ let clouds: KeyValuePairs<String, [String]> = [
 let ticketClouds = ["DigitalOcean", "OpenStack", "VSphere"]
 /// Each has a file in `Sources/Catalogue/Entries`.
 let catalogue = [
-    "amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver", "aws-load-balancer-controller", "calico",
+    "amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver", "aws-iam-authenticator", "aws-load-balancer-controller",
+    "calico",
     "cert-manager", "cilium", "cluster-autoscaler", "external-dns", "flannel", "gce-cloud-controller",
     "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-local-dns", "node-problem-detector",
     "pod-identity-webhook", "snapshot-controller",

@@ -18,6 +18,8 @@ package struct AddonIndex: Codable, Sendable, Equatable {
         package var prune: [PruneRule]?
         /// The roles whose nodes have to be drained when it changes.
         package var rolls: [InstanceRole]?
+        /// The images as its source names them; `nil` unless they are pulled under other names.
+        package var images: [String]?
         /// The files of a catalogue's add-on.
         package var files: [AssetLock.Entry]?
         /// The digests of what its objects were made from, by which an update sees that it can do without its source.

@@ -10,6 +10,8 @@ package struct AssetCatalogue {
     let controlPlane: KubernetesRelease
     let etcdVersion: String
     package var bootstrapper = Bootstrapper.nodeup
+    /// Whether the components' images come from a registry instead of archives.
+    package var pullsImages = false
 
     /// The etcd release to use if the spec names none.
     package static let etcdVersion = "3.4.23"
@@ -30,12 +32,40 @@ package struct AssetCatalogue {
 
     /// The files that machines of a role require.
     package func requests(for role: InstanceRole) -> [AssetResolver.Request] {
+        files(for: role).filter { $0.image == nil || !pullsImages }
+    }
+
+    private func files(for role: InstanceRole) -> [AssetResolver.Request] {
         var requests = [binary("kubelet"), image("kube-proxy", of: release), cni]
         if bootstrapper == .kubeadm { requests.append(binary("kubeadm")) }
         guard role == .controlPlane else { return requests }
         requests += [binary("kubectl"), etcd, agent("protokube")]
         requests += ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map { image($0, of: controlPlane) }
         return requests
+    }
+
+    /// The file of containerd or of runc for a release that a spec names.
+    ///
+    /// Groups may have different ones, so the name tells them apart.
+    package static func request(for program: String, _ release: ProgramRelease) -> AssetResolver.Request {
+        if let url = release.packages?.urlAmd64, let sha256 = release.packages?.hashAmd64?.lowercased() {
+            let path = "binaries/\(program)/\(sha256)/\(program)" + (program == "runc" ? "" : ".tar.gz")
+            return AssetResolver.Request(
+                name: "\(program)-\(sha256.prefix(12))",
+                path: path,
+                origin: .stated(url: url, sha256: sha256)
+            )
+        }
+        let version = release.number ?? ""
+        let isRunc = program == "runc"
+        let folder =
+            "https://github.com/\(isRunc ? "opencontainers" : "containerd")/\(program)/releases/download/v\(version)"
+        let file = isRunc ? "runc.amd64" : "containerd-\(version)-linux-amd64.tar.gz"
+        return AssetResolver.Request(
+            name: "\(program)-\(version)",
+            path: "binaries/\(program)/v\(version)/\(file)",
+            origin: .project(url: "\(folder)/\(file)", digests: "\(folder)/\(isRunc ? "runc" : file).sha256sum")
+        )
     }
 
     package func agent(_ name: String) -> AssetResolver.Request {

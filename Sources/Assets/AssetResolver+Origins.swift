@@ -30,6 +30,7 @@ extension AssetResolver {
             case .project(let url, let digests) where !isSealed:
                 let sha256 = try? await Self.digest(of: request.path, at: digests, http: http)
                 entry = sha256.map { request.entry(sha256: $0, at: url) }
+            case .stated(let url, let sha256) where !isSealed: entry = request.entry(sha256: sha256, at: url)
             case .installation: entry = try installed(request)
             default: break
             }
@@ -77,6 +78,7 @@ extension AssetResolver.Request {
         case .project(let url, _):
             "\(url) cannot be reached either, so copy it there"
                 + (name == "etcd" ? ", or name a release that it has in spec.etcdClusters[].version" : "")
+        case .stated(let url, _): "the cluster is sealed, so copy \(url) there"
         case .installation: "install nodeup and protokube next to this program"
         case nil where name == "etcd": "choose etcd 3.5.10 or later, whose official archives will do"
         case nil:

@@ -45,6 +45,8 @@ package struct AssetResolver {
     package enum Origin: Equatable {
         /// The releases of its own project, with a list in the format of sha256sum(1).
         case project(url: String, digests: String)
+        /// A file that the spec names with its digest.
+        case stated(url: String, sha256: String)
         /// The files that came with the CLI.
         case installation
     }
@@ -68,6 +70,7 @@ package struct AssetResolver {
     /// Finds a file by its path; `nil` if the repository lacks it.
     func resolve(_ request: Request) async throws -> AssetLock.Entry? {
         let found = locked.first { $0.path == request.path }
+        if case .stated(_, let sha256)? = request.origin, found?.sha256 != sha256 { return nil }
         var sha256 = found?.sha256
         if sha256 == nil { sha256 = Self.digest(of: request.path, in: try await get("\(request.path).sha256")) }
         return sha256.map { entry(request.name, request.path, sha256: $0, size: found?.size, image: request.image) }

@@ -13,7 +13,7 @@ extension Catalogue {
 
     /// The built-in add-ons that are not left to the operator, with the operator's patches.
     ///
-    /// - Throws: ``Failure`` if a patch does not fit, or a flag of kube-proxy has no field in its configuration.
+    /// - Throws: ``Failure`` if a patch does not fit.
     package func builtInAddons(of cluster: ResolvedCluster, controlPlane config: NodeConfig) throws -> [Addon] {
         let spec = cluster.cluster.spec
         let interpolator = try Self.interpolator(of: cluster, config)
@@ -33,9 +33,10 @@ extension Catalogue {
                 )
             }
             let objects = documents.compactMap(interpolator.filled)
+            let patched = try spec.override(of: name)?.patching(objects, parse: parse) ?? objects
             var addon = Addon(
                 name: name,
-                objects: try spec.override(of: name)?.patching(objects, parse: parse) ?? objects
+                objects: ManifestImages.rewriting(patched, by: ImageRewrite(spec))
             )
             addon.origin = .builtIn
             return addon
@@ -47,11 +48,23 @@ extension Catalogue {
         let release = try KubernetesRelease(config.kubernetesVersion)
         let replicas = spec.kubeDNS?.replicas ?? 2
         let servers = spec.kubeDNS?.upstreamNameservers ?? []
+        let stubs = (spec.kubeDNS?.stubDomains ?? [:]).reduce(into: [String: [String]]()) {
+            $0[KubeDNSSpec.zone(of: $1.key)] = $1.value
+        }
+        let corefile = spec.kubeDNS?.externalCoreFile.map(Corefile.init)
         let dns: JSONValue = [
             "image": .string(config.image(of: "kube-dns", in: release)),
             // A file repository with an image for DNS may be all that the machines reach.
             "isKubeDNS": .bool(spec.kubeDNS?.provider == "KubeDNS" && config.assets["kube-dns"] == nil),
             "upstreams": .string(servers.isEmpty ? "/etc/resolv.conf" : servers.joined(separator: " ")),
+            "stubs": .object(stubs.mapValues { .string($0.joined(separator: " ")) }),
+            "dnsmasqStubs": .array(
+                stubs.sorted { $0.key < $1.key }.flatMap { zone, servers in
+                    servers.map { .string("/\(zone)/\($0.replacing(":", with: "#"))") }
+                }
+            ),
+            // The probes of the plain Corefile would never pass without these plugins.
+            "hasHealth": .bool(corefile?.has("health") ?? true), "hasReady": .bool(corefile?.has("ready") ?? true),
             "localZones": [.string(config.network.dnsDomain), "in-addr.arpa", "ip6.arpa"],
             "dnsmasqServers": .array(servers.map { .string($0.replacing(":", with: "#")) }),
             "replicaWeight": .int(cluster.etcd.etcdMembers.count > 1 ? 100 : max(50 / max(replicas, 1), 1)),
@@ -64,12 +77,13 @@ extension Catalogue {
         )
         var proxy: JSONValue = [
             "image": .string(config.image(of: "kube-proxy", in: release)),
-            "configuration": try kubeProxy.configuration(), "kubeconfig": kubeProxy.kubeconfig,
+            "configuration": kubeProxy.configuration(), "arguments": .array(kubeProxy.arguments.map(JSONValue.string)),
+            "kubeconfig": kubeProxy.kubeconfig,
             "resources": ContainerResources(of: .proxy, in: config).document,
         ]
         // A parameter that is not set is null, so that it can be told from one that is misspelt.
         let optional: [String: String?] = [
-            "verbosity": config.flags["kube-proxy"]?["v"],
+
             "server": config.network.apiAddress.map { "https://\($0):\(config.network.apiPort)" },
             "hosts": config.facts.apiAddress == .perMachine ? NodePaths.hostsCopy.string : nil,
         ]

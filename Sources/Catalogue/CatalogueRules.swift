@@ -17,7 +17,7 @@ extension Catalogue: AddonRules {
 
     package func warnings(in check: ClusterCheck) -> [SpecProblem] {
         guard let subject = Self.subject(of: check) else { return [] }
-        return chosen(for: subject) { _ in false }.flatMap { $0.addon?.warnings ?? [] }
+        return chosen(for: subject) { _ in false }.flatMap { $0.addon?.warnings ?? [] } + idleSettings(of: subject)
     }
 
     /// Returns `nil` if the spec says nothing about add-ons.
@@ -57,15 +57,19 @@ extension Catalogue: AddonRules {
                 )
                 return field.hasPrefix("cloudConfig.") ? [] : [problem]
             }
-            let isIdle = stated["enabled"] == nil && stated != [:] && entry.isChosen(in: subject.spec, nil) == false
-            let idle = SpecProblem(
-                entry.path,
-                "has no effect without enabled: true",
-                remedy: "set that, or remove the whole field"
-            )
-            let problems = entry.problems(of: stated, at: entry.path)
-            return problems.isEmpty && isIdle && subject.cluster.spec.override(of: entry.name)?.enabled != true
-                ? [idle] : problems
+            return entry.problems(of: stated, at: entry.path)
+        }
+    }
+
+    private func idleSettings(of subject: AddonSubject) -> [SpecProblem] {
+        entries.filter { entry in
+            guard entry.suits(cloud: subject.rules.name), let stated = subject.spec.member(at: entry.field) else {
+                return false
+            }
+            return stated["enabled"] == nil && stated != [:] && entry.isChosen(in: subject.spec, nil) == false
+                && subject.cluster.spec.override(of: entry.name)?.enabled != true
+        }.map {
+            SpecProblem($0.path, "has no effect without enabled: true", remedy: "set that, or remove the whole field")
         }
     }
 

@@ -6,6 +6,7 @@ extension Catalogue {
         PackageResources.amazon_vpc_yaml,
         PackageResources.aws_cloud_controller_yaml,
         PackageResources.aws_ebs_csi_driver_yaml,
+        PackageResources.aws_iam_authenticator_yaml,
         PackageResources.aws_load_balancer_controller_yaml,
         PackageResources.calico_yaml,
         PackageResources.cert_manager_yaml,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Addons
+import ClusterAPI
 import Core
 import KubeAPI
 

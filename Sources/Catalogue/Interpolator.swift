@@ -30,9 +30,10 @@ struct Interpolator {
             let pairs = value(at: path)?.object?.sorted { $0.key < $1.key }.map {
                 ["key": .string($0), "value": $1] as JSONValue
             }
-            let results = (pairs ?? value(at: path)?.array ?? []).compactMap { item in
+            let results = (pairs ?? value(at: path)?.array ?? []).enumerated().compactMap { index, item in
                 var inner = self
                 inner.parameters["item"] = item
+                inner.parameters["index"] = .int(index)
                 return inner.filled(members["$then"])
             }
             return results.isEmpty ? .none : .array(results)
@@ -105,16 +106,4 @@ struct Interpolator {
     }
 
     private func value(at path: some StringProtocol) -> JSONValue? { parameters.member(at: path) }
-}
-
-extension JSONValue {
-    /// The value at a path such as `kubeDNS.nodeLocalDNS`; `nil` if it is missing or null.
-    func member(at path: some StringProtocol) -> JSONValue? {
-        var found = self
-        for name in path.split(separator: ".") {
-            guard let next = found[String(name)], next != .null else { return .none }
-            found = next
-        }
-        return found
-    }
 }

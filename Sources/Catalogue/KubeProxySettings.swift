@@ -14,7 +14,7 @@ struct KubeProxySettings {
     ///
     /// On a machine that is a container the limits belong to the host, and kube-proxy would exit after failing to set
     /// them.
-    func configuration() throws -> JSONValue {
+    func configuration() -> JSONValue {
         var document: JSONValue = [
             "apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration",
             "bindAddress": "0.0.0.0",
@@ -23,46 +23,36 @@ struct KubeProxySettings {
             "mode": "iptables",
         ]
         if hasOwnPodRange { document["clusterCIDR"] = .string(config.network.podCIDR) }
-        // Only the verbosity still works as a flag next to `--config`.
-        for (flag, value) in config.flags["kube-proxy"] ?? [:] where flag != "v" {
-            let (group, field, value) = try Self.field(of: flag, value)
-            if let group {
-                var members = document[group] ?? [:]
-                members[field] = value
-                document[group] = members
-            } else {
-                document[field] = value
-            }
+        let flags = config.flags["kube-proxy"] ?? [:]
+        // Without a number for each core, kube-proxy would ignore the minimum too.
+        if flags["conntrack-min"] != nil { document["conntrack"]?["maxPerCore"] = 32768 }
+        for (flag, text) in flags {
+            guard let setting = FlagTable.of(.proxy).setting(ofFlag: flag), let key = setting.key else { continue }
+            document = document.setting(key, to: Self.value(of: text, for: setting))
         }
         return document
     }
 
-    /// Converts a flag to a field, because kube-proxy ignores nearly all flags if `--config` is set.
-    private static func field(
-        of flag: String,
-        _ value: String
-    ) throws -> (group: String?, field: String, value: JSONValue) {
-        let text = JSONValue.string(value)
-        let elements = value.split(separator: ",").map(String.init)
-        switch flag {
-        case "feature-gates":
-            let gates = elements.map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
-            let members = gates.map { ($0[0], JSONValue.bool($0.last == "true")) }
-            return (nil, "featureGates", .object(Dictionary(members, uniquingKeysWith: { $1 })))
-        case "ipvs-exclude-cidrs": return ("ipvs", "excludeCIDRs", .array(elements.map { .string($0) }))
-        case "ipvs-min-sync-period": return ("ipvs", "minSyncPeriod", text)
-        case "ipvs-scheduler": return ("ipvs", "scheduler", text)
-        case "ipvs-sync-period": return ("ipvs", "syncPeriod", text)
-        case "masquerade-all": return ("iptables", "masqueradeAll", .bool(value == "true"))
-        case "metrics-bind-address": return (nil, "metricsBindAddress", text)
-        case "proxy-mode": return (nil, "mode", text)
-        default:
-            throw Failure(
-                .permanent,
-                code: "flag-unsupported",
-                "cannot configure kube-proxy: the flag '\(flag)' is not supported",
-                hint: "remove it from spec.kubeProxy"
-            )
+    /// The flags for logging, which alone still count beside `--config`.
+    var arguments: [String] {
+        (config.flags["kube-proxy"] ?? [:]).sorted(by: <).filter {
+            FlagTable.of(.proxy).setting(ofFlag: $0.key)?.key == nil
+        }
+        .map { "--\($0)=\($1)" }
+    }
+
+    private static func value(of text: String, for setting: ComponentSetting) -> JSONValue {
+        func truth(_ text: Substring) -> JSONValue { .bool(["true", "t", "1"].contains(text.lowercased())) }
+        switch setting.kind {
+        case .bool: return truth(text[...])
+        case .int: return .int(Int(text) ?? 0)
+        case .list, .flags: return .array(setting.elements(of: text).map(JSONValue.string))
+        case .map:
+            let gates = text.split(separator: ",").map {
+                $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            }
+            return .object(gates.reduce(into: [:]) { $0[String($1[0])] = truth($1[$1.count - 1]) })
+        case .text, .document: return .string(text)
         }
     }
 

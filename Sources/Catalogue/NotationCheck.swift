@@ -11,8 +11,8 @@ struct NotationCheck {
         "$if", "$then", "$else", "$each", "$env", "$lines", "$merge", "$patch",
     ]
 
-    /// Those of a pair of a map, and of a group in `scaling`.
-    private static let itemMembers: Set<String> = ["key", "value", "name", "min", "max"]
+    /// Those of a pair of a map, of a group in `scaling`, and of the objects in lists of settings.
+    private static let itemMembers: Set<String> = ["key", "value", "name", "min", "max", "arn", "username", "groups"]
 
     /// Every parameter that there is, with any value; those below `spec` are known from kops' schema.
     var parameters: JSONValue
@@ -71,6 +71,7 @@ struct NotationCheck {
         switch path.first {
         case nil: return false
         case "item": return hasItem && path.count <= 2 && path.dropFirst().allSatisfy(Self.itemMembers.contains)
+        case "index": return hasItem && path.count == 1
         case "spec":
             var type: String? = "cluster"
             for name in path.dropFirst() { type = type.flatMap { Schema.kops.types[$0]?[name]?.type } }

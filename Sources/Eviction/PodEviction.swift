@@ -6,6 +6,8 @@ import KubeAPI
 package struct PodEviction {
     private let get: (String) async throws -> JSONValue
     private let create: (JSONValue, String) async throws -> Void
+    /// The seconds that each pod gets; `nil` for its own grace period.
+    package var gracePeriod: Int?
 
     /// - Parameters:
     ///   - get: Returns the document at a path, or `null` if there is none.
@@ -52,6 +54,7 @@ package struct PodEviction {
             "apiVersion": isBeta ? "policy/v1beta1" : "policy/v1", "kind": "Eviction",
             "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],
         ]
+        if let gracePeriod { eviction["deleteOptions"] = ["gracePeriodSeconds": .int(gracePeriod)] }
         if pod.isSpent { eviction["deleteOptions"] = ["gracePeriodSeconds": 0, "preconditions": ["uid": pod.uid]] }
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction"
         do {

@@ -26,13 +26,24 @@ public enum DisruptiveChange: Sendable, Equatable {
             )
         } else if Self.snapshotter(of: old) != Self.snapshotter(of: new) {
             self = .replacement("containerd's snapshotter changes")
+        } else if old.tasks?.filter(Self.isFixed) ?? [] != new.tasks?.filter(Self.isFixed) ?? [] {
+            self = .replacement("its volumeMounts change")
         } else if minors[0] != minors[1] {
             self = .drain("Kubernetes changes from \(old.kubernetesVersion) to \(new.kubernetesVersion)")
+        } else if old.assets["containerd"]?.sha256 != new.assets["containerd"]?.sha256 {
+            self = .drain("containerd changes from \(Self.containerd(of: old)) to \(Self.containerd(of: new))")
         } else if let addon = new.addonDigests?.filter({ old.addonDigests?[$0] ?? $1 != $1 }).keys.min() {
             self = .drain("the add-on \(addon) changes, and has needsRollingUpdate")
         } else {
             return nil
         }
+    }
+
+    private static func isFixed(_ task: OperatorTask) -> Bool { task.needsNewMachine == true }
+
+    private static func containerd(of config: NodeConfig) -> String {
+        guard let asset = config.assets["containerd"] else { return "the distribution's" }
+        return config.containerd?.release?.number ?? "the archive \(asset.sha256.prefix(12))"
     }
 
     /// Containers and unpacked images belong to one snapshotter.

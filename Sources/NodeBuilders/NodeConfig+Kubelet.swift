@@ -5,16 +5,20 @@ import FoundationEssentials
 
 extension NodeConfig {
     /// A short digest of what can keep kubelet from working: its program and flags, what pods start with,
-    /// containerd's settings, sysctls and files.
+    /// containerd's settings, sysctls, files and the operator's tasks.
     ///
-    /// The audit policy is left out: API servers try it one after another, and its fix must not wait for them.
+    /// The API server's files are left out: API servers try them one after another, and a fix must not wait for them.
     package var kubeletSettings: String {
         var parts: [String] = []
         for (name, value) in flags["kubelet"] ?? [:] { parts.append("--\(name)=\(value)") }
         for name in ["kubelet", "pause", "cni-plugins"] { parts.append("\(name) \(assets[name]?.sha256 ?? "")") }
         if !containerdSettings.isEmpty { parts.append(containerdSettings) }
         for (key, value) in sysctls { parts.append("\(key)=\(value)") }
-        for file in files ?? [] where file.path != auditPolicyPath {
+        for (name, value) in nodeCustomisations { parts.append("\(name) \(value)") }
+        // Earlier releases count the audit webhook's file, and a rolling update has to arrive at their digest.
+        let server = FlagTable.of(.apiServer).files(in: flags["kube-apiserver"] ?? [:])
+        let skipped = server.filter { $0.flag != "audit-webhook-config-file" }.map(\.path)
+        for file in files ?? [] where !skipped.contains(file.path) {
             parts.append("\(file.path) \(file.mode) \([UInt8](file.contents).sha256)")
         }
         return String(parts.sorted().joined(separator: "\0").utf8.sha256.prefix(16))
@@ -23,8 +27,25 @@ extension NodeConfig {
     /// The declared part of `config.toml`, which containerd reads only when it starts.
     package var containerdSettings: String { containerd?.configOverride ?? TOML.document(containerd?.settings ?? [:]) }
 
-    /// The declared audit policy of the machine's API server.
-    package var auditPolicyPath: String? { flags["kube-apiserver"]?["audit-policy-file"] }
+    /// The files that the flags of the control plane's components name.
+    package var controlPlaneFiles: [String] {
+        [Component.apiServer, .controllerManager, .scheduler].flatMap { component in
+            FlagTable.of(component).files(in: flags[component.rawValue] ?? [:]).map(\.path)
+        }
+    }
+
+    /// The settings of kubelet and the runtime that a nodeup without `takesTasks` ignores, by their names in messages.
+    package var nodeCustomisations: [String: String] {
+        func text(_ value: JSONValue?) -> String? { (try? value?.encoded(pretty: false))?.sha256 }
+        let all = [
+            "tasks, hooks and volumeMounts": text(
+                tasks.map { .array($0.map { [$0.task, .string($0.stage.rawValue)] }) }
+            ),
+            "kubelet's configuration": text(kubeletConfiguration), "the sandbox image": images?["pause"],
+            "the release of containerd": assets["containerd"]?.sha256, "the release of runc": assets["runc"]?.sha256,
+        ]
+        return all.compactMapValues(\.self)
+    }
 }
 
 /// The annotation with which a node tells others that it tries new kubelet settings, and whether they work.

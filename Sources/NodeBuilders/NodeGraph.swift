@@ -11,7 +11,9 @@ public enum NodeGraph {
         MetadataGuardBuilder(), MountsBuilder(), DiscoveryBuilder(),
         APIServerBuilder(), EtcdBuilder(), AdminBuilder(), ProtokubeBuilder(), ControllerManagerBuilder(),
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), PackagesBuilder(), DriftBuilder(),
-        FollowBuilder(), RenewBuilder(),
+        FollowBuilder(), RenewBuilder(), OperatorTasksBuilder(), RegistryBuilder(), ShutdownBuilder(), TimeBuilder(),
+        UpdatesBuilder(),
+        TokenWebhookBuilder(),
     ]
 
     /// The tasks for a machine, which depend only on its inputs.

@@ -86,6 +86,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     public var hasDockerCLIPackage: Bool?
     /// Whether a gossip agent has been configured, which has to stop if the cluster has no gossip; `nil` means no.
     package var hasGossipAgent: Bool?
+    /// The service that keeps the clock right; `nil` if none is installed.
+    package var timeService: TimeService?
 
     /// Makes facts from their parts.
     public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {

@@ -31,7 +31,7 @@ public enum NodePaths {
     /// `client.crt` and `client.key`, and `peer-ca.crt`, `peer.crt` and `peer.key` for traffic between members.
     public static func etcdPKI(of etcdCluster: String) -> FilePath { pki.appending("etcd-\(etcdCluster)") }
     /// The operators' secrets, one file each.
-    public static let secrets: FilePath = "/etc/kopslite/secrets"
+    public static let secrets: FilePath = FilePath(NodeConfig.secretsDirectory)
     /// The administrator's `admin.crt` and `admin.key`, which protokube uses as well.
     public static let adminPKI: FilePath = "/etc/kubernetes/pki/admin"
     /// The administrator's kubeconfig on a control-plane machine.
@@ -39,6 +39,16 @@ public enum NodePaths {
 
     /// On AWS, kube-proxy's hosts file, which `nodeup network` keeps equal to the machine's.
     package static let hostsCopy: FilePath = "/run/kopslite-hosts"
+    /// containerd's own archive, if the spec names a release.
+    static let containerdRelease: FilePath = "/opt/containerd-release"
+    /// The program that gives kubelet credentials for the cloud's registries, and kubelet's file about it.
+    static let credentialProviders: FilePath = "/etc/kubernetes/credential-providers"
+    /// The programs that a machine has only as long as its spec names their releases.
+    package static let runtimePrograms = ["ctr", "runc"].map { binaries.appending($0 as String) }
+    /// The files with which nodeup configures the operating system's own services; they are removed with their fields.
+    package static let systemSettings = [
+        ShutdownBuilder.path, TimeBuilder.chrony, TimeBuilder.timesyncd, UpdatesBuilder.apt, UpdatesBuilder.needrestart,
+    ]
     /// The directory of registries' mirrors.
     package static let registryHosts = FilePath(ContainerdSpec.hostsDirectory)
     /// Where root's kubectl looks.

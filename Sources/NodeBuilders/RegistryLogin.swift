@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import FoundationEssentials
 import NodeOS
 import SystemPackage
 
@@ -17,17 +18,33 @@ package struct RegistryLogin: Sendable {
     ///
     /// - Source: `PullImage` in containerd's CRI plugin, 1.6 to 2.3.
     func containerdSettings(for image: String) -> [[String]: JSONValue] {
-        let name = ImageName(image)
-        let entries = (try? JSONValue(parsing: bytes))?["auths"]?.object ?? [:]
-        let keys = entries.keys.sorted().filter { name.text.hasPrefix(Self.scope(of: $0)) }
-        guard let key = keys.max(by: { Self.scope(of: $0).count < Self.scope(of: $1).count }) else { return [:] }
-        let host = name.registry == "docker.io" ? "registry-1.docker.io" : name.registry
-        let table: [String] = ContainerdSpec.cri + ["registry", "configs", host, "auth"]
+        guard let entry = entry(for: image) else { return [:] }
+        let registry = ImageName(image).registry
+        let table: [String] =
+            ContainerdSpec.cri + [
+                "registry", "configs", registry == "docker.io" ? "registry-1.docker.io" : registry, "auth",
+            ]
         var settings: [[String]: JSONValue] = [:]
         for field in ["auth", "username", "password"] {
-            if let value = entries[key]?[field]?.string, !value.isEmpty { settings[table + [field]] = .string(value) }
+            if let value = entry[field]?.string, !value.isEmpty { settings[table + [field]] = .string(value) }
         }
         return settings
+    }
+
+    /// The login for an image as `USER:PASSWORD`; `nil` if there is none.
+    package func userAndPassword(for image: String) -> String? {
+        guard let entry = entry(for: image) else { return nil }
+        if let encoded = entry["auth"]?.string, let bytes = Data(base64Encoded: encoded), !bytes.isEmpty {
+            return ByteString(bytes: Array(bytes)).legible
+        }
+        return entry["username"]?.string.map { "\($0):\(entry["password"]?.string ?? "")" }
+    }
+
+    /// The most specific entry of `auths` for an image.
+    private func entry(for image: String) -> JSONValue? {
+        let entries = (try? JSONValue(parsing: bytes))?["auths"]?.object ?? [:]
+        let keys = entries.keys.sorted().filter { ImageName(image).text.hasPrefix(Self.scope(of: $0)) }
+        return keys.max { Self.scope(of: $0).count < Self.scope(of: $1).count }.flatMap { entries[$0] }
     }
 
     /// What the full names of the images start with that a key of `auths` is for; it may be a URL of the registry's API.
@@ -40,9 +57,13 @@ package struct RegistryLogin: Sendable {
     }
 }
 
-extension NodeContext {
+extension NodeInputs {
     /// The machine's credentials for registries, if it has any.
-    var registryLogin: RegistryLogin? { inputs.secrets[RegistryLogin.secret].map { RegistryLogin(bytes: $0) } }
+    package var registryLogin: RegistryLogin? { secrets[RegistryLogin.secret].map { RegistryLogin(bytes: $0) } }
+}
+
+extension NodeContext {
+    var registryLogin: RegistryLogin? { inputs.registryLogin }
 
     /// The file with kubelet's configuration, which makes way for the credentials.
     var kubeletConfigurationPath: FilePath {

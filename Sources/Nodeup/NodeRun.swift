@@ -22,7 +22,7 @@ struct NodeRun {
 
     /// Where a file takes effect just by being there, so that a revert has to remove it.
     static let tidied: [FilePath] =
-        NodePaths.registryLoginFiles + [
+        NodePaths.registryLoginFiles + NodePaths.systemSettings + NodePaths.runtimePrograms + [
             "/etc/systemd/system", "/etc/sysctl.d", NodePaths.cniConfiguration, NodePaths.manifests,
             NodePaths.registryHosts, NodePaths.aptProxy, NodePaths.gossipConfiguration,
         ]
@@ -40,7 +40,8 @@ struct NodeRun {
             clock: ContinuousClock()
         )
         if let obstacle = outcome.obstacle { Console.error(ErrorReport(obstacle).text(usage: nil)) }
-        return try await run(outcome.inputs, on: node).plan(request)
+        let tasks = try NodeGraph.tasks(for: outcome.inputs)
+        return try await run(tasks, of: boot, undoing: UndoRecord.read(on: node), on: node).plan(request)
     }
 
     /// Converges the machine, and reports to the store from the start.
@@ -129,13 +130,17 @@ struct NodeRun {
         try await Downloads(http: CurlClient()).fetch(config.assets, allowedBy: outcome.inputs.lock)
         try await copyAgents(of: config, from: store, to: node)
 
-        let run = try await run(outcome.inputs, on: node)
+        let tasks = try NodeGraph.tasks(for: outcome.inputs)
+        var undo = try await UndoRecord.read(on: node)
+        try await undo.note(config.operatorTasks(among: tasks), on: node)
+        let run = try await run(tasks, of: boot, undoing: undo, on: node)
         await reporter.enter(.converging, "planning", inputs: outcome.inputs)
         let began = Date()
         let report = try await Baseline.keep(during: run.tasks, on: node) { try await converge(run) }
         if let root = report.rootFailures.first {
-            await reporter.end(.failed, root.id.name, failure: root.failure)
+            await reporter.end(.failed, root.id.name, failure: config.attributing(root.failure, to: root.id))
         } else {
+            try await undo.finish(besides: tasks, on: node)
             let kubelet = TaskID("service:\(KubeletHealth.unit)")
             let restart = report.tasks.contains { $0.id == kubelet && $0.changed } ? began : nil
             let warning = try await checkKubelet(outcome.inputs, inputLoader.stage, restart: restart, node)
@@ -196,10 +201,13 @@ struct NodeRun {
         )
     }
 
-    private func run(_ inputs: NodeInputs, on node: LiveNode) async throws -> ListRun {
-        let tasks = try NodeGraph.tasks(for: inputs)
-        return try await ListRun(list: Self.list(of: inputs.boot.clusterName), tasks: tasks, on: node)
-            .tidying(Self.tidied)
+    private func run(
+        _ tasks: [any NodeTask],
+        of boot: BootConfig,
+        undoing undo: UndoRecord,
+        on node: LiveNode
+    ) async throws -> ListRun {
+        try await undo.run(of: tasks, as: Self.list(of: boot.clusterName), on: node).tidying(Self.tidied)
     }
 
     private func copyAgents(of config: NodeConfig, from store: any StateStore, to node: LiveNode) async throws {

@@ -15,7 +15,8 @@ struct Nodeup: AsyncParsableCommand {
         subcommands: [
             ApplyCommand.self, PlanCommand.self, FollowCommand.self, DriftCommand.self, RenewCommand.self,
             PauseCommand.self, StatusCommand.self, PreflightCommand.self, JoinCommand.self, ResetCommand.self,
-            NetworkCommand.self, DiscoveryCommand.self, BakeCommand.self,
+            NetworkCommand.self, DiscoveryCommand.self, BakeCommand.self, CredentialProviderCommand.self,
+            PullCommand.self,
         ]
     )
 

@@ -28,6 +28,8 @@ package struct CloudServices: Sendable {
     package var warmPool: (any WarmPoolMember)?
     /// A zone of the cloud's DNS, given its ID and its name.
     package var dnsZone: (@Sendable (String, String) -> any DNSZone)?
+    /// The machine's credentials for one of the cloud's registries, given its host.
+    package var registryCredentials: (@Sendable (String) async throws -> RegistryCredentials)?
     /// The store in which the machine's own objects are where the cloud lets it write.
     package var confine: @Sendable (any StateStore) -> any StateStore = { $0 }
 

@@ -35,8 +35,17 @@ package struct TerminationNotice: Sendable {
     package let staying: [NoticedMachine]
     /// Whether the machines wait until they are released.
     package let awaitsRelease: Bool
+    /// Whether the machines are only likely to be taken away.
+    package let isAdvice: Bool
 
-    package init(cause: String, leaving: [NoticedMachine], staying: [NoticedMachine], awaitsRelease: Bool) {
+    package init(
+        cause: String,
+        leaving: [NoticedMachine],
+        staying: [NoticedMachine],
+        awaitsRelease: Bool,
+        isAdvice: Bool = false
+    ) {
+        self.isAdvice = isAdvice
         (self.cause, self.leaving, self.staying, self.awaitsRelease) = (cause, leaving, staying, awaitsRelease)
     }
 }

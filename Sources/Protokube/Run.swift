@@ -71,7 +71,9 @@ struct Run: Sendable {
             var steps: [any Step] = [inputs] + address + [discovery]
             steps += carrierSteps(blueprint.carriers, clusterState, reporter) + [server.idle]
             steps += cloud.volumes + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
-            steps += server.run + cloud.machines + terminationSteps(blueprint.terminationQueue, on: polls)
+            steps +=
+                server.run + cloud.machines
+                + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)
             return steps + clusterSteps(clusterState, reporter, decides)
         }
     }

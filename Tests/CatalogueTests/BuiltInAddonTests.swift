@@ -98,6 +98,24 @@ struct BuiltInAddonTests {
         #expect(container?["resources"] == ["requests": ["cpu": "50m"], "limits": ["cpu": "1"]])
     }
 
+    @Test(arguments: [
+        (
+            "stubDomains: {Corp.Example.: [10.0.0.2, '10.0.0.3:54']}",
+            "corp.example:53 {\\n    errors\\n    cache 30\\n    forward . 10.0.0.2 10.0.0.3:54"
+        ),
+        ("provider: KubeDNS, stubDomains: {corp.example: ['10.0.0.3:54']}", "--server=/corp.example/10.0.0.3#54"),
+        (#"externalCoreFile: ". {\n whoami ${spec}\n}""#, #". {\n whoami ${spec}\n}"#),
+        (#"externalCoreFile: ". {\n whoami\n}""#, "tcpSocket"), ("coreDNSImage: a.io/dns:1", "a.io/dns:1"),
+        ("tolerations: [{key: gpu}]", #""gpu""#), ("affinity: {podAffinity: {}}", #""podAffinity""#),
+    ])
+    func theFieldsOfClusterDNSReachIt(fields: String, text: String) throws {
+        func all(_ fields: String) throws -> String {
+            let objects = try Self.addons(of: SampleSpecs.resolved("kubeDNS: {\(fields)}")).last?.objects ?? []
+            return String(decoding: try JSONValue.array(objects).encoded(), as: UTF8.self)
+        }
+        #expect(try all(fields).contains(text) && !all("").contains(text))
+    }
+
     @Test func aPatchLastsThroughAnUpgrade() throws {
         let patch =
             "addonOverrides: [{name: kube-dns, patches: [{target: {kind: Deployment}, patch: {spec: {minReadySeconds: 7}}}]}]"

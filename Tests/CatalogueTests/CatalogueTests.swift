@@ -40,16 +40,13 @@ struct CatalogueTests {
             "networking: {cilium: {logstash: true}}",
             "spec.networking.cilium.logstash: is not supported; remove it, and give the add-on cilium values"
         ),
-        (
-            "networking: {cilium: {ingress: {enabled: true, enforceHttps: true}}}",
-            "ingress.enforceHttps: is not supported"
-        ),
+
         ("networking: {cilium: {enableBPFMasquerade: true}}", "keeps the agent from starting beside kube-proxy"),
         ("networking: {flannel: {backend: udp}}", "backend: must be vxlan"),
         ("networking: {flannel: {}}, kubeProxy: {enabled: false}", "does not serve Services"),
         ("networking: {flannel: {}, calico: {}}", "selects two pod networks"),
         ("networking: {amazonvpc: {}}", "spec.networking.amazonvpc: is not supported on"),
-        ("metricsServer: {insecure: true}", "has no effect without enabled: true"),
+
         ("addonOverrides: [{name: kube-dsn}]", "did you mean kube-dns?"),
         ("addonOverrides: [{name: kube-dns, values: {a: b}}]", "values: is only for add-ons that are charts"),
         ("addonOverrides: [{name: kube-dns, patches: [{spec: {}}]}]", "patches[0]: has no patch"),

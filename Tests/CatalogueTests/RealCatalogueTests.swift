@@ -50,6 +50,10 @@ struct RealCatalogueTests {
             "cloudConfig: {awsEBSCSIDriver: {enabled: true, volumeAttachLimit: 9, podAnnotations: {a: b}}}"
         ),
         ("aws-load-balancer-controller", "aws", "awsLoadBalancerController: {enabled: true, cpuLimit: 1}, \(roles)"),
+        (
+            "aws-iam-authenticator", "aws",
+            "authentication: {aws: {backendMode: CRD, identityMappings: [{arn: 'arn:aws:iam::1:role/a', username: a, groups: [b]}]}}"
+        ),
         ("pod-identity-webhook", "aws", "podIdentityWebhook: {enabled: true}, \(roles)"),
         ("gce-cloud-controller", "gce", "cloudControllerManager: {cloudProvider: gce}"),
         ("gce-pd-csi-driver", "gce", "cloudConfig: {gcpPDCSIDriver: {enabled: true}}"),

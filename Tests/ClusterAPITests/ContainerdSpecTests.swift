@@ -64,7 +64,7 @@ struct ContainerdSpecTests {
         #expect(refusal(["logLevel": "loud"]).contains("logLevel: must be one of"))
         #expect(refusal(["sandboxImage": "a --b"]).contains("sandboxImage: is not an image"))
         #expect(refusal(["configOverride": ""]).contains("configOverride: is empty"))
-        #expect(refusal(["version": "2.1.0"]).hasPrefix("spec.containerd.version: is not supported"))
+        #expect(refusal(["version": "2.1.0"]).hasPrefix("spec.containerd.version: is too new for Kubernetes 1.20"))
         #expect(refusal(["configOverride": "a", "logLevel": "warn"]).contains("logLevel: has no effect beside"))
         #expect(throws: InvalidCluster.self) { try resolved(["configOverride": "a"], ["logLevel": "warn"]) }
     }

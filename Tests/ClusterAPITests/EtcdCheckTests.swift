@@ -188,7 +188,12 @@ struct EtcdCheckTests {
         let foreign = try resolve(backups(["backupStore": "s3://other/backups"]), store: "s3://state").cluster
         let warnings = ClusterCheck(cluster: foreign, groups: [], store: "s3://state").warnings()
         #expect(warnings.map(\.message) == ["s3://other/backups is not used; \(place) in the state store is"])
-        #expect(throws: InvalidCluster.self) { try resolve(backups(["image": "kopeio/etcd-backup:1.0"])) }
+        let former = try resolve(backups(["image": "kopeio/etcd-backup:1.0"])).cluster
+        #expect(
+            ClusterCheck(cluster: former, groups: [], store: nil).warnings().map(\.message).joined().contains(
+                "has no effect"
+            )
+        )
         #expect(throws: SpecError.self) { try resolve(backups(["encrypt": true])) }
     }
 }

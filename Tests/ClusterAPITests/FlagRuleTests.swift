@@ -29,14 +29,24 @@ import Testing
     }
 
     @Test func noTextTakesNonsense() {
-        let free = ["oidcClientID", "oidcGroupsClaim", "oidcGroupsPrefix", "oidcUsernameClaim", "oidcUsernamePrefix"]
+        // Names and patterns of the operator's choice, by how their fields begin.
+        let free = [
+            "oidcClientID", "oidcGroups", "oidcUsername", "requestheader", "corsAllowedOrigins",
+            "externalCloudVolumePlugin", "leaderElection.leaderElectResource",
+        ]
         for (section, component) in Self.sections {
             for (name, entry) in FlagTable.of(component).entries where entry.kind != .bool && entry.kind != .int {
-                let text = free.contains(name) ? "a\nb" : "ripe banana"
+                let text = free.contains(where: name.hasPrefix) ? "a\nb" : "ripe banana"
                 let value: JSONValue =
                     entry.kind == .text ? .string(text) : entry.kind == .map ? .object([text: "1"]) : [.string(text)]
                 let found = refusals("\(section).\(name)", value)
-                #expect(found.contains { $0.hasPrefix("spec.\(section).\(name)") && $0.contains("must be") }, "\(name)")
+                #expect(
+                    found.contains {
+                        $0.hasPrefix("spec.\(section).\(name)")
+                            && ($0.contains("must be") || $0.contains("control character"))
+                    },
+                    "\(name)"
+                )
             }
         }
     }

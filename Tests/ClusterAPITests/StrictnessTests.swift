@@ -35,7 +35,7 @@ struct StrictnessTests {
             path: ["spec", "hooks"],
             value: [["name": "a"]],
             problem:
-                "spec.hooks: is not supported; install software with packages, or include it in the machines' image"
+                "spec.hooks[0]: must have either a manifest or an execContainer; give it one of them"
         ),
         Case(
             path: ["spec", "kubernetesVersion"],
@@ -83,8 +83,8 @@ struct StrictnessTests {
         ),
         Case(
             path: ["spec", "kubelet"],
-            value: ["clusterDNS": "100.64.0.10"],
-            problem: "spec.kubelet.clusterDNS: is not supported; set spec.kubeDNS.serverIP"
+            value: ["clusterDomain": "example.org"],
+            problem: "spec.kubelet.clusterDomain: is not supported; set spec.clusterDNSDomain"
         ),
         Case(
             path: ["spec", "sysctlParameters"],

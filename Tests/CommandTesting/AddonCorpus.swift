@@ -50,9 +50,10 @@ enum AddonCorpus {
 }
 
 extension SampleSpecs {
-    /// A cluster with some fields, which are given as the inside of a map in YAML.
+    /// A cluster with some fields of its own and of its workers, which are given as the inside of a map in YAML.
     static func resolved(
         _ fields: String,
+        workers: String = "",
         in cloud: String = "local",
         kubernetes: String = "1.34.3"
     ) throws -> ResolvedCluster {
@@ -68,6 +69,9 @@ extension SampleSpecs {
         if rules.support.cluster["project"] != nil { cluster["spec"]?["project"] = "demo-project" }
         for (name, value) in try YamlDocument.all(in: "{\(fields)}", file: "fields").first?.value.object ?? [:] {
             cluster["spec"]?[name] = value
+        }
+        for (name, value) in try YamlDocument.all(in: "{\(workers)}", file: "workers").first?.value.object ?? [:] {
+            groups[1]["spec"]?[name] = value
         }
         for option in (rules as? any CloudProvider)?.options ?? [] where option.variable != nil {
             cluster = setting(option.field.split(separator: ".").map(String.init), to: "a", in: cluster)

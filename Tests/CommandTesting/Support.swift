@@ -393,7 +393,7 @@ extension AgentStatus {
         age: Double = 0
     ) -> AgentStatus {
         let time = Date(timeIntervalSince1970: 1_700_000_000)
-        return AgentStatus(
+        var status = AgentStatus(
             agent: agent,
             instance: instance,
             instanceGroup: String(instance.dropLast(2)),
@@ -407,5 +407,7 @@ extension AgentStatus {
             started: time.addingTimeInterval(-age),
             updated: time.addingTimeInterval(-age)
         )
+        status.takesTasks = true
+        return status
     }
 }

@@ -14,6 +14,22 @@ struct RepositoryHTTP: HTTPClient {
     /// Files on other servers, by URL.
     var elsewhere: [String: String] = [:]
 
+    /// What the projects' own sites answer; `nil` for other servers. The release site has only Kubernetes' own files.
+    static func official(_ request: HTTPRequest) -> HTTPResponse? {
+        let digest = ObjectVersion.digest(of: Array(request.url.utf8)).text
+        if request.url.hasPrefix("https://dl.k8s.io/") {
+            let isThere = request.url.contains("/release/v1.") && request.url.hasSuffix(".sha256")
+            return HTTPResponse(status: isThere ? 200 : 404, body: Array(digest.utf8))
+        }
+        guard request.url.hasPrefix("https://github.com/") else { return nil }
+        let parts = request.url.split(separator: "/")
+        let file =
+            parts.last == "SHA256SUMS"
+            ? "etcd-\(parts[parts.count - 2])-linux-amd64.tar.gz"
+            : parts[parts.count - 1].replacing(".sha256", with: "")[...]
+        return HTTPResponse(status: 200, body: Array("\(digest)  \(file)\n".utf8))
+    }
+
     func send(_ request: HTTPRequest) throws -> HTTPResponse {
         requests.add(request.url)
         if let text = elsewhere[request.url] { return HTTPResponse(status: 200, body: Array(text.utf8)) }

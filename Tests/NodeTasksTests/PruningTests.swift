@@ -71,7 +71,10 @@ struct PruningTests {
         let node = FakeNode(Self.machine)
         _ = try await run(tasks, on: node)
         let record = try await OwnershipRecord.read("list", on: node)
-        let removal = try await ListRun(list: "list", tasks: [], on: node).pruning(record).graph
+        let removal = try await ListRun(list: "list", tasks: [], on: node).pruning(
+            record,
+            ListRun.Request(prunes: true)
+        ).graph
         let creation = try NodeTaskGraph(tasks)
         for id in creation.ids {
             for earlier in creation.dependencies(of: id) {

@@ -62,6 +62,7 @@ import Testing
         _ bodies: [String],
         age: Double = 0,
         notingCordons: Bool = false,
+        cordonsOnAdvice: Bool = false,
         drain: @escaping @Sendable () throws -> String? = { nil }
     ) async -> [String] {
         let account = Account(bodies)
@@ -74,7 +75,8 @@ import Testing
             },
             uncordon: { node, _ in account.note("uncordon \(node)") },
             now: { Date(timeIntervalSince1970: age) },
-            log: { _ in }
+            log: { _ in },
+            cordonsOnAdvice: cordonsOnAdvice
         )
         do { try await handler.run() } catch { account.note((error as? Failure)?.code ?? "\(error)") }
         return account.done
@@ -114,6 +116,15 @@ import Testing
             Self.event(.scheduledChange, #""affectedEntities": \#(entities)"#),
         ]
         for message in messages { #expect(await handle([message]) == ["drain \(id)", "delete 0"]) }
+    }
+
+    @Test("where recommendations are only monitored, they cordon and do not drain") func monitored() async {
+        let message = Self.event(.rebalance, #""instance-id": "\#(Self.worker)""#)
+        #expect(
+            await handle([message], notingCordons: true, cordonsOnAdvice: true) == [
+                "cordon \(Self.worker)", "delete 0",
+            ]
+        )
     }
 
     @Test("the end of maintenance puts a machine back, instead of draining it again") func cleared() async {

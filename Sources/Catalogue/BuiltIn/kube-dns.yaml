@@ -21,27 +21,39 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: coredns, namespace: kube-system}
 data:
-  Corefile: |
-    .:53 {
-        errors
-        health {
-            lameduck 5s
-        }
-        ready
-        kubernetes ${spec.clusterDNSDomain} in-addr.arpa ip6.arpa {
-            pods insecure
-            fallthrough in-addr.arpa ip6.arpa
-            ttl 30
-        }
-        prometheus :9153
-        forward . ${dns.upstreams} {
-            max_concurrent 1000
-        }
-        cache 30
-        loop
-        reload
-        loadbalance
-    }
+  Corefile:
+    $if: spec.kubeDNS.externalCoreFile
+    $then: ${spec.kubeDNS.externalCoreFile}
+    $else:
+      $lines:
+      - |-
+          .:53 {
+              errors
+              health {
+                  lameduck 5s
+              }
+              ready
+              kubernetes ${spec.clusterDNSDomain} in-addr.arpa ip6.arpa {
+                  pods insecure
+                  fallthrough in-addr.arpa ip6.arpa
+                  ttl 30
+              }
+              prometheus :9153
+              forward . ${dns.upstreams} {
+                  max_concurrent 1000
+              }
+              cache 30
+              loop
+              reload
+              loadbalance
+          }
+      - $each: dns.stubs
+        $then: |-
+          ${item.key}:53 {
+              errors
+              cache 30
+              forward . ${item.value}
+          }
 ---
 apiVersion: v1
 kind: Service
@@ -81,27 +93,32 @@ spec:
     # An only replica stays until its successor is ready.
     rollingUpdate: {maxUnavailable: {$if: spec.kubeDNS.replicas >= 2, $then: 1, $else: 0}}
   template:
-    metadata: {labels: {k8s-app: kube-dns}}
+    metadata:
+      labels: {k8s-app: kube-dns}
+      annotations: ${spec.kubeDNS.podAnnotations}
     spec:
       # Preferences for workers and for nodes without a replica, because any node is better than a pending pod.
       affinity:
-        nodeAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-          - weight: 100
-            preference:
-              matchExpressions:
-              - {key: node-role.kubernetes.io/control-plane, operator: DoesNotExist}
-              - {key: node-role.kubernetes.io/master, operator: DoesNotExist}
-        # The scheduler rates the two kinds of affinity separately and alike, so on its own the first would not outweigh the
-        # second. An only control plane therefore also repels by its scheduler's pod, and more than all other replicas on one
-        # worker do, each of which counts twice: by its own term and by the new pod's.
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-          - weight: ${dns.replicaWeight}
-            podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-dns}}, topologyKey: kubernetes.io/hostname}
-          - $if: dns.hasOneControlPlane
-            weight: 100
-            podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-scheduler}}, topologyKey: kubernetes.io/hostname}
+        $if: spec.kubeDNS.affinity
+        $then: ${spec.kubeDNS.affinity}
+        $else:
+          nodeAffinity:
+            preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              preference:
+                matchExpressions:
+                - {key: node-role.kubernetes.io/control-plane, operator: DoesNotExist}
+                - {key: node-role.kubernetes.io/master, operator: DoesNotExist}
+          # The scheduler rates the two kinds of affinity separately and alike, so on its own the first would not outweigh the
+          # second. An only control plane therefore also repels by its scheduler's pod, and more than all other replicas on one
+          # worker do, each of which counts twice: by its own term and by the new pod's.
+          podAntiAffinity:
+            preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: ${dns.replicaWeight}
+              podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-dns}}, topologyKey: kubernetes.io/hostname}
+            - $if: dns.hasOneControlPlane
+              weight: 100
+              podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-scheduler}}, topologyKey: kubernetes.io/hostname}
       dnsPolicy: Default
       nodeSelector: {kubernetes.io/os: linux}
       priorityClassName: system-cluster-critical
@@ -111,6 +128,7 @@ spec:
       - {key: CriticalAddonsOnly, operator: Exists}
       - {key: node-role.kubernetes.io/control-plane, effect: NoSchedule}
       - {key: node-role.kubernetes.io/master, effect: NoSchedule}
+      - ${spec.kubeDNS.tolerations}
       containers:
       - $if: "!dns.isKubeDNS"
         name: coredns
@@ -118,8 +136,14 @@ spec:
         imagePullPolicy: IfNotPresent
         args: [-conf, /etc/coredns/Corefile]
         livenessProbe:
-          {httpGet: {path: /health, port: 8080}, initialDelaySeconds: 60, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 5}
-        readinessProbe: {httpGet: {path: /ready, port: 8181}, periodSeconds: 2}
+          $merge: {$if: dns.hasHealth, $then: {httpGet: {path: /health, port: 8080}}, $else: {tcpSocket: {port: 53}}}
+          initialDelaySeconds: 60
+          periodSeconds: 10
+          timeoutSeconds: 5
+          failureThreshold: 5
+        readinessProbe:
+          $merge: {$if: dns.hasReady, $then: {httpGet: {path: /ready, port: 8181}}, $else: {tcpSocket: {port: 53}}}
+          periodSeconds: 2
         ports:
         - {name: dns, containerPort: 53, protocol: UDP}
         - {name: dns-tcp, containerPort: 53, protocol: TCP}
@@ -138,7 +162,7 @@ spec:
         volumeMounts: [{name: config, mountPath: /etc/coredns, readOnly: true}]
       - $if: dns.isKubeDNS
         name: kubedns
-        image: registry.k8s.io/dns/k8s-dns-kube-dns:1.26.4
+        image: {$if: spec.kubeDNS.image, $then: "${spec.kubeDNS.image}", $else: "registry.k8s.io/dns/k8s-dns-kube-dns:1.26.4"}
         args: ["--domain=${spec.clusterDNSDomain}.", --dns-port=10053, --config-dir=/kube-dns-config, --v=2]
         readinessProbe: {httpGet: {path: /readiness, port: 8081}, periodSeconds: 2}
         resources: *resources
@@ -154,10 +178,12 @@ spec:
         - -restartDnsmasq=true
         - --
         - --keep-in-foreground
-        - --cache-size=1000
+        - {$if: spec.kubeDNS.cacheMaxSize, $then: "--cache-size=${spec.kubeDNS.cacheMaxSize}", $else: --cache-size=1000}
+        - --dns-forward-max=${spec.kubeDNS.cacheMaxConcurrent}
         - --no-negcache
         - --log-facility=-
         - {$each: dns.localZones, $then: "--server=/${item}/127.0.0.1#10053"}
+        - {$each: dns.dnsmasqStubs, $then: "--server=${item}"}
         - {$if: dns.dnsmasqServers, $then: --no-resolv}
         - {$each: dns.dnsmasqServers, $then: "--server=${item}"}
         ports:

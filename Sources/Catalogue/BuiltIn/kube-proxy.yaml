@@ -42,7 +42,7 @@ spec:
         - --hostname-override=$(NODE_NAME)
         # A pod keeps the hosts file from its start, when the name may still have pointed to the only API server.
         - --master=${proxy.server}
-        - --v=${proxy.verbosity}
+        - ${proxy.arguments}
         env: [{name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
         resources: ${proxy.resources}
         securityContext: {privileged: true}

@@ -10,14 +10,16 @@ settings:
   imageName:
   initImageName:
   networkPolicyAgentImage:
+let:
+  usesOwnImages: {$if: "!settings.imageName || !settings.initImageName || !settings.networkPolicyAgentImage", $then: true}
 refusals:
 - $if: "!cluster.kubeProxy"
   message: does not serve Services
   remedy: remove spec.kubeProxy.enabled
 warnings:
-- $if: "!settings.imageName || !settings.initImageName || !settings.networkPolicyAgentImage"
+- $if: let.usesOwnImages && !spec.iam.allowContainerRegistry && !spec.assets.containerRegistry && !spec.assets.containerProxy
   message: has images in Amazon's private registry, for which machines have no credentials, so that no node would become ready
-  remedy: copy them to a registry that the machines can read, and set imageName, initImageName and networkPolicyAgentImage
+  remedy: "set spec.iam.allowContainerRegistry: true"
 - $if: "!spec.kubelet.maxPods"
   message: gives a machine only as many pods as its type has addresses, which the scheduler is not told
   remedy: set kubelet.maxPods in the cluster or in each group

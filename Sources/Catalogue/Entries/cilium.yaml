@@ -45,12 +45,17 @@ settings:
   encryptionType:
   etcdManaged:
   extraConfig:
+  gatewayAPI.enableSecretsSync:
   gatewayAPI.enabled:
   hubble.enabled: false
   hubble.metrics:
   identityAllocationMode:
   ingress.defaultLoadBalancerMode:
+  ingress.enableSecretsSync:
   ingress.enabled:
+  ingress.enforceHttps:
+  ingress.loadBalancerAnnotationPrefixes:
+  ingress.sharedLoadBalancerServiceName:
   ipam: kubernetes
   memoryRequest: 128Mi
   monitorAggregation:
@@ -122,6 +127,7 @@ values:
     install-iptables-rules: {$if: settings.IPTablesRulesNoinstall, $then: "false"}
   gatewayAPI:
     enabled: ${settings.gatewayAPI.enabled}
+    secretsNamespace: {sync: "${settings.gatewayAPI.enableSecretsSync}"}
     gatewayClass: {$if: settings.gatewayAPI.enabled, create: "true"}
   hostFirewall: {enabled: "${settings.enableHostFirewall}"}
   # The chart would make up keys for Hubble's server, so there is only its socket on each node, and its metrics.
@@ -131,7 +137,14 @@ values:
     peerService: {targetPort: 4244}
     tls: {enabled: false}
     metrics: {enabled: "${settings.hubble.metrics}"}
-  ingressController: {enabled: "${settings.ingress.enabled}", loadbalancerMode: "${settings.ingress.defaultLoadBalancerMode}"}
+  ingressController:
+    enabled: ${settings.ingress.enabled}
+    enforceHttps: ${settings.ingress.enforceHttps}
+    # The chart joins them with spaces, which is how kops has them.
+    ingressLBAnnotationPrefixes: ["${settings.ingress.loadBalancerAnnotationPrefixes}"]
+    loadbalancerMode: ${settings.ingress.defaultLoadBalancerMode}
+    secretsNamespace: {sync: "${settings.ingress.enableSecretsSync}"}
+    service: {name: "${settings.ingress.sharedLoadBalancerServiceName}"}
   ipam: {mode: "${settings.ipam}"}
   ipv4NativeRoutingCIDR: {$if: let.isNative && !let.isENI, $then: "${spec.podCIDR}"}
   k8sServiceHost: ${spec.masterInternalName}

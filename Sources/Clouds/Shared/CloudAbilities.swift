@@ -31,6 +31,12 @@ package protocol DNSHosting: Cloud {
     func dnsZone(id: String, name: String, of clusterName: String) async throws -> any DNSZone
 }
 
+/// A cloud that can tell in which of the account's public zones a name belongs.
+package protocol ZoneFinding: Cloud {
+    /// The zone with the longest name that contains the cluster's, as `dnsZone` names it; `nil` if there is none.
+    func publicZone(containing clusterName: String) async throws -> String?
+}
+
 /// A cloud in which no two networks of an account may overlap.
 package protocol NetworkListing: Cloud {
     func networks() async throws -> [IPv4CIDR]

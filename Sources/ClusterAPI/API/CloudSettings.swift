@@ -28,7 +28,8 @@ package struct CloudSettings: Sendable, Equatable {
     /// The fields of each object in a list.
     package func parts(_ field: String) -> [Self] { values[field]?.array?.map { Self($0.object ?? [:]) } ?? [] }
 
-    package static func seconds(in text: String) -> Int? { GoText.seconds(text).flatMap { Int(exactly: $0) } }
+    package static func seconds(in text: String) -> Int? { duration(in: text).flatMap { Int(exactly: $0) } }
+    package static func duration(in text: String) -> Double? { GoText.seconds(text) }
 
     mutating func walk(_ fields: inout FieldWalker, names: [String]) {
         for name in names {
@@ -45,6 +46,9 @@ package struct CloudSettings: Sendable, Equatable {
 }
 
 extension ClusterSpec {
+    /// Whether machines may pull from their cloud's registry.
+    package var allowsCloudRegistry: Bool { cloudSettings.part("iam")?.flag("allowContainerRegistry") == true }
+
     /// Further arguments for Terraform's provider.
     package var terraformProviderArguments: [String: String] {
         let declared = cloudSettings.part("target")?.part("terraform")?.part("providerExtraConfig")

@@ -20,6 +20,9 @@ public struct AssetSource: Sendable, Equatable {
     /// Whether machines refuse to download from any address that is not in the generation's lock file.
     public var sealed: Bool?
 
+    /// The registry that has a copy of every image, and the one that passes requests on to the images' own.
+    package var containerRegistry, containerProxy: String?
+
     /// Creates a source of files.
     public init(fileRepository: String? = nil) { self.fileRepository = fileRepository }
 }
@@ -31,7 +34,8 @@ extension AssetSource: SpecObject {
         fields.field("fileRepository", &fileRepository)
         fields.field("mirrors", &mirrors)
         fields.field("sealed", &sealed)
-        fields.remedy = "remove it, images come from the file repository"
+        fields.field("containerProxy", &containerProxy)
+        fields.field("containerRegistry", &containerRegistry)
     }
 }
 
@@ -64,6 +68,17 @@ public struct KubeDNSSpec: Sendable, Equatable {
     package var cpuRequest, memoryRequest, memoryLimit: String?
     /// The fields that switch on add-ons of the catalogue.
     package var addonSettings = CloudSettings()
+    /// The servers for some domains, and the whole Corefile.
+    package var stubDomains: [String: [String]] = [:]
+    package var externalCoreFile: String?
+    /// The images of CoreDNS and of kube-dns.
+    package var coreDNSImage, image: String?
+    /// Where its pods run, as in a pod's spec.
+    package var affinity: JSONValue?
+    package var tolerations: [JSONValue] = []
+    package var podAnnotations: [String: String] = [:]
+    /// The limits of kube-dns' cache.
+    package var cacheMaxSize, cacheMaxConcurrent: Int?
     /// The number of replicas.
     public var replicas: Int?
     /// The address of its Service.
@@ -86,7 +101,15 @@ extension KubeDNSSpec: SpecObject {
         fields.field("replicas", &replicas)
         fields.field("serverIP", &serverIP)
         fields.field("upstreamNameservers", &upstreamNameservers)
-        fields.remedy = "remove it, and patch the add-on kube-dns in spec.addonOverrides instead"
+        fields.field("affinity", &affinity)
+        fields.field("cacheMaxConcurrent", &cacheMaxConcurrent)
+        fields.field("cacheMaxSize", &cacheMaxSize)
+        fields.field("coreDNSImage", &coreDNSImage)
+        fields.field("externalCoreFile", &externalCoreFile)
+        fields.field("image", &image)
+        fields.field("podAnnotations", &podAnnotations)
+        fields.field("stubDomains", &stubDomains)
+        fields.field("tolerations", &tolerations)
     }
 }
 

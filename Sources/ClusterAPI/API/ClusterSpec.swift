@@ -100,6 +100,13 @@ public struct ClusterSpec: Sendable, Equatable {
     /// What is reachable from outside the cluster.
     public var topology: TopologySpec?
 
+    /// The operator's own units.
+    package var hooks: [HookSpec] = []
+    /// The operator's own tasks, as in a tasks file.
+    package var tasks: [JSONValue] = []
+    package var ntp: NTPSpec?
+    package var updatePolicy: UpdatePolicy?
+
     /// Creates a specification without any field set.
     public init() {}
 }
@@ -109,6 +116,9 @@ extension ClusterSpec: SpecObject {
         fields.field("additionalSans", &additionalSans)
         fields.field("addonOverrides", &addonOverrides)
         addonSettings.walk(&fields, names: Schema.addonSettings)
+        if addonSettings.part("authentication")?.values["kopeio"] != nil {
+            fields.reject("authentication", remedy: "remove kopeio, and use the fields for OIDC in spec.kubeAPIServer")
+        }
         fields.field("addons", &addons)
         fields.field("api", &api)
         fields.field("assets", &assets)
@@ -148,7 +158,10 @@ extension ClusterSpec: SpecObject {
         fields.field("subnets", &subnets)
         fields.field("sysctlParameters", &sysctlParameters)
         fields.field("topology", &topology)
-        fields.refuse("hooks", remedy: "install software with packages, or include it in the machines' image")
+        fields.field("hooks", &hooks)
+        fields.field("ntp", &ntp)
+        fields.field("tasks", &tasks)
+        fields.field("updatePolicy", &updatePolicy)
         fields.refuse("docker", remedy: "remove it, the runtime is configured automatically")
     }
 

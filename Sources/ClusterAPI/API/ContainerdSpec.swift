@@ -17,6 +17,13 @@ public struct ContainerdSpec: Codable, Sendable, Equatable {
     public var sandboxImage: String?
     /// Whether containers get SELinux labels.
     public var selinuxEnabled: Bool?
+    /// The releases of containerd and of runc; `nil` for the distribution's.
+    package var release, runc: ProgramRelease?
+    /// Whether the machines' image has containerd, with its unit.
+    package var skipInstall: Bool?
+    package var nri: NRISpec?
+    /// Whether the registries that have mirrors get the machine's credentials for its cloud's registry.
+    package var sendsCloudCredentialsToMirrors: Bool?
 
     /// The table of the CRI plugin in version 2 of `config.toml`.
     package static let cri = ["plugins", "io.containerd.grpc.v1.cri"]
@@ -27,11 +34,17 @@ public struct ContainerdSpec: Codable, Sendable, Equatable {
     /// Creates a specification without any field set.
     public init() {}
 
-    /// A group's configuration on top of the cluster's, entry by entry; a group's `configOverride` stands alone.
+    /// A group's configuration on top of the cluster's, entry by entry; a group's `configOverride` inherits only the programs.
     func inheriting(_ cluster: ContainerdSpec?) -> ContainerdSpec {
-        guard var merged = cluster, configOverride == nil else { return self }
+        guard let cluster else { return self }
+        var merged = configOverride == nil ? cluster : self
+        merged.release = release ?? cluster.release
+        merged.runc = runc ?? cluster.runc
+        merged.skipInstall = skipInstall ?? cluster.skipInstall
+        merged.sendsCloudCredentialsToMirrors = sendsCloudCredentialsToMirrors ?? merged.sendsCloudCredentialsToMirrors
         merged.configAdditions.merge(configAdditions) { $1 }
         merged.logLevel = logLevel ?? merged.logLevel
+        merged.nri = nri ?? merged.nri
         merged.registryMirrors.merge(registryMirrors) { $1 }
         merged.sandboxImage = sandboxImage ?? merged.sandboxImage
         merged.selinuxEnabled = selinuxEnabled ?? merged.selinuxEnabled
@@ -77,13 +90,13 @@ extension ContainerdSpec: SpecObject {
         fields.field("registryMirrors", &registryMirrors)
         fields.field("sandboxImage", &sandboxImage)
         fields.field("selinuxEnabled", &selinuxEnabled)
-        fields.refuse(
-            "packages",
-            "runc",
-            "skipInstall",
-            "version",
-            remedy: "use the distribution's package, or include another release of it in the machines' image"
-        )
+        var own = release ?? ProgramRelease()
+        own.walk(&fields)
+        release = own == ProgramRelease() ? nil : own
+        fields.field("nri", &nri)
+        fields.field("runc", &runc)
+        fields.field("skipInstall", &skipInstall)
+        fields.field("useECRCredentialsForMirrors", &sendsCloudCredentialsToMirrors)
         fields.refuse("address", "root", "state", remedy: "keep containerd's default paths, which nodeup relies on")
     }
 }

@@ -35,7 +35,7 @@ public struct FileAssetSpec: Sendable, Equatable {
         if !place.hasPrefix("/") || place.hasSuffix("/") || place.contains("/../") {
             problems.append(SpecProblem(path.key("path"), "\"\(place)\" is not the absolute path of a file"))
         }
-        if roles.contains(.bastion) {
+        if roles == [.bastion] {
             problems.append(
                 SpecProblem(path.key("roles"), "a bastion is not a node", remedy: "use its additionalUserData")
             )

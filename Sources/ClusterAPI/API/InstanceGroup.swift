@@ -92,6 +92,12 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     /// The zones of the machines, if subnets span a region; otherwise the zones whose subnets are used, instead of `subnets`.
     public var zones: [String] = []
 
+    /// The operator's own units and tasks, in addition to the cluster's, which they replace by name.
+    package var hooks: [HookSpec] = []
+    package var tasks: [JSONValue] = []
+    package var volumeMounts: [VolumeMountSpec] = []
+    package var updatePolicy: UpdatePolicy?
+
     /// Creates a specification without any field set.
     public init() {}
 
@@ -127,10 +133,10 @@ extension InstanceGroupSpec: SpecObject {
         fields.field("sysctlParameters", &sysctlParameters)
         fields.field("taints", &taints)
         fields.field("zones", &zones)
-        fields.refuse(
-            "hooks",
-            remedy: "install software with packages, or include it in the machines' image"
-        )
+        fields.field("hooks", &hooks)
+        fields.field("tasks", &tasks)
+        fields.field("updatePolicy", &updatePolicy)
+        fields.field("volumeMounts", &volumeMounts)
         fields.remedy = UnsupportedFields.pendingRemedy
     }
 }

@@ -49,8 +49,6 @@ public struct LoadBalancerSpec: Sendable, Equatable {
     public var additionalSecurityGroups: [String] = []
     /// The ID of an existing security group that it has instead of its own; only for the API.
     public var securityGroupOverride: String?
-    /// Whether machines are asked to reach the API through it, which they never do.
-    package var useForInternalAPI: Bool?
     /// From where it can be reached; `nil` for the internet.
     public var type: Scope?
 
@@ -75,7 +73,6 @@ extension LoadBalancerSpec: SpecObject {
         fields.field("sslPolicy", &sslPolicy)
         fields.field("subnets", &subnets)
         fields.field("type", &type)
-        fields.field("useForInternalApi", &useForInternalAPI)
     }
 }
 

@@ -23,6 +23,8 @@ struct Written: Sendable, Equatable {
     var problems: [SpecProblem] = []
     /// Those of them that kops' API does not allow either.
     var malformed: [SpecProblem] = []
+    /// The fields that are left out, because they have no effect here.
+    var warnings: [SpecProblem] = []
 
     static func == (_: Self, _: Self) -> Bool { true }
 }
@@ -47,10 +49,18 @@ extension TopLevelObject {
         document["spec"] = spec
         let malformed = strays + Schema.kops.problems(of: spec, as: Self.schema, at: path)
         var unsupported: [SpecProblem] = []
-        let effective = IdleFields.removing(from: spec, ofType: Self.schema)
+        let stated = IdleFields.removing(from: spec, ofType: Self.schema)
+        let (rest, warnings) = HarmlessFields.removing(from: stated, ofType: Self.schema)
+        // An object may have had nothing else.
+        let effective = warnings.isEmpty ? rest : IdleFields.removing(from: rest, ofType: Self.schema)
         if let read = Spec.decoded(from: effective, at: path, into: &unsupported) { object.spec = read }
         unsupported.removeAll { problem in malformed.contains { problem.path.parts.starts(with: $0.path.parts) } }
-        object.written = Written(document: document, problems: malformed + unsupported, malformed: malformed)
+        object.written = Written(
+            document: document,
+            problems: malformed + unsupported,
+            malformed: malformed,
+            warnings: warnings
+        )
         return object
     }
 

@@ -24,7 +24,7 @@ package struct AddonNeeds: Sendable, Equatable {
     /// The names that an entry may have below `needs`.
     package static let members: Set<String> = [
         "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions", "ports",
-        "serviceAccount", "sysctls", "tolerations", "workload",
+        "serviceAccount", "sysctls", "tokenWebhook", "tolerations", "workload",
     ]
 
     /// Whether a text can be one of the ``ports``.
@@ -61,6 +61,13 @@ package struct AddonNeeds: Sendable, Equatable {
     }
     /// Whether pods get their addresses from the machines' network.
     package var sharesMachineNetwork: Bool { needs.flag("machineNetwork") == true }
+    /// The server that API servers have to ask about tokens.
+    package var tokenWebhook: TokenWebhook? {
+        guard let url = texts("tokenWebhook")["url"], let directory = texts("tokenWebhook")["directory"] else {
+            return nil
+        }
+        return TokenWebhook(url: url, directory: directory)
+    }
     /// In the terms of the cluster's cloud.
     package var permissions: [JSONValue] { needs.values["permissions"]?.array ?? [] }
 

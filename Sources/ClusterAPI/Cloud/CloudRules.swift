@@ -38,6 +38,12 @@ package protocol CloudRules: Sendable {
     func issuer(of cluster: Cluster) -> String?
     /// The queue in which the cloud announces that it takes machines away; `nil` if there is none.
     func noticeQueue(of cluster: Cluster) -> String?
+    /// How the machines that these notices name are treated.
+    func terminationSettings(of cluster: Cluster) -> TerminationSettings
+    /// The patterns of the registries from which machines pull with their own identity, as kubelet takes them.
+    var registries: [String] { get }
+    /// The cloud's own time servers.
+    var timeServers: [String] { get }
     /// What entries of the catalogue find below `cloud`, given the ID of the account.
     func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue]
     /// The patch of a pod's spec that gives it credentials of its own; `nil` if it has to use its machine's.
@@ -58,6 +64,9 @@ extension CloudRules {
     }
     package func issuer(of cluster: Cluster) -> String? { nil }
     package func noticeQueue(of cluster: Cluster) -> String? { nil }
+    package func terminationSettings(of cluster: Cluster) -> TerminationSettings { TerminationSettings() }
+    package var registries: [String] { [] }
+    package var timeServers: [String] { [] }
     package func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue] { [:] }
     package func credentials(for identity: AddonNeeds.Identity, in cluster: Cluster, account: String) -> JSONValue? {
         .none

@@ -8,9 +8,11 @@ package struct KnownClouds: Sendable {
     package let all: [any CloudRules]
     /// The add-ons that clusters in them can have.
     let addons: any AddonRules
+    let tasks: any TaskRules
 
-    package init(_ standard: any CloudRules, _ others: [any CloudRules], addons: any AddonRules) {
+    package init(_ standard: any CloudRules, _ others: [any CloudRules], addons: any AddonRules, tasks: any TaskRules) {
         (self.standard, self.addons) = (standard, addons)
+        self.tasks = tasks
         all = [standard] + others
     }
 

@@ -24,6 +24,8 @@ extension GroupCheck {
             ("packages", spec.packages.isEmpty), ("rollingUpdate", spec.rollingUpdate == nil),
             ("sysctlParameters", spec.sysctlParameters.isEmpty), ("taints", spec.taints.isEmpty),
             ("compressUserData", spec.compressUserData != true), ("containerd", spec.containerd == nil),
+            ("hooks", spec.hooks.isEmpty), ("tasks", spec.tasks.isEmpty), ("volumeMounts", spec.volumeMounts.isEmpty),
+            ("updatePolicy", spec.updatePolicy == nil),
         ]
         return unused.filter { !$0.1 }.map {
             SpecProblem(SpecPath("spec", $0.0), "a bastion is not a node", remedy: "remove it")

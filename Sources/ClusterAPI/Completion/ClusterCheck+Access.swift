@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 extension ClusterCheck {
     /// Access restrictions, which a cloud without a firewall cannot enforce.
@@ -31,15 +32,32 @@ extension ClusterCheck {
     }
 
     private func problem(ofFileIn field: String) -> SpecProblem? {
-        guard let place = cluster.spec.kubeAPIServer[field]?.argument else { return nil }
-        let isThere = cluster.spec.fileAssets.contains { file in
-            file.place == place && (file.roles.isEmpty || file.roles.contains(SpecRole(.controlPlane)))
-        }
-        guard !isThere else { return nil }
+        guard let place = cluster.spec.kubeAPIServer[field]?.argument, !isOnControlPlanes(place) else { return nil }
         return SpecProblem(
             SpecPath("spec", "kubeAPIServer", field),
             "the file \(place) is missing on control-plane machines, so API servers would not start",
             remedy: "declare it in spec.fileAssets"
         )
+    }
+
+    /// The other files that flags name may come with the machines' image, so nodeup has the last word on them.
+    func fileWarnings() -> [SpecProblem] {
+        componentChecks.flatMap(\.files).filter { !isOnControlPlanes($0.path) }.map {
+            SpecProblem(
+                $0.field,
+                "nothing declares the file \($0.path), and control planes do not apply this without it",
+                remedy: "declare it in spec.fileAssets, or name a secret's file below \(NodeConfig.secretsDirectory)"
+            )
+        }
+    }
+
+    private func isOnControlPlanes(_ place: String) -> Bool {
+        func has(_ files: [FileAssetSpec], _ tasks: [JSONValue]) -> Bool {
+            files.contains { $0.place == place && ($0.roles.isEmpty || $0.roles.contains(SpecRole(.controlPlane))) }
+                || tasks.contains { $0["file"]?["path"]?.string == place }
+        }
+        let own = groups.filter { $0.spec.role.role == .controlPlane }
+        return has(cluster.spec.fileAssets, cluster.spec.tasks) || place.hasPrefix(NodeConfig.secretsDirectory + "/")
+            || !own.isEmpty && own.allSatisfy { has($0.spec.fileAssets, $0.spec.tasks) }
     }
 }

@@ -10,25 +10,10 @@ extension ClusterCheck {
             kubelet.append(problem)
         }
         let all: [[SpecProblem]] = [
-            kubelet, maskProblems(), proxyModeProblems(), oidcProblems(), admissionProblems(), newerFlagProblems(),
+            kubelet, maskProblems(), proxyModeProblems(), oidcProblems(), admissionProblems(), webhookProblems(),
             cluster.spec.resourceProblems, cluster.spec.omittedProxyProblems,
         ]
         return all.flatMap { $0 }
-    }
-
-    /// A component does not start with a flag that its release does not know yet.
-    private func newerFlagProblems() -> [SpecProblem] {
-        let firstMinors = [("concurrentHorizontalPodAustoscalerSyncs", 26), ("concurrentJobSyncs", 28)]
-        return firstMinors.compactMap { name, minor -> SpecProblem? in
-            guard cluster.spec.kubeControllerManager[name] != nil, full.kubernetesVersion.minor < minor else {
-                return nil
-            }
-            return SpecProblem(
-                SpecPath("spec", "kubeControllerManager", name),
-                "needs Kubernetes 1.\(minor) or later",
-                remedy: "upgrade the cluster first"
-            )
-        }
     }
 
     /// The controller manager cuts each node's network from the pods', into at most 2^16 parts.
@@ -67,18 +52,39 @@ extension ClusterCheck {
         ]
     }
 
+    private var serverFlags: [String: String] { FlagTable.apiServer.arguments(cluster.spec.kubeAPIServer) }
+
     private func oidcProblems() -> [SpecProblem] {
-        let flags = cluster.spec.kubeAPIServer
-        return [("oidcIssuerURL", "oidcClientID"), ("oidcClientID", "oidcIssuerURL")]
-            .filter { flags[$0.0] != nil && flags[$0.1] == nil }
-            .map { SpecProblem(SpecPath("spec", "kubeAPIServer", $0.0), "needs \($0.1) as well") }
+        let (fields, flags, path) = (cluster.spec.kubeAPIServer, serverFlags, SpecPath("spec", "kubeAPIServer"))
+        var problems = [("oidcIssuerURL", "oidcClientID"), ("oidcClientID", "oidcIssuerURL")]
+            .filter { fields[$0.0] != nil && flags[FlagTable.apiServer.setting(ofField: $0.1)?.flag ?? ""] == nil }
+            .map { SpecProblem(path.key($0.0), "needs \($0.1) as well") }
+        if fields["authenticationConfigFile"] != nil, flags.keys.contains(where: { $0.hasPrefix("oidc-") }) {
+            let remedy = "describe the issuer in that file, and remove the fields"
+            problems.append(
+                SpecProblem(path.key("authenticationConfigFile"), "excludes the fields for OIDC", remedy: remedy)
+            )
+        }
+        return problems
     }
 
     private func admissionProblems() -> [SpecProblem] {
-        guard case .list(let enabled)? = cluster.spec.kubeAPIServer["enableAdmissionPlugins"],
-            case .list(let disabled)? = cluster.spec.kubeAPIServer["disableAdmissionPlugins"]
-        else { return [] }
+        let enabled = serverFlags["enable-admission-plugins"]?.split(separator: ",").map(String.init) ?? []
+        let disabled = cluster.spec.kubeAPIServer["disableAdmissionPlugins"]?.elements ?? []
         let path = SpecPath("spec", "kubeAPIServer", "disableAdmissionPlugins")
         return disabled.filter(enabled.contains).map { SpecProblem(path, "\($0) is also in enableAdmissionPlugins") }
+    }
+
+    /// The API server refuses the mode without the file, and the file without the mode.
+    private func webhookProblems() -> [SpecProblem] {
+        let hasMode = serverFlags["authorization-mode"]?.contains("Webhook") == true
+        guard hasMode != (serverFlags["authorization-webhook-config-file"] != nil) else { return [] }
+        let path = SpecPath("spec", "kubeAPIServer", hasMode ? "authorizationMode" : "authorizationWebhookConfigFile")
+        return [
+            SpecProblem(
+                path,
+                "needs \(hasMode ? "authorizationWebhookConfigFile" : "Webhook in authorizationMode") as well"
+            )
+        ]
     }
 }

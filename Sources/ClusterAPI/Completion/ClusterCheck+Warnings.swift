@@ -10,7 +10,15 @@ extension ClusterCheck {
             remedy: "use rbac: {}"
         )
         return placeWarnings() + managerWarnings() + (cluster.spec.authorization?.alwaysAllow == nil ? [] : [open])
-            + roomWarnings() + rules.warnings(in: self) + clouds.addons.warnings(in: self)
+            + componentChecks.flatMap(\.warnings) + fileWarnings() + cluster.written.warnings + dnsWarnings()
+            + (cluster.spec.containerd?.warnings(in: cluster.spec) ?? []) + roomWarnings() + rules.warnings(in: self)
+            + clouds.addons.warnings(in: self)
+    }
+
+    /// The same for one of its groups.
+    package func warnings(of group: InstanceGroup) -> [SpecProblem] {
+        GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds).kubeletCheck.warnings
+            + group.written.warnings + (group.spec.containerd?.warnings(in: cluster.spec) ?? [])
     }
 
     /// A subnet cannot grow later, and a rolling update needs an address besides those of the machines.

@@ -70,7 +70,7 @@ public struct ClusterCheck: Sendable {
             full.rollingUpdate?.problems() ?? [], flagProblems(), cloudSettingProblems(), rules.problems(in: self),
             cluster.bootstrapperProblems,
             addonProblems(), issuerProblems(), ContainerdCheck.problems(of: cluster.spec.containerd, in: cluster.spec),
-            egressProxyProblems(),
+            egressProxyProblems(), registryProblems(), dnsProblems(), clouds.tasks.problems(of: nil, in: cluster),
         ]
         let problems = all.flatMap { $0 }
         return problems + cluster.document.controlCharacters().besides(problems)
@@ -179,23 +179,7 @@ public struct ClusterCheck: Sendable {
         if let replicas = full.kubeDNS?.replicas, replicas < 1 {
             problems.append(SpecProblem(spec.key("kubeDNS").key("replicas"), "must be at least 1, found \(replicas)"))
         }
-        let servers = SpecPath("spec", "kubeDNS", "upstreamNameservers")
-        for (number, server) in (cluster.spec.kubeDNS?.upstreamNameservers ?? []).enumerated()
-        where !Self.isNameserver(server) {
-            problems.append(
-                SpecProblem(
-                    servers.index(number),
-                    "\"\(server)\" is not the address of a name server",
-                    remedy: "use an address such as 10.0.0.1 or 10.0.0.1:53"
-                )
-            )
-        }
         return problems
-    }
-
-    private static func isNameserver(_ text: String) -> Bool {
-        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-        return parts.count < 3 && IPv4Address(String(parts[0])) != nil && (parts.count == 1 || UInt16(parts[1]) != nil)
     }
 
     /// Whether a URL can be a file repository: `http` or `https` with a host, or `file` with an absolute path.

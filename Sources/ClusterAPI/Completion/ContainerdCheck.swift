@@ -12,6 +12,8 @@ struct ContainerdCheck {
 
     private static let levels = ["trace", "debug", "info", "warn", "error", "fatal", "panic"]
 
+    private static let besideOverride = ["configOverride", "packages", "runc", "skipInstall", "version"]
+
     /// The keys that no addition may set, and what to do instead.
     private static let reserved: [(key: [String], remedy: String)] = {
         let cri = ContainerdSpec.cri
@@ -38,6 +40,7 @@ struct ContainerdCheck {
         }
         let all: [[SpecProblem]] = [
             check.overrideProblems(), check.settingProblems(), check.mirrorProblems(),
+            check.releaseProblems(for: cluster.kubernetesVersion),
             own.configAdditions.keys.sorted().compactMap { check.problem(ofAddition: $0) },
         ]
         return all.flatMap { $0 }
@@ -51,7 +54,7 @@ struct ContainerdCheck {
     private func overrideProblems() -> [SpecProblem] {
         guard let text = merged.configOverride else { return [] }
         if own.configOverride != nil, text.isEmpty { return [SpecProblem(path.key("configOverride"), "is empty")] }
-        let others: [String] = (own.encoded.object ?? [:]).keys.filter { $0 != "configOverride" }.sorted()
+        let others: [String] = (own.encoded.object ?? [:]).keys.filter { !Self.besideOverride.contains($0) }.sorted()
         let remedy = "keep only one of them, configOverride replaces all of config.toml"
         return others.map { SpecProblem(path.key($0), "has no effect beside configOverride", remedy: remedy) }
     }
@@ -64,6 +67,23 @@ struct ContainerdCheck {
         }
         if let image = own.sandboxImage, !FlagRule.consists(image, of: "-_./:@") {
             problems.append(SpecProblem(path.key("sandboxImage"), "is not an image such as registry.k8s.io/pause:3.10"))
+        }
+        return problems
+    }
+
+    private func releaseProblems(for kubernetes: KubernetesVersion) -> [SpecProblem] {
+        var problems = (own.release?.problems(at: path) ?? []) + (own.runc?.problems(at: path.key("runc")) ?? [])
+        guard let version = own.downloads["containerd"]?.number.flatMap({ KubernetesVersion($0) }) else {
+            return problems
+        }
+        // kubelet speaks CRI v1 alone from 1.26 on, and containerd 2 no longer speaks what those before 1.23 do.
+        if kubernetes.minor >= 26, (version.major, version.minor) < (1, 6) {
+            let remedy = "use \(VersionPolicy.oldestContainerd(forMinor: kubernetes.minor)) or later"
+            problems.append(SpecProblem(path.key("version"), "is too old for Kubernetes \(kubernetes)", remedy: remedy))
+        } else if kubernetes.minor < 23, version.major > 1 {
+            problems.append(
+                SpecProblem(path.key("version"), "is too new for Kubernetes \(kubernetes)", remedy: "use 1.7")
+            )
         }
         return problems
     }

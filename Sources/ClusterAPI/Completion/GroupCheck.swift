@@ -24,6 +24,7 @@ package struct GroupCheck {
             cluster.problems(ofKubelet: group.spec.kubelet),
             FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
             ContainerdCheck.problems(of: group.spec.containerd, in: cluster.spec),
+            kubeletCheck.problems, clouds.tasks.problems(of: group, in: cluster),
         ]
         let problems = unsupported + all.flatMap { $0 }.besides(unsupported)
         return problems + group.document.controlCharacters().besides(problems)
@@ -109,14 +110,9 @@ package struct GroupCheck {
     }
 
     private func taintProblems() -> [SpecProblem] {
-        let effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"]
+        let effects = FlagRule.taintEffects
         return group.spec.taints.enumerated().compactMap { number, taint in
-            let parts = taint.split(separator: ":", omittingEmptySubsequences: false)
-            let pair = parts[0].split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            let isRight =
-                parts.count == 2 && effects.contains(String(parts[1]))
-                && Self.isLabel(key: String(pair[0]), value: pair.dropFirst().joined())
-            return isRight
+            FlagRule.taint.accepts(taint)
                 ? nil
                 : SpecProblem(
                     spec.key("taints").index(number),
@@ -128,19 +124,8 @@ package struct GroupCheck {
 
     private func labelProblems() -> [SpecProblem] {
         group.spec.nodeLabels.sorted { $0.key < $1.key }.compactMap { key, value in
-            let isRight = Self.isLabel(key: key, value: value)
+            let isRight = FlagRule.isLabel(key: key, value: value)
             return isRight ? nil : SpecProblem(spec.key("nodeLabels").key(key), "\"\(key)=\(value)\" is not a label")
         }
-    }
-
-    /// Kubernetes' syntax of labels, which taints share; kubelet does not start with any other.
-    private static func isLabel(key: String, value: String) -> Bool {
-        func isName(_ text: String) -> Bool {
-            text.count <= 63 && FlagRule.consists(text, of: "-_.")
-                && FlagRule.consists(String(text.prefix(1)) + String(text.suffix(1)), of: "")
-        }
-        let parts = key.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-        return isName(parts[parts.count - 1]) && (parts.count == 1 || DNSName.isSubdomain(parts[0]))
-            && (value.isEmpty || isName(value))
     }
 }

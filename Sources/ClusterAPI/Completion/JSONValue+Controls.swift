@@ -5,7 +5,7 @@ extension JSONValue {
     /// The fields that hold a file or a document, and so may hold anything.
     private static let contents: Set = [
         "additionalPolicies", "annotations", "configOverride", "content", "inlinePolicy", "manifest", "patch",
-        "publicKey", "values",
+        "publicKey", "values", "command", "environment", "externalCoreFile", "tasks", "webhookTemplate",
     ]
 
     /// A problem for each name and text of a document with a control character, which could end a line of a unit.
@@ -14,7 +14,7 @@ extension JSONValue {
         // The keys of a map are the user's own, and so say nothing about their values.
         let isMap =
             path.parts.last.map {
-                ["cloudLabels", "labels", "nodeLabels", "featureGates"].map(SpecPath.Part.key).contains($0)
+                ["cloudLabels", "labels", "nodeLabels", "featureGates", "extraArgs"].map(SpecPath.Part.key).contains($0)
             } == true
         func problems(in text: String, at path: SpecPath) -> [SpecProblem] {
             guard

@@ -153,29 +153,6 @@ public struct ResolvedCluster: Sendable, Equatable {
         )
     }
 
-    /// The component flags for a group, by component and flag name without dashes.
-    ///
-    /// The group's kubelet flags override those of the control plane, which override the cluster's.
-    public func flags(for group: InstanceGroup) -> [String: [String: String]] {
-        let isControlPlane = group.spec.role.role == .controlPlane
-        let spec = cluster.spec
-        let kubelet = KubeletLayers(of: group, in: cluster).merged
-        var fields: [Component: [String: FlagValue]] = [.kubelet: kubelet, .proxy: spec.kubeProxy]
-        if isControlPlane {
-            fields[.apiServer] = spec.kubeAPIServer
-            fields[.controllerManager] = spec.kubeControllerManager
-            fields[.scheduler] = spec.kubeScheduler
-        }
-        return fields.reduce(into: [:]) { all, part in
-            var arguments = FlagTable.of(part.key).arguments(part.value)
-            if let emulated = cluster.emulatedVersion, part.key != .kubelet, part.key != .proxy {
-                arguments["emulated-version"] = "\(emulated.major).\(emulated.minor)"
-            }
-            if part.key == .apiServer { for (flag, value) in issuerFlags { arguments[flag] = value } }
-            if !arguments.isEmpty { all[part.key.rawValue] = arguments }
-        }
-    }
-
     /// The kernel parameters for a group; its own override the cluster's.
     public func sysctls(for group: InstanceGroup) -> [String: String] {
         (cluster.spec.sysctlParameters + group.spec.sysctlParameters).reduce(into: [:]) { $0[$1.key] = $1.value }
@@ -183,7 +160,12 @@ public struct ResolvedCluster: Sendable, Equatable {
 
     /// The configuration of containerd for a group; `nil` if none is declared.
     public func containerd(for group: InstanceGroup) -> ContainerdSpec? {
-        group.spec.containerd?.inheriting(cluster.spec.containerd) ?? cluster.spec.containerd
+        guard var merged = group.spec.containerd?.inheriting(cluster.spec.containerd) ?? cluster.spec.containerd else {
+            return nil
+        }
+        merged.configAdditions.merge(merged.nri?.additions ?? [:]) { stated, _ in stated }
+        merged.nri = nil
+        return merged
     }
 
     /// The cloud labels for a group's machines; its own override the cluster's.

@@ -6,6 +6,9 @@ extension Cluster {
         guard case .list(let issuers)? = spec.kubeAPIServer["additionalServiceAccountIssuers"] else { return [] }
         return issuers
     }
+
+    /// The issuer that the spec wants in new tokens.
+    fileprivate var statedIssuer: String? { spec.kubeAPIServer["serviceAccountIssuer"]?.argument }
 }
 
 extension ResolvedCluster {
@@ -13,17 +16,25 @@ extension ResolvedCluster {
     ///
     /// The cluster's internal one is always among them, so that pods keep their access when discovery is turned on.
     package var tokenIssuers: [String] {
-        let all = [publicIssuer, "https://kubernetes.default.svc.\(network.dnsDomain)"].compactMap(\.self)
+        let all = [cluster.statedIssuer, publicIssuer, internalIssuer].compactMap(\.self)
         return (all + cluster.additionalIssuers).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     }
 
-    /// The API server's flags for these; `nil` for a flag that keeps its default.
-    var issuerFlags: [String: String?] {
+    package var internalIssuer: String { "https://kubernetes.default.svc.\(network.dnsDomain)" }
+
+    /// The API server's flags for these, as far as they differ from its defaults.
+    ///
+    /// Without any audiences the issuers are the audiences, so they stay among them: the tokens in use name them.
+    var issuerFlags: [String: String] {
         let issuers = tokenIssuers
-        return [
+        let audiences = cluster.spec.kubeAPIServer["apiAudiences"]?.elements ?? []
+        let flags: [String: String?] = [
             "service-account-issuer": issuers.count > 1 ? issuers.joined(separator: "\n") : nil,
             "service-account-jwks-uri": publicIssuer.map { "\($0)/openid/v1/jwks" },
+            "api-audiences": audiences.isEmpty
+                ? nil : (audiences + issuers.filter { !audiences.contains($0) }).joined(separator: ","),
         ]
+        return flags.compactMapValues(\.self)
     }
 
     /// The issuer that others can look up; `nil` if there is none.
@@ -35,8 +46,18 @@ extension ClusterCheck {
     private static let firstMinorWithIssuers = 22
 
     func issuerProblems() -> [SpecProblem] {
-        let path = SpecPath("spec", "kubeAPIServer", "additionalServiceAccountIssuers")
-        return cluster.additionalIssuers.isEmpty ? [] : secondIssuerProblems(at: path)
+        let path = SpecPath("spec", "kubeAPIServer")
+        var problems =
+            cluster.additionalIssuers.isEmpty
+            ? [] : secondIssuerProblems(at: path.key("additionalServiceAccountIssuers"))
+        guard let stated = cluster.statedIssuer else { return problems }
+        if let published = rules.issuer(of: cluster), published != stated {
+            let message = "differs from \(published), whose keys are published"
+            problems.append(SpecProblem(path.key("serviceAccountIssuer"), message, remedy: "remove it"))
+        } else if stated != "https://kubernetes.default.svc.\(full.clusterDNSDomain ?? "")" {
+            problems += secondIssuerProblems(at: path.key("serviceAccountIssuer"))
+        }
+        return problems
     }
 
     /// What keeps API servers from accepting the issuer in a field besides their own.

@@ -145,7 +145,7 @@ struct FieldWalker {
     mutating func rejectUnknownFields() {
         for name in members.keys.sorted() {
             let path = path.key(name)
-            let isOfKops = Schema.kops.names.contains(name)
+            let isOfKops = path.parts.first == .key("spec") && Schema.kops.names.contains(name)
             problems.append(
                 isOfKops
                     ? SpecProblem(path, "is not supported", remedy: remedy)

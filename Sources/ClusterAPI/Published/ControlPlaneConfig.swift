@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import Core
 public import FoundationEssentials
 
 /// The part of a node's configuration that only control-plane machines have.
@@ -21,6 +22,12 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     public var omitsKubeProxy: Bool?
     /// The queue in which the cloud announces that it takes machines away; `nil` if there is none.
     public var terminationQueue: String?
+    /// How the machines that the cloud takes away are treated; `nil` for the defaults.
+    package var termination: TerminationSettings?
+    /// Further variables of the components' containers, by component; `nil` if there are none.
+    package var variables: [String: [JSONValue]]?
+    /// The add-on that API servers ask about tokens; `nil` if there is none.
+    package var tokenWebhook: TokenWebhook?
     /// Where control planes keep the cluster's names; `nil` if they do not.
     public var names: PublishedNames?
 

@@ -37,6 +37,8 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     /// Whether the machine checks for new generations every minute; `nil` if its nodeup does not support that.
     public var looksForGenerations: Bool?
 
+    /// Whether nodeup applies the operator's tasks and the other settings of their release; `nil` means no.
+    package var takesTasks: Bool?
     /// The revisions of the keysets on this machine that have been changed, by name; `nil` if it has none.
     public var keysetRevisions: [String: Int]?
 

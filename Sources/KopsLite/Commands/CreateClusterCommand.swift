@@ -73,6 +73,9 @@ struct CreateClusterCommand: ContextCommand {
         }
         if output != nil, !dryRun { throw CommandFailure("-o is only valid with --dry-run", remedy: "add --dry-run") }
         var draft = try draft(name: name, mirror: context.world.environment["KOPSLITE_RELEASES"])
+        if topology.asksForClassicBalancer {
+            context.console.note("warning: --api-loadbalancer-class: the cluster gets a Network load balancer instead")
+        }
         let repository = try state.repository(in: context)
         let resolved = try specs(of: draft, in: repository).resolved
         // A cloud without the target refuses it here, before anything is written.
@@ -96,7 +99,9 @@ struct CreateClusterCommand: ContextCommand {
             return suggest(name, context.console)
         }
         context.console.line()
-        try await context.update(request(for: repository.resolved(name), in: repository), isConfirmed: true)
+        var request = request(for: try await repository.resolved(name), in: repository)
+        try await request.declareFoundSettings(in: context.world)
+        try await context.update(request, isConfirmed: true)
     }
 
     private func request(for cluster: ResolvedCluster, in repository: ClusterRepository) -> UpdateRequest {

@@ -15,8 +15,9 @@ struct TopologyOptions: ParsableArguments {
             "In a public cloud: public or internal; a private topology or several control planes get a public one by default."
     )
     var balancer: String?
-    @Option(name: .customLong("api-loadbalancer-class"), help: "On AWS: network, the only class of load balancer.")
+    @Option(name: .customLong("api-loadbalancer-class"), help: "On AWS: network, which is also used for classic.")
     var balancerClass: String?
+    var asksForClassicBalancer: Bool { balancerClass?.lowercased() == "classic" }
     @Option(help: "The kind of --dns-zone: public, none, or on AWS private.")
     var dns: String?
     @Option(help: "The name or ID of the DNS zone for the cluster's names, in the cloud or on --dns-server.")
@@ -79,7 +80,7 @@ struct TopologyOptions: ParsableArguments {
             ]
         )
         guard draft.cloud.has(.loadBalancer) else { return }
-        if let balancerClass, balancerClass.lowercased() != "network" {
+        if let balancerClass, balancerClass.lowercased() != "network", !asksForClassicBalancer {
             throw CommandFailure(
                 "--api-loadbalancer-class: \"\(balancerClass)\" is not supported",
                 remedy: "use network"

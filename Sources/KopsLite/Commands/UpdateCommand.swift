@@ -63,10 +63,11 @@ struct UpdateClusterCommand: ContextCommand {
         request.expectedPlan = approval.expectPlan
         rollback.apply(to: &request)
         digests.apply(to: &request)
+        try await request.declareFoundSettings(in: context.world)
         let export = kubeconfig.hasUser ? try kubeconfig.export(in: context) : nil
         guard yes else { return try await preview(request, context) }
         try await context.update(request, isConfirmed: true)
-        try await export?.runWhenPossible(for: cluster, in: repository, context)
+        try await export?.runWhenPossible(for: request.cluster, in: repository, context)
         guard let wait else { return }
         let head = try await FollowProgress.wait(for: cluster, in: repository, within: wait.duration, context.world) {
             context.console.note($0)

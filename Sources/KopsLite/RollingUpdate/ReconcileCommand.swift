@@ -41,6 +41,7 @@ struct ReconcileClusterCommand: ContextCommand {
         request.isPreview = !yes
         rollback.apply(to: &request)
         digests.apply(to: &request)
+        try await request.declareFoundSettings(in: context.world)
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let console = context.console
         console.line(reconciliation.changes.text)

@@ -124,12 +124,13 @@ struct DeclarationFile {
             throw Self.refusal(failures.flatMap(\.reasons), details: failures.flatMap(\.details))
         }
         var warnings = omissions
-        for cluster in declarations.compactMap(\.cluster) {
-            let problems = ClusterCheck(cluster: cluster, groups: [], store: repository.store.url).warnings()
-            warnings += lines(
-                of: SpecError(subject: APIObject.cluster(cluster).subject, problems: problems),
-                in: cluster.metadata.name
-            )
+        for declaration in declarations {
+            let name = declaration.clusterName
+            let cluster = if let cluster = declaration.cluster { cluster } else { try await repository.existing(name) }
+            let check = ClusterCheck(cluster: cluster, groups: declaration.groups, store: repository.store.url)
+            var found = declaration.groups.map { (APIObject.instanceGroup($0), check.warnings(of: $0)) }
+            if declaration.cluster != nil { found.insert((.cluster(cluster), check.warnings()), at: 0) }
+            warnings += found.flatMap { lines(of: SpecError(subject: $0.subject, problems: $1), in: name) }
         }
         for warning in warnings { console.note("warning: \(warning)") }
     }

@@ -11,9 +11,4 @@ struct FileAssetsBuilder: NodeBuilder {
             Declare.file(FilePath(file.path), json: Array(file.contents), mode: file.mode)
         }
     }
-
-    /// The task for one of these files; `nil` if the file comes with the machine's image.
-    static func task(of path: String, in context: NodeContext) throws -> (any NodeTask)? {
-        try FileAssetsBuilder().tasks(for: context).first { $0.id == .file(FilePath(path)) }
-    }
 }

@@ -9,7 +9,7 @@ import NodeTasks
 /// - Source: kops v1.36.2 `nodeup/pkg/model/sysctls.go`; the conntrack values are kube-proxy's defaults.
 /// - Differs: in a container, only kubelet's settings and those of its own network namespace are declared.
 struct KernelBuilder: NodeBuilder {
-    private static let modules = ["br_netfilter", "nf_conntrack", "overlay"]
+    static let modules = ["br_netfilter", "nf_conntrack", "overlay"]
 
     private static let namespaced = ["net.ipv4.ip_forward": "1"]
 
@@ -41,6 +41,16 @@ struct KernelBuilder: NodeBuilder {
         "vm.panic_on_oom": "0",
     ]
 
+    /// Every setting that a machine may get without a word of the spec.
+    static var keys: [String] { Array(namespaced.keys) + owned.keys + kubeletDefaults.keys }
+
+    /// The settings that kube-proxy makes if it has one of these flags.
+    private static let ofProxy = [
+        "conntrack-max-per-core": "net.netfilter.nf_conntrack_max", "conntrack-min": "net.netfilter.nf_conntrack_max",
+        "conntrack-tcp-timeout-close-wait": "net.netfilter.nf_conntrack_tcp_timeout_close_wait",
+        "conntrack-tcp-timeout-established": "net.netfilter.nf_conntrack_tcp_timeout_established",
+    ]
+
     /// Whether the spec leaves these alone; otherwise a kubelet that protects them would not start.
     static func keepsKubeletDefaults(_ config: NodeConfig) -> Bool {
         config.sysctls.allSatisfy { kubeletDefaults[SysctlKey($0).description, default: $1] == $1 }
@@ -49,6 +59,9 @@ struct KernelBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let isContainer = context.facts.isContainer
         var settings = isContainer ? Self.namespaced : Self.owned.merging(Self.namespaced) { $1 }
+        for (flag, key) in Self.ofProxy where !["0", "0s"].contains(context.config.flags["kube-proxy"]?[flag] ?? "0") {
+            settings[key] = nil
+        }
         settings.merge(Self.kubeletDefaults) { $1 }
         settings.merge(context.config.sysctls.map { (SysctlKey($0).description, $1) }) { $1 }
         let modules = isContainer ? [] : Self.modules

@@ -25,13 +25,18 @@ struct KubeletBuilder: NodeBuilder {
         if let login = context.registryLogin {
             files.append(Declare.secretFile(NodePaths.kubeletLogin, bytes: login.bytes))
         }
+        files += try RegistryBuilder.files(context)
+        // These are read when kubelet starts, but belong to other builders.
+        let others =
+            try ShutdownBuilder().tasks(for: context).map(\.id)
+            + FlagFiles(of: .kubelet, in: context).tasks.map(\.id)
         let needs = try needs(context)
         if context.usesKubeadm {
             // kubeadm writes the configuration; only a worker needs nodeup's, while it joins.
             if context.isControlPlane { files.removeAll { $0.id == .file(context.kubeletConfigurationPath) } }
             files += try Kubeadm(context: context).kubelet(after: needs + files.map(\.id))
         }
-        let restartOn = StartupFiles(by: .kubelet, among: files).ids
+        let restartOn = StartupFiles(by: .kubelet, among: files).ids + others
         return try files + [Declare.service(Self.service, after: needs, restartOn: restartOn)] + certificate(context)
     }
 
@@ -106,7 +111,8 @@ struct KubeletBuilder: NodeBuilder {
         let plugins = context.network.hasExternalCNI == true ? try CNIBuilder.plugins(context).map(\.id) : []
         let base: [TaskID] = [.service(context.runtimeService), .file(NodePaths.authority), .hosts]
         let guards: [TaskID] = context.config.facts.metadataAnswersPods ? [.service(MetadataGuardBuilder.service)] : []
-        return base + credentials + kernel + plugins + guards
+        let others = context.config.tasks(.beforeKubelet) + RegistryBuilder.needed(context)
+        return base + credentials + kernel + plugins + guards + others
     }
 
     private func command(_ context: NodeContext, program: String) -> [String] {
@@ -118,20 +124,21 @@ struct KubeletBuilder: NodeBuilder {
 
     /// The unit, which does not wait for network-online.target: that can take minutes, and kubelet retries anyway.
     private func unit(_ context: NodeContext, program: String) -> String {
-        UnitText.render([
+        let delaysShutdown = context.config.shutdownSeconds != nil
+        return UnitText.render([
             (
                 "Unit",
                 [
                     "Description=kubelet: the Kubernetes node agent",
                     "Documentation=https://kubernetes.io/docs/reference/command-line-tools-reference/kubelet/",
-                    "After=\(context.runtimeService)",
+                    "After=\(context.runtimeService)" + (delaysShutdown ? " systemd-logind.service" : ""),
                     "Wants=\(context.runtimeService)",
                     "StartLimitIntervalSec=0",
                 ]
             ),
             (
                 "Service",
-                command(context, program: program) + [
+                (delaysShutdown ? [ShutdownBuilder.reload] : []) + command(context, program: program) + [
                     "Restart=always",
                     "RestartSec=2s",
                     // Containers must survive a restart of kubelet.

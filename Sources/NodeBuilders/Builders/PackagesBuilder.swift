@@ -7,7 +7,7 @@ import NodeTasks
 /// - Source: kubelet uses conntrack, ethtool, iptables and mount; `kubectl port-forward` needs socat on dockershim;
 ///   protokube formats etcd's volume with e2fsprogs.
 struct PackagesBuilder: NodeBuilder {
-    private static let everywhere = ["conntrack", "ebtables", "ethtool", "iproute2", "iptables", "socat"]
+    static let everywhere = ["conntrack", "ebtables", "ethtool", "iproute2", "iptables", "socat"]
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let needed =

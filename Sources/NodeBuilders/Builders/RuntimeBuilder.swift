@@ -31,7 +31,9 @@ struct RuntimeBuilder: NodeBuilder {
 
     /// The packages of the runtime and of its command, which imports images.
     static func packages(_ context: NodeContext) -> [String] {
-        guard context.config.containerRuntime == .docker else { return ["containerd"] }
+        guard context.config.containerRuntime == .docker else {
+            return context.config.containerd?.skipInstall == true ? [] : ["containerd"]
+        }
         return ["docker.io"] + (context.facts.hasDockerCLIPackage == true ? ["docker-cli"] : [])
     }
 
@@ -59,7 +61,8 @@ struct RuntimeBuilder: NodeBuilder {
         return runtime(
             Self.packages(context),
             service: "docker.service",
-            configuration: Declare.file(Self.dockerConfiguration, json: try configuration.encoded())
+            configuration: Declare.file(Self.dockerConfiguration, json: try configuration.encoded()),
+            after: context.config.tasks(.beforeRuntime)
         )
     }
 
@@ -81,8 +84,32 @@ struct RuntimeBuilder: NodeBuilder {
             Self.packages(context),
             service: "containerd.service",
             configuration: own ?? Declare.file(Self.containerdConfiguration, text: configuration.text),
-            mirrors: mirrors(spec.registryMirrors)
+            others: mirrors(spec.registryMirrors) + release(context),
+            after: context.config.tasks(.beforeRuntime)
         )
+    }
+
+    /// The drop-in that starts the release's containerd instead of the package's.
+    static let releaseDropIn: FilePath = "/etc/systemd/system/containerd.service.d/20-kopslite-release.conf"
+
+    /// The programs from their projects' own files; the package stays, with its unit and its runc.
+    private func release(_ context: NodeContext) -> [any NodeTask] {
+        let runc =
+            context.config.assets["runc"].map { [Declare.install($0, to: NodePaths.binaries.appending("runc"))] } ?? []
+        guard let asset = context.config.assets["containerd"] else { return runc }
+        let root = NodePaths.containerdRelease
+        // The former bundles for Kubernetes are meant to be unpacked at the root.
+        let isBundle = context.config.containerd?.release?.packages?.urlAmd64?.contains("cri-containerd") == true
+        let programs = root.appending(isBundle ? "usr/local/bin" : "bin")
+        // containerd looks for its shims on the PATH before it looks beside itself.
+        let path = "Environment=PATH=\(programs):/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+        let text = UnitText.render([("Service", [path, "ExecStart=", "ExecStart=\(programs)/containerd"])])
+        let client = "#!/bin/sh\nexec \(programs)/ctr \"$@\"\n"
+        return runc + [
+            Declare.archive(asset, into: root, stripComponents: 0),
+            Declare.file(Self.releaseDropIn, text: text, after: [.archive(root)]),
+            Declare.file(NodePaths.binaries.appending("ctr"), text: client, mode: 0o755, after: [.archive(root)]),
+        ]
     }
 
     /// Each registry's directory is declared so that it is removed with its file: an empty one would hide `_default`.
@@ -102,16 +129,17 @@ struct RuntimeBuilder: NodeBuilder {
         _ packages: [String],
         service: String,
         configuration: any NodeTask,
-        mirrors: [any NodeTask] = []
+        others: [any NodeTask] = [],
+        after earlier: [TaskID]
     ) -> [any NodeTask] {
         let limits: [any NodeTask] = Self.units(service).map {
             Declare.file(Self.limits(of: $0), text: Self.limitsText)
         }
         let first: [any NodeTask] = [configuration] + limits
         let preparations: [TaskID] = first.map(\.id)
-        let files: [any NodeTask] = first + mirrors
-        let after: [TaskID] = packages.map(TaskID.package) + mirrors.map(\.id)
-        let installs: [any NodeTask] = packages.map { Declare.package($0, after: preparations) }
+        let files: [any NodeTask] = first + others
+        let after: [TaskID] = packages.map(TaskID.package) + others.map(\.id) + earlier
+        let installs: [any NodeTask] = packages.map { Declare.package($0, after: preparations + earlier) }
         let restartOn = StartupFiles(by: .runtime, among: files).ids
         let unit = Declare.service(service, after: after, restartOn: restartOn, preparedBy: preparations)
         return files + installs + [unit]

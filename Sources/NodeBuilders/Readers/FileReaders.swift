@@ -22,6 +22,7 @@ struct FileReaders: Sendable, Equatable {
         case controllerManager
         case scheduler
         case gossip
+        case clock
         /// Programs that start for each use, such as kubectl, or read the file at each use, such as a resolver.
         case onDemand
     }
@@ -39,6 +40,10 @@ struct FileReaders: Sendable, Equatable {
             RuntimeBuilder.limits(of: "containerd.service"): FileReaders(once: [.runtime]),
             RuntimeBuilder.limits(of: "docker.service"): FileReaders(once: [.runtime]),
             "/etc/hosts": FileReaders(again: [.onDemand]),
+            RuntimeBuilder.releaseDropIn: FileReaders(once: [.runtime]),
+            NodePaths.binaries.appending("ctr"): FileReaders(again: [.onDemand]),
+            NodePaths.binaries.appending("runc"): FileReaders(again: [.runtime]),
+            TokenWebhookBuilder.configuration: FileReaders(once: [.apiServer]),
             NodePaths.gossipConfiguration: FileReaders(once: [.gossip]),
             NodePaths.rootLogin: FileReaders(again: [.onDemand]),
             "/root/.kube/config": FileReaders(again: [.onDemand]),
@@ -105,6 +110,13 @@ struct FileReaders: Sendable, Equatable {
         ("/etc/modules-load.d", FileReaders(again: [.onDemand])),
         ("/etc/sysctl.d", FileReaders(again: [.onDemand])),
         ("/etc/tmpfiles.d", FileReaders(again: [.onDemand])),
+        (NodePaths.credentialProviders.appending("bin"), FileReaders(again: [.kubelet])),
+        (NodePaths.credentialProviders, FileReaders(once: [.kubelet])),
+        (NodePaths.containerdRelease, FileReaders(once: [.runtime])),
+        (ShutdownBuilder.path, FileReaders(once: [.kubelet])),
+        (UpdatesBuilder.apt, FileReaders(again: [.onDemand])),
+        (UpdatesBuilder.needrestart, FileReaders(again: [.onDemand])),
+        (TimeBuilder.chrony, FileReaders(once: [.clock])), (TimeBuilder.timesyncd, FileReaders(once: [.clock])),
         // The operators' own programs read these.
         (NodePaths.secrets, FileReaders()),
     ]

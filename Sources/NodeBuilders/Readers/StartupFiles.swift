@@ -15,8 +15,8 @@ struct StartupFiles {
 
     private init(_ tasks: [any NodeTask]) { self.tasks = tasks }
 
-    /// Adds a file that is known only from the program's flags.
-    func adding(_ task: (any NodeTask)?) -> StartupFiles { StartupFiles(tasks + (task.map { [$0] } ?? [])) }
+    /// Adds the files that are known only from the program's flags.
+    func adding(_ named: FlagFiles) -> StartupFiles { StartupFiles(tasks + named.tasks) }
 
     /// The tasks whose changes require a restart.
     var ids: [TaskID] { tasks.map(\.id) }

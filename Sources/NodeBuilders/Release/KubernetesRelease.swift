@@ -121,6 +121,12 @@ public struct KubernetesRelease: Sendable, Equatable {
     /// Whether KubeletConfiguration has `seccompDefault` without a feature gate.
     var hasSeccompDefault: Bool { minor >= 25 }
 
+    /// The version of the API for image credential providers; `nil` if it is still experimental.
+    var credentialProviderAPI: String? { minor < 24 ? nil : minor < 26 ? "v1beta1" : "v1" }
+
+    /// Whether kubelet can delay a shutdown for its pods without a feature gate.
+    package var hasGracefulShutdown: Bool { minor >= 21 }
+
     // MARK: kubeadm
 
     /// The newest API version of kubeadm's configuration that is not experimental.

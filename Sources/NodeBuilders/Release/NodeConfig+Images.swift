@@ -5,11 +5,11 @@ import Core
 extension NodeConfig {
     /// The image of the pods' sandboxes.
     package func sandboxImage(in release: KubernetesRelease) -> String {
-        containerd?.sandboxImage ?? image(of: "pause", in: release)
+        images?["pause"] ?? containerd?.sandboxImage ?? image(of: "pause", in: release)
     }
 
-    /// The image of a component: the one in its asset, or else the registry's.
+    /// The image of a component: the one that the spec names, the one in its asset, or else the registry's.
     package func image(of component: String, in release: KubernetesRelease) -> String {
-        assets[component]?.image ?? release.image(of: component)
+        images?[component] ?? assets[component]?.image ?? release.image(of: component)
     }
 }

@@ -7,6 +7,11 @@ struct CertificatePaths: Sendable, Equatable {
     let certificate: FilePath
     let key: FilePath
 
+    init(certificate: FilePath, key: FilePath) {
+        self.certificate = certificate
+        self.key = key
+    }
+
     /// The files `<name>.crt` and `<name>.key` in a directory.
     init(in directory: FilePath, _ name: String) {
         certificate = directory.appending(name + ".crt")

@@ -30,7 +30,7 @@ struct KubeletConfiguration: Sendable {
             document["imageGCHighThresholdPercent"] = 100
             document["evictionHard"] = ["imagefs.available": "0%", "nodefs.available": "0%", "nodefs.inodesFree": "0%"]
         }
-        self.document = document
+        self.document = document.overlaid(with: context.config.kubeletConfiguration ?? [:])
     }
 
     private static func base(_ context: NodeContext) -> JSONValue {

@@ -46,7 +46,7 @@ struct KubeletFlags: Sendable {
                 flags["container-runtime-endpoint"] = NodePaths.containerdSocket
             }
         }
-        list = flags.overridden(by: context.config.flags["kubelet"])
+        list = flags.overridden(by: RegistryBuilder.flags(context)).overridden(by: context.config.flags["kubelet"])
     }
 }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Convergence
 import Core
 import NodeTasks
@@ -25,6 +26,8 @@ struct StaticPod: Sendable {
     var grace: Int?
     /// The proxy for a component that calls servers outside of the cluster.
     var proxy: EgressProxy?
+    /// The operator's own variables.
+    var variables: [JSONValue] = []
 
     /// A file or directory of the machine, mounted at the same path.
     struct Mount: Sendable {
@@ -41,6 +44,8 @@ struct StaticPod: Sendable {
         var live: String
         /// `nil` if the component has no separate readiness endpoint.
         var ready: String?
+        /// Whether a probe only opens a connection.
+        var onlyConnect = false
     }
 
     /// The file that declares the pod: its manifest for protokube, or a patch if kubeadm writes that.
@@ -122,12 +127,10 @@ struct StaticPod: Sendable {
             "startupProbe": probe(probes.live, period: 2, failures: 120),
         ]
         if let ready = probes.ready { container["readinessProbe"] = probe(ready, period: 1, failures: 3) }
-        if let proxy {
-            let variables = proxy.variables.map { variable -> JSONValue in
-                ["name": .string(variable.name), "value": .string(variable.value)]
-            }
-            container["env"] = .array(variables)
+        let proxied = (proxy?.variables ?? []).map {
+            ["name": .string($0.name), "value": .string($0.value)] as JSONValue
         }
+        if !(proxied + variables).isEmpty { container["env"] = .array(proxied + variables) }
         return container
     }
 
@@ -138,11 +141,15 @@ struct StaticPod: Sendable {
     }
 
     private func probe(_ path: String, period: Int, failures: Int) -> JSONValue {
-        [
-            "httpGet": ["host": "127.0.0.1", "path": .string(path), "port": .int(probes.port), "scheme": "HTTPS"],
-            "periodSeconds": .int(period),
-            "timeoutSeconds": 15,
-            "failureThreshold": .int(failures),
+        var probe: JSONValue = [
+            "periodSeconds": .int(period), "timeoutSeconds": 15, "failureThreshold": .int(failures),
         ]
+        let port: JSONValue = ["host": "127.0.0.1", "port": .int(probes.port)]
+        if probes.onlyConnect {
+            probe["tcpSocket"] = port
+        } else {
+            probe["httpGet"] = port.overlaid(with: ["path": .string(path), "scheme": "HTTPS"])
+        }
+        return probe
     }
 }

@@ -34,18 +34,20 @@ enum UnitText {
     /// (systemd.service(5), "Command lines").
     static func quoted(_ argument: String) -> String {
         var text = ""
-        for character in argument {
+        for character in argument.unicodeScalars {
             switch character {
             case "%": text += "%%"
             case "$": text += "$$"
             case "\\": text += "\\\\"
             case "\"": text += "\\\""
             case "\n": text += "\\n"
-            default: text.append(character)
+            case "\r": text += "\\r"
+            default: text.unicodeScalars.append(character)
             }
         }
         let isPlain =
-            !text.isEmpty && !text.contains { $0 == " " || $0 == "\t" || $0 == "\\" || $0 == "'" || $0 == ";" }
+            !text.isEmpty
+            && !text.unicodeScalars.contains { $0 == " " || $0 == "\t" || $0 == "\\" || $0 == "'" || $0 == ";" }
         return isPlain ? text : "\"\(text)\""
     }
 }

@@ -24,8 +24,10 @@ extension ListRun {
     }
 
     /// The removal of what this list created but no longer has, except what another list declares.
-    func pruning(_ record: OwnershipRecord) async throws -> Pruning {
-        let orphans = record.orphans(declared: declared.union(tidied.values))
+    func pruning(_ record: OwnershipRecord, _ request: Request) async throws -> Pruning {
+        let orphans = record.orphans(declared: declared.union(tidied.values)).filter {
+            request.prunes || withdrawn.contains($0)
+        }
         return try await Pruning(try await removals(of: orphans), in: record, on: node)
     }
 
@@ -62,6 +64,7 @@ extension ListRun {
         }
         var run = try ListRun(list: list, tasks: tasks + sparing, on: node)
         run.tidied = removed
+        run.withdrawn = withdrawn
         return run
     }
 

@@ -30,6 +30,8 @@ public struct ListRun: Sendable {
     let keys: [TaskID: String]
     /// The ownership keys of the orphans that some of the tasks remove.
     var tidied: [TaskID: ByteString] = [:]
+    /// The ownership keys of the orphans that are removed even if the request does not prune.
+    var withdrawn: Set<String> = []
 
     /// Prepares a run.
     ///
@@ -73,8 +75,8 @@ public struct ListRun: Sendable {
     /// - Throws: ``Failure`` if the ownership record cannot be read, or `CancellationError`.
     public func plan(_ request: Request = Request()) async throws -> Plan {
         let plan = try await graph.ordered(on: node).plan(on: node)
-        guard request.prunes else { return plan }
-        let removal = try await pruning(try await recovered(try await OwnershipRecord.read(list, on: node)))
+        guard request.prunes || !withdrawn.isEmpty else { return plan }
+        let removal = try await pruning(try await recovered(try await OwnershipRecord.read(list, on: node)), request)
         return Plan(entries: plan.entries + (try await removal.graph.plan(on: node)).entries + removal.entries)
     }
 
@@ -103,7 +105,7 @@ public struct ListRun: Sendable {
             try await record.write(on: node)
         }
 
-        let removal = request.prunes ? try await pruning(record) : nil
+        let removal = request.prunes || !withdrawn.isEmpty ? try await pruning(record, request) : nil
         let journal = RunJournal(on: node, keys: keys, now: options.now)
         try await journal.begin(list: list, pid: pid, total: graph.count + (removal?.keys.count ?? 0))
         var report = await graph.converge(
@@ -121,7 +123,7 @@ public struct ListRun: Sendable {
         }
         if let planned = removal {
             // Decided again, because somebody may have changed an object since the run began.
-            let removal = (try? await pruning(record)) ?? planned
+            let removal = (try? await pruning(record, request)) ?? planned
             let removed = await prune(removal, unless: report, options, observer, journal)
             for task in removed.tasks where task.isAsDeclared {
                 record.marks[removal.keys[task.id] ?? ""] = nil

@@ -17,7 +17,16 @@ enum NodeFactsProbe {
         if try await node.status(of: NodePaths.rootKubeconfig)?.kind == .regular { facts.hasOwnKubeconfig = true }
         if await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
         if try await node.status(of: NodePaths.gossipConfiguration) != nil { facts.hasGossipAgent = true }
+        facts.timeService = try await timeService(of: node)
         return facts
+    }
+
+    private static func timeService(of node: any NodeReader) async throws -> TimeService? {
+        let programs: [(FilePath, TimeService)] = [
+            ("/usr/sbin/chronyd", .chrony), ("/usr/sbin/ntpd", .other), ("/lib/systemd/systemd-timesyncd", .timesyncd),
+        ]
+        for (path, service) in programs where try await node.status(of: path) != nil { return service }
+        return nil
     }
 
     /// The kernel removes the write permission, even for root, from settings that belong to another namespace.

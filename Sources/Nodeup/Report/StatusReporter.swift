@@ -57,6 +57,7 @@ actor StatusReporter: ConvergeObserver {
             updated: phaseStart
         )
         status.looksForGenerations = true
+        status.takesTasks = true
     }
 
     func enter(_ phase: AgentPhase, _ activity: String, inputs: NodeInputs? = nil) async {

@@ -40,7 +40,7 @@ enum NodeFootprint {
             "inputs.json", "journal.jsonl",
             "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json",
         ].map { FilePath("/var/lib/kopslite").appending($0 as String) } + [
-            "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip",
+            "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip", UndoRecord.path, UndoRecord.copies,
         ]
 
     static let controlPlaneFiles: [FilePath] =

@@ -81,8 +81,15 @@ struct ResetRun {
 
     /// In reverse alphabetical order: protokube needs etcd to hand over the API servers' address.
     private var services: [Step] {
-        baseline.units.keys.filter { !$0.hasPrefix("nodeup") && !NodeFootprint.runtimeUnits.contains($0) }.sorted(by: >)
-            .map(stop)
+        baseline.units.keys.filter { !$0.hasPrefix("nodeup") && !NodeFootprint.runtimeUnits.contains($0) }
+            .filter { !borrowedServices.contains($0) }.sorted(by: >).map(stop)
+    }
+
+    /// The machine's own services that a task has only configured, such as the one for its clock.
+    private var borrowedServices: [String] {
+        let ours = ["nodeup", "kubelet.", "protokube.", "kubeadm-", "etcd-"] + NodeFootprint.runtimeUnits
+        return baseline.units.filter { name, unit in unit.wasActive && !ours.contains(where: name.hasPrefix) }.keys
+            .sorted()
     }
 
     private func stop(_ name: String) -> Step {
@@ -158,7 +165,9 @@ struct ResetRun {
             $0.hasSuffix(".service") && baseline.units[$0]?.wasActive == true
         }
         return [names, kernel]
-            + restarts.map { unit in Step(text: "restart \(unit)") { try await node.changeUnit(unit, .restart) } }
+            + (restarts + borrowedServices.filter { $0.hasSuffix(".service") }).map { unit in
+                Step(text: "restart \(unit)") { try await node.changeUnit(unit, .restart) }
+            }
     }
 
     /// Mounts can hide others, so the table is read again after each.

@@ -103,14 +103,19 @@ struct AddonResolver {
                 entry.inputs?["fixed \(name)"] = value
             }
             if !addon.needs.kubeletFlags.isEmpty { entry.inputs?["kubelet"] = "" }
+            entry.inputs?["registry"] = rewrite?.text
             do {
                 if let manifest = old.manifest, old.entry?.inputs == entry.inputs {
-                    (result.published.manifests[key], entry.files) = (manifest, old.entry?.files)
+                    result.published.manifests[key] = manifest
+                    entry.files = old.entry?.files
+                    entry.images = old.entry?.images
                 } else {
-                    (result.published.manifests[key], entry.files) = try await render(
-                        addon,
-                        recipe,
-                        locked: old.entry?.files ?? []
+                    let (objects, files) = try await render(addon, recipe, locked: old.entry?.files ?? [])
+                    entry.files = files
+                    result.published.manifests[key] = try manifest(
+                        of: objects,
+                        from: "the add-on \(addon.name)",
+                        &entry
                     )
                 }
             } catch let failure as Failure where failure.code == AddonReader.unavailable {
@@ -136,7 +141,7 @@ struct AddonResolver {
         _ addon: CatalogueAddon,
         _ recipe: [UInt8],
         locked: [AssetLock.Entry]
-    ) async throws -> (manifest: [UInt8], files: [AssetLock.Entry]) {
+    ) async throws -> (objects: [JSONValue], files: [AssetLock.Entry]) {
         guard !recipe.contains(Catalogue.unknownAccount.utf8) else {
             throw CommandFailure(
                 "the add-on \(addon.name) names a role in the cloud, but the account is not known",
@@ -149,7 +154,15 @@ struct AddonResolver {
             fetched.append(try await files.fetch(file, of: addon.name, locked: digest))
         }
         let objects = try await addon.objects(from: fetched.map(\.bytes), helm: Helm(environment: world.environment))
-        return (try Self.manifest(of: objects, from: "the add-on \(addon.name)"), fetched.map(\.entry))
+        return (objects, fetched.map(\.entry))
+    }
+
+    var rewrite: ImageRewrite? { ImageRewrite(cluster.cluster.spec) }
+
+    /// The objects as they are published, with the cluster's names for their images; the entry keeps the former ones.
+    func manifest(of objects: [JSONValue], from source: String, _ entry: inout AddonIndex.Entry) throws -> [UInt8] {
+        if rewrite != nil { entry.images = ManifestImages.all(in: objects).sorted() }
+        return try Self.manifest(of: ManifestImages.rewriting(objects, by: rewrite), from: source)
     }
 
     /// The objects as they are published; a Secret must be empty, for a controller or for protokube to fill.

@@ -90,11 +90,9 @@ struct CustomAddons {
         (record.prune, record.rolls) = (
             entry.prune.isEmpty ? nil : entry.prune, entry.rolls.isEmpty ? nil : entry.rolls
         )
+        let manifest = try resolver.manifest(of: objects, from: entry.manifest.description, &record)
         try insert(record, named: entry.name, in: &result)
-        result.published.manifests[addon.key] = try AddonResolver.manifest(
-            of: objects,
-            from: entry.manifest.description
-        )
+        result.published.manifests[addon.key] = manifest
         let own = result.published.manifests.filter { Addon.Origin.split($0.key).origin == .custom }
         guard own.values.reduce(0, { $0 + $1.count }) <= AddonReader.sizeLimit else {
             throw CommandFailure(
@@ -131,6 +129,7 @@ struct CustomAddons {
     }
 
     private func digest(ofOverride name: String) -> String {
-        ((try? spec.override(of: name)?.document.encoded(pretty: false)) ?? []).sha256
+        (((try? spec.override(of: name)?.document.encoded(pretty: false)) ?? []) + (resolver.rewrite?.text ?? "").utf8)
+            .sha256
     }
 }

@@ -33,7 +33,7 @@ struct AssetInventory {
             let required = catalogue.requests(for: role)
             // If a name occurs twice, a required file takes precedence over an optional image.
             let images =
-                try resolver.lockedImages(AssetCatalogue.optionalImages)
+                try resolver.lockedImages(catalogue.pullsImages ? [] : AssetCatalogue.optionalImages)
                 + resolver.images(carrying: preloaded(on: role))
             for image in images where entries[image.name] == nil { entries[image.name] = image }
             for name in Set(required.map(\.name) + images.map(\.name)) { entries[name]?.roles.append(role) }
@@ -56,6 +56,7 @@ struct AssetInventory {
     func requests() throws -> [AssetResolver.Request] {
         let catalogue = try self.catalogue()
         return roles.flatMap(catalogue.requests) + [catalogue.agent(Self.agent)]
+            + cluster.groups.flatMap { cluster.runtimeFiles(of: $0).values }
     }
 
     private var roles: [InstanceRole] { Set(cluster.groups.map(\.spec.role.role)).sorted { $0.rawValue < $1.rawValue } }
@@ -67,6 +68,7 @@ struct AssetInventory {
             etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
         )
         catalogue.bootstrapper = cluster.bootstrapper
+        catalogue.pullsImages = ImageRewrite(cluster.cluster.spec) != nil
         return catalogue
     }
 
@@ -101,5 +103,14 @@ extension AssetLock {
     func assets(of role: InstanceRole) -> [String: Asset] {
         let mine = assets.filter { $0.roles.contains(role) }
         return Dictionary(uniqueKeysWithValues: mine.map { ($0.name, $0.asset) })
+    }
+}
+
+extension ResolvedCluster {
+    /// The files of containerd and runc that a group's machines download, by the names of their programs.
+    func runtimeFiles(of group: InstanceGroup) -> [String: AssetResolver.Request] {
+        (containerd(for: group)?.downloads ?? [:]).reduce(into: [:]) {
+            $0[$1.key] = AssetCatalogue.request(for: $1.key, $1.value)
+        }
     }
 }

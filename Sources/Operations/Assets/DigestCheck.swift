@@ -46,7 +46,8 @@ struct DigestCheck {
         }
         let published = locks.first ?? []
         let earlier = locks.dropFirst().joined().filter { !AssetCatalogue.optionalImages.contains($0.name) }
-        let gone = published.filter { old in
+        // With a registry of its own, a cluster no longer looks for images among the files.
+        let gone = (ImageRewrite(inventory.cluster.cluster.spec) == nil ? published : []).filter { old in
             AssetCatalogue.optionalImages.contains(old.name) && !lock.assets.contains { $0.name == old.name }
         }
         let used = published + earlier

@@ -17,6 +17,8 @@ struct MirrorCheck {
         case site(String)
         /// The agent that came with the CLI.
         case installation
+        /// The digest that the spec states.
+        case spec(String)
         case nobody
     }
 
@@ -56,6 +58,7 @@ struct MirrorCheck {
         switch origin {
         case .project(_, let digests): return .site(digests)
         case .installation: return .installation
+        case .stated(_, let sha256): return .spec(sha256)
         }
     }
 
@@ -73,6 +76,9 @@ struct MirrorCheck {
             case .installation:
                 real = try world.agent(named: entry.name)?.sha256
                 place = "next to this program"
+            case .spec(let sha256):
+                real = sha256
+                place = "in the spec"
             }
             guard let real else { return "\(claim), and there is nothing \(place) to confirm it" }
             return real == entry.sha256 ? nil : "\(claim), but \(real) \(place)"

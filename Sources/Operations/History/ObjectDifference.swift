@@ -88,7 +88,11 @@ package struct ObjectDifference {
         let parts = entry.name.dropLast(".json".count).split(separator: "/")
         let subject = parts.count < 3 ? "cluster" : (parts[1] == "instancegroups" ? "group " : "SSH key ") + parts[2]
         guard entry.sign == "~" else { return (entry.sign == "+" ? "add " : "delete ") + subject }
-        let names = entry.fields.map { $0.path.names.drop { $0 == "spec" }.prefix(2).joined(separator: ".") }
+        let names = entry.fields.map { field in
+            let keys = field.path.names.drop { $0 == "spec" }
+            let isExtra = ["extraArgs", "extraConfig"].contains(keys.dropFirst().first)
+            return keys.prefix(isExtra ? 3 : 2).joined(separator: ".")
+        }
         return names.isEmpty ? "rewrite \(subject)" : "\(subject): \(list(Set(names).sorted(), separator: ", "))"
     }
 

@@ -58,7 +58,10 @@ enum Exposure {
         case "assets": .ofAsset(names)
         case "containerd": .ofSpec(names.dropFirst(), type: "containerd")
         case "files": names.last == "path" || names.last == "mode" ? .word : .nothing
-        case "podMTU", "upstreamNameservers": .everything
+        case "podMTU", "upstreamNameservers", "cloudRegistries", "timeServers", "updatePolicy": .everything
+        case "images": .word
+        case "tasks": names.count == 2 && names[1] != "task" ? .everything : .nothing
+        case "controlPlane" where names.dropFirst().first == "variables": .nothing
         case "sysctls": .numbers
         case "flags": names.count == 3 ? .ofFlag(names[2], of: names[1]) : .nothing
         default: madeForNodes.contains(names.first ?? "") ? .everything : .nothing

@@ -62,6 +62,17 @@ extension MachineChange {
     private static func rereading(from old: NodeConfig, to new: NodeConfig) -> String? {
         if KubeletLabels(old.nodeLabels).own != KubeletLabels(new.nodeLabels).own { return "kubelet's labels change" }
         if old.containerdSettings != new.containerdSettings { return "containerd's configuration changes" }
+        let (was, will) = (old.nodeCustomisations, new.nodeCustomisations)
+        if let setting = Set(was.keys).union(will.keys).filter({ was[$0] != will[$0] }).min() {
+            return "there is a change of \(setting)"
+        }
+        if old.cloudRegistries != new.cloudRegistries { return "kubelet's access to registries changes" }
+        let pods = [old, new].map(\.controlPlane)
+        if old.images != new.images || pods[0]?.variables != pods[1]?.variables
+            || pods[0]?.tokenWebhook != pods[1]?.tokenWebhook
+        {
+            return "the pods of the control plane change"
+        }
         if old.egressProxy != new.egressProxy { return "its proxy changes" }
         // Only the sealed secret can be compared, and that also differs when it is sealed again for a new reader.
         let login = SecretStore.fileName(RegistryLogin.secret)
@@ -72,7 +83,7 @@ extension MachineChange {
         }
         let (before, after) = (old.files ?? [], new.files ?? [])
         let changed: [NodeFile] = after.filter { !before.contains($0) } + before.filter { !after.contains($0) }
-        let file = changed.first { $0.path == new.auditPolicyPath || $0.path.contains(".service.d/") }
+        let file = changed.first { new.controlPlaneFiles.contains($0.path) || $0.path.contains(".service.d/") }
         return file.map { "\($0.path) changes" }
     }
 }

@@ -2,6 +2,7 @@
 import Catalogue
 package import Clouds
 public import ClusterAPI
+import NodeBuilders
 
 extension Providers {
     package static var all: [any CloudProvider] { [embedded] + others }
@@ -11,7 +12,12 @@ extension Providers {
 
 extension KnownClouds {
     /// The rules of the ``Providers``.
-    package static let supported = KnownClouds(Providers.embedded, Providers.others, addons: Catalogue.standard)
+    package static let supported = KnownClouds(
+        Providers.embedded,
+        Providers.others,
+        addons: Catalogue.standard,
+        tasks: OperatorTaskRules()
+    )
 }
 
 extension Cluster {

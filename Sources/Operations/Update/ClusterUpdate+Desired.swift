@@ -11,9 +11,9 @@ extension ClusterUpdate {
     func desired(
         _ declared: [String: [UInt8]],
         _ lock: AssetLock,
-        _ secrets: ClusterSecrets?
+        _ secrets: ClusterSecrets?,
+        over inForce: CurrentConfiguration?
     ) async throws -> (objects: [String: [UInt8]], cloud: DesiredCloud) {
-        let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
         var keys = try await publishedKeys(secrets)
         if secrets != nil {
             try await DeletedSecret.refuseLoss(of: cluster.name, since: inForce, left: keys.secrets, in: store)
@@ -30,6 +30,7 @@ extension ClusterUpdate {
             lock: lock
         )
         (renderer.addons, renderer.usesGossip) = (addons.published, usesGossip)
+        renderer.hasNodeDefaults = inForce?.nodes.values.contains { $0.hasNodeDefaults == true } ?? true
         let zone = ClusterZone(of: cluster.name, by: inForce, in: repository, world)
         renderer.names = try await ClusterZone(declaredFor: cluster, after: zone, in: repository, world)?.names
         let listed = try cluster.launcher.machines(cluster.machines, from: machines(lock, secrets?.keyring))
@@ -49,7 +50,8 @@ extension ClusterUpdate {
         }
         let secrets = try await provisioner.secrets(keyring)
         let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
-        return try await desired(declared, plan.lock, secrets)
+        let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
+        return try await desired(declared, plan.lock, secrets, over: inForce)
     }
 
     func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {

@@ -47,11 +47,13 @@ extension ClusterUpdate {
     ) async throws -> UpdatePlan {
         let launched = found?.inventory.machines ?? []
         let declared = request.past?.declared ?? request.edit?.declared ?? checked.specs?.mapValues(\.bytes) ?? [:]
-        var desired = try await desired(declared, checked.lock, stored.secrets)
+        let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
+        var desired = try await desired(declared, checked.lock, stored.secrets, over: inForce)
         var changes = try await storeChanges(publishing: desired.objects, checked, beside: stored)
 
         let removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
         try await refuseEncryptionBesideOlderMachines()
+        try OlderMachineCheck(cluster: cluster, board: stored.board).run(publishing: desired.objects, over: inForce)
         changes += try await rollbackChanges(publishing: desired.objects, checked, beside: stored)
 
         desired.cloud.launch = try await launch(of: desired.cloud.machines, after: changes, removal, checked, stored)

@@ -19,6 +19,11 @@ extension ClusterUpdate {
         var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
         let spec = cluster.cluster.spec
+        if spec.topology?.bastion?.bastionPublicName != nil, cluster.cluster.wantsHostedZone, !request.leavesMachines {
+            lines.append(
+                "spec.topology.bastion.bastionPublicName: no public hosted zone was found for \(cluster.name); set spec.dnsZone"
+            )
+        }
         // Only the zone is looked up: a resolver would remember for minutes that the cluster's names do not exist yet.
         if plan.changes.publishes, let zone = spec.dnsZone, zone.contains("."), spec.topology?.dns?.type != .private,
             await world.isUnknownToResolver(zone)

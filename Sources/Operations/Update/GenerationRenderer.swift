@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import Assets
 import Catalogue
 import ClusterAPI
 import Core
@@ -18,6 +19,8 @@ struct GenerationRenderer {
     /// The add-ons that come from files.
     var addons = PublishedAddons()
     var usesGossip = false
+    /// Whether the cluster gets graceful shutdown, a managed clock and security updates without asking.
+    var hasNodeDefaults = false
     /// Where control planes keep the cluster's names.
     var names: PublishedNames?
 
@@ -72,6 +75,7 @@ struct GenerationRenderer {
         if !files.isEmpty { config.files = files }
         provideForAddons(in: &config)
         config.containerd = cluster.containerd(for: group)
+        try customise(&config, of: group)
         config.egressProxy = cluster.egressProxy
         config.imageKeys = group.imageKeys
         if usesGossip { config.usesGossip = true }
@@ -82,7 +86,7 @@ struct GenerationRenderer {
         if role == .controlPlane {
             config.keysetRevisions = keys.keysetRevisions
             config.readerKeys = keys.readerKeys
-            config.controlPlane = try controlPlane(config)
+            config.controlPlane = try controlPlane(config, of: group)
         } else {
             config.endpointKeys = keys.endpointKeys
             if let servers = spec.kubeDNS?.upstreamNameservers, !servers.isEmpty {
@@ -90,6 +94,41 @@ struct GenerationRenderer {
             }
         }
         return config
+    }
+
+    /// Adds how the operator shapes the group's machines, and the defaults for that.
+    private func customise(_ config: inout NodeConfig, of group: InstanceGroup) throws {
+        let spec = cluster.cluster.spec
+        let tasks = try OperatorTaskList(of: group.spec, in: spec).tasks()
+        if !tasks.isEmpty { config.tasks = tasks }
+        let images = try cluster.images(of: group)
+        if !images.isEmpty { config.images = images }
+        for (program, request) in cluster.runtimeFiles(of: group) {
+            config.assets[program] = lock.assets.first { $0.name == request.name }?.asset
+        }
+        let kubelet = try kubeletConfiguration(of: group)
+        if kubelet != [:] { config.kubeletConfiguration = kubelet }
+        if spec.allowsCloudRegistry, !cluster.rules.registries.isEmpty {
+            let mirrored =
+                config.containerd?.sendsCloudCredentialsToMirrors == true ? config.containerd?.registryMirrors : nil
+            config.cloudRegistries = cluster.rules.registries + (mirrored ?? [:]).keys.filter { $0 != "*" }.sorted()
+        }
+        if spec.ntp?.managed ?? hasNodeDefaults { config.timeServers = cluster.rules.timeServers }
+        config.updatePolicy = group.spec.updatePolicy ?? spec.updatePolicy
+        if hasNodeDefaults { config.hasNodeDefaults = true }
+    }
+
+    private func kubeletConfiguration(of group: InstanceGroup) throws -> JSONValue {
+        let stated = cluster.components(of: group)[.kubelet]?.configuration ?? [:]
+        // As in kops: with addresses of the machines' network, pods that end at a shutdown leave interfaces behind.
+        let isDefault =
+            try hasNodeDefaults && KubernetesRelease(cluster.servedVersion.description).hasGracefulShutdown
+            && !cluster.addonNeeds.contains(where: \.sharesMachineNetwork)
+        guard isDefault || stated["shutdownGracePeriodCriticalPods"] != nil, stated["shutdownGracePeriod"] == nil,
+            stated["shutdownGracePeriodByPodPriority"] == nil
+        else { return stated }
+        let standard: JSONValue = ["shutdownGracePeriod": "30s", "shutdownGracePeriodCriticalPods": "10s"]
+        return standard.overlaid(with: stated)
     }
 
     /// What the spec declares takes precedence over what add-ons need.
@@ -109,7 +148,7 @@ struct GenerationRenderer {
         if !digests.isEmpty { config.addonDigests = digests }
     }
 
-    private func controlPlane(_ config: NodeConfig) throws -> ControlPlaneConfig {
+    private func controlPlane(_ config: NodeConfig, of group: InstanceGroup) throws -> ControlPlaneConfig {
         var controlPlane = ControlPlaneConfig(
             etcdClusters: cluster.etcdClusters.map(sealing),
             apiServerNames: [cluster.cluster.spec.masterPublicName].compactMap(\.self)
@@ -127,6 +166,11 @@ struct GenerationRenderer {
         controlPlane.resources = cluster.cluster.spec.podResources
         if cluster.cluster.spec.omitsKubeProxy { controlPlane.omitsKubeProxy = true }
         controlPlane.terminationQueue = cluster.rules.noticeQueue(of: cluster.cluster)
+        let termination = cluster.rules.terminationSettings(of: cluster.cluster)
+        if termination != TerminationSettings() { controlPlane.termination = termination }
+        let variables = cluster.components(of: group).map { ($0.rawValue, $1.variables) }.filter { !$1.isEmpty }
+        if !variables.isEmpty { controlPlane.variables = Dictionary(uniqueKeysWithValues: variables) }
+        controlPlane.tokenWebhook = cluster.addonNeeds.lazy.compactMap(\.tokenWebhook).first
         controlPlane.names = names
         var complete = config
         complete.controlPlane = controlPlane
@@ -161,13 +205,17 @@ struct GenerationRenderer {
 
     /// As in kops, control-plane machines do not run users' workloads.
     private func taints(of group: InstanceGroup) throws -> [String] {
-        guard group.spec.role.role == .controlPlane else { return group.spec.taints }
+        let declared = cluster.nodeAttributes(of: group).taints
+        guard group.spec.role.role == .controlPlane else { return declared }
         let release = try KubernetesRelease(cluster.servedVersion.description)
-        return group.spec.taints + release.controlPlaneTaints.map { "\($0)=:NoSchedule" }
+        return declared + release.controlPlaneTaints.map { "\($0)=:NoSchedule" }
     }
 
     private func labels(of group: InstanceGroup) -> [String: String] {
-        group.spec.nodeLabels.merging(["kops.k8s.io/instancegroup": group.metadata.name]) { declared, _ in declared }
+        cluster.nodeAttributes(of: group).labels.merging(["kops.k8s.io/instancegroup": group.metadata.name]) {
+            declared,
+            _ in declared
+        }
     }
 
     private func sysctls(of group: InstanceGroup) -> [String: String] {

@@ -15,12 +15,13 @@ extension ResolvedCluster {
         }
         // They restart one after the other.
         let hasSeveral = groups.count(where: { $0.spec.role.role == .controlPlane }) > 1
-        guard hasSeveral, publicIssuer != nil, let new = tokenIssuers.first, !old.contains(new) else {
+        guard hasSeveral, let new = tokenIssuers.first, new != internalIssuer, !old.contains(new) else {
             return
         }
         throw CommandFailure(
             "the API servers of \(name) that restart last would reject the tokens of the new issuer \(new)",
-            remedy: "first only add it to \(field), and set discoveryStore once all control planes have applied that"
+            remedy:
+                "first only add it to \(field), and set \(publicIssuer == nil ? "serviceAccountIssuer" : "discoveryStore") once all control planes have applied that"
         )
     }
 }

@@ -8,7 +8,7 @@ public struct UpdateRequest: Sendable {
     /// Where the specs are.
     var repository: ClusterRepository
     /// The completed and validated specs.
-    var cluster: ResolvedCluster
+    package internal(set) var cluster: ResolvedCluster
     /// Whether to publish the changes without managing machines.
     public var leavesMachines = false
     /// Who creates the resources on AWS; `nil` for this program.

@@ -42,6 +42,8 @@ struct ClusterObservation: Sendable {
     var storeFaults: [String] = []
     /// The current generation and when it was published; `nil` if there is none.
     var generation: (number: Int, since: Date)?
+    /// What its log says about it, such as `cluster: kubelet.maxPods`.
+    var lastChange: String?
 
     init(taken: Date) { self.taken = taken }
 
@@ -77,6 +79,7 @@ struct ClusterObservation: Sendable {
         if let manifest = current?.manifest {
             let since = try? Date(manifest.created, strategy: .iso8601)
             result.generation = (manifest.generation, since ?? result.taken)
+            result.lastChange = manifest.message
         }
         do {
             let cloud = try world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)

@@ -13,6 +13,21 @@ extension ClusterValidation {
     /// Machines that still have time to apply the current generation.
     func generationWarnings() -> [ValidationReport.Problem] { problems(of: laggards.filter { !isLate($0) }) }
 
+    /// The fields that the current generation has changed, while it may be the cause of a problem.
+    func suspectedChange() -> [ValidationReport.Problem] {
+        guard let generation = observation.generation, generation.number > 1, let change = observation.lastChange,
+            change.contains(": "), observation.taken.timeIntervalSince(generation.since) < 3600 || !laggards.isEmpty
+        else { return [] }
+        let undo = UpdateCommands(clusterName: cluster.name).revert(to: generation.number - 1)
+        return [
+            .init(
+                kind: "Generation",
+                name: "\(generation.number)",
+                message: "has changed \(change); if that is the cause, run \(undo)"
+            )
+        ]
+    }
+
     /// Machines that are still applying the current generation, such as those whose API server has yet to restart.
     func unfinishedMachines() -> [ValidationReport.Problem] {
         guard let progress else { return [] }

@@ -41,6 +41,9 @@ struct ClusterValidation {
         warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
+        if problems.contains(where: { $0.kind == "Machine" || $0.kind == "Pod" || $0.kind == "API" }) {
+            warnings += suspectedChange()
+        }
         return ValidationReport(
             problems: problems + (isAwaited ? unfinished : []),
             warnings: warnings + (isAwaited ? [] : unfinished),

@@ -26,11 +26,13 @@ enum PodHealth {
         )
     }
 
-    /// Whether a pod is terminating and its ReplicaSet no longer counts it, so that its successor is what matters.
+    /// Whether a pod is terminating or has ended, and its ReplicaSet no longer counts it, so that its successor is what matters.
     private static func isSuperseded(_ pod: JSONValue) -> Bool {
         let owners: [JSONValue] = pod["metadata"]?["ownerReferences"]?.array ?? []
         let deleted = pod["metadata"]?["deletionTimestamp"]?.string ?? ""
-        return !deleted.isEmpty && owners.contains { $0["kind"]?.string == "ReplicaSet" }
+        // A pod that has been ended for a shutdown stays as failed until it is collected.
+        let isEnded = ["Terminated", "NodeShutdown", "Shutdown"].contains(pod["status"]?["reason"]?.string ?? "")
+        return (!deleted.isEmpty || isEnded) && owners.contains { $0["kind"]?.string == "ReplicaSet" }
     }
 
     /// The image that cannot be pulled, with the registry's answer and the remedy.

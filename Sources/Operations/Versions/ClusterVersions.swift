@@ -34,7 +34,7 @@ extension ClusterVersions {
             let served = KubernetesVersion(config.kubernetesVersion),
             let etcd = config.controlPlane?.etcdClusters.first
         else { return nil }
-        let image = config.assets[Component.apiServer.rawValue]?.image
+        let image = config.images?[Component.apiServer.rawValue] ?? config.assets[Component.apiServer.rawValue]?.image
         let kubernetes = image.flatMap { KubernetesVersion(image: $0) } ?? served
         self.init(
             kubernetes: kubernetes,

@@ -8,7 +8,7 @@ package enum RuntimeAge {
     private static let distributions: [(words: [String], name: String, containerd: String)] = [
         (["bookworm", "debian-12"], "Debian 12", "1.6.20"), (["trixie", "debian-13"], "Debian 13", "1.7.24"),
     ]
-    private static let remedy = "use an image with a newer one, such as Debian 13"
+    private static let remedy = "use an image with a newer one, such as Debian 13, or set spec.containerd.version"
 
     /// One line for each distribution that the groups' images name, and whose containerd is too old.
     package static func warnings(for cluster: ResolvedCluster) -> [String] {
@@ -22,6 +22,8 @@ package enum RuntimeAge {
             let groups = cluster.groups.filter { group in
                 // Somebody's own root file system may have any containerd.
                 guard let image = group.spec.image, !image.hasPrefix("/") else { return false }
+                let own = cluster.containerd(for: group)
+                guard own?.skipInstall != true, own?.downloads["containerd"] == nil else { return false }
                 return distribution.words.contains { image.contains($0) }
             }
             guard !groups.isEmpty, let fault = Self.fault(of: distribution.containerd, for: versions.kubernetes) else {

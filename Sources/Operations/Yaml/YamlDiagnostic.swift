@@ -44,6 +44,37 @@ struct YamlDiagnostic {
         }
     }
 
+    /// Throws for a non-breaking space where YAML needs a plain one: in an indentation, or after a colon or a dash.
+    ///
+    /// The parser takes it for a letter, so it would report something else, or nothing at all. In the text of a block
+    /// scalar it is the user's own.
+    func refuseNonBreakingSpaces() throws {
+        guard text.unicodeScalars.contains(where: Self.isNonBreaking) else { return }
+        var block: Int?
+        for (index, line) in lines.enumerated() {
+            let indent = line.prefix { $0 == " " }.count
+            if let depth = block, indent > depth || line.allSatisfy({ $0 == " " }) { continue }
+            let start = line.dropFirst(indent).unicodeScalars.drop { $0 == "-" || $0 == " " }
+            let key = start.prefix { !":#\"'".unicodeScalars.contains($0) }
+            let rest = start.dropFirst(key.count)
+            let gap =
+                rest.first == ":"
+                ? Array(key) + rest.dropFirst().prefix { $0 == " " || Self.isNonBreaking($0) } : Array(key.prefix(1))
+            if gap.contains(where: Self.isNonBreaking) {
+                throw CommandFailure(
+                    "\(file):\(index + 1): has a non-breaking space, as text from a web page often does",
+                    remedy: "replace each with a plain space"
+                )
+            }
+            let opensBlock = line.contains(/[:-] +[|>][-+0-9]*\s*(#.*)?$/)
+            block = opensBlock ? indent : nil
+        }
+    }
+
+    private static func isNonBreaking(_ scalar: Unicode.Scalar) -> Bool {
+        ["\u{A0}", "\u{2007}", "\u{202F}"].contains(scalar)
+    }
+
     private var lines: [Substring] { text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline) }
 
     private func hasTab(at mark: Mark) -> Bool {

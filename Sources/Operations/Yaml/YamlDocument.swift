@@ -43,6 +43,7 @@ package struct YamlDocument {
     package static func nodes(in text: String, file: String, isManifest: Bool = false) throws -> [Node] {
         // Some editors start files with a byte order mark.
         let text = text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
+        try YamlDiagnostic(file: file, text: text).refuseNonBreakingSpaces()
         try YamlOutline.check(text, file: file)
         do {
             let resolver = isManifest ? try Resolver.default.appending(.bool, "^[yYnN]$") : .default

@@ -29,6 +29,8 @@ struct TerminationHandler: Sendable {
     let uncordon: @Sendable (_ node: String, _ cause: String) async throws -> Void
     let now: @Sendable () -> Date
     let log: @Sendable (String) -> Void
+    /// Whether advice to move away only cordons a node.
+    var cordonsOnAdvice = false
 
     /// Works through the queue; a message that fails holds up no other.
     ///
@@ -70,6 +72,14 @@ struct TerminationHandler: Sendable {
             return nil
         }
         let machines = notice.leaving
+        if notice.isAdvice, cordonsOnAdvice {
+            for machine in machines {
+                try await cordon(machine.id, notice.cause)
+                log("\(notice.cause): \(machine.id) is cordoned")
+            }
+            try await source.delete(message)
+            return nil
+        }
         // The drain tries again, and knows when to give up.
         for machine in machines { try? await cordon(machine.id, notice.cause) }
         return Departure(message: message, notice: notice, machines: machines)

@@ -26,16 +26,17 @@ struct TerminationStep: Step {
 
 extension Run {
     /// The step for a queue, if the cluster has one; it polls apart from other jobs, so that no backup holds it up.
-    func terminationSteps(_ queue: String?, on polls: BackgroundQueue) -> [any Step] {
+    func terminationSteps(_ queue: String?, _ settings: TerminationSettings, on polls: BackgroundQueue) -> [any Step] {
         guard let queue, let source = boot.services.notices?(queue) else { return [] }
         let api = LocalAPIServer(nodeState: NodeState(node: node), http: http)
         let handler = TerminationHandler(
             source: source,
-            cordon: { _ = try await api.client().cordon($0, for: $1) },
-            drain: { try await api.client().drain($0, for: $1) },
+            cordon: { _ = try await api.client().cordon($0, for: $1, settings) },
+            drain: { try await api.client().drain($0, for: $1, settings) },
             uncordon: { try await api.client().uncordon($0, after: $1) },
             now: { Date() },
-            log: { [log] in log.notice("\($0)") }
+            log: { [log] in log.notice("\($0)") },
+            cordonsOnAdvice: settings.cordonsOnAdvice
         )
         return [TerminationStep(handler: handler, job: BackgroundJob(on: polls))]
     }

@@ -12,6 +12,7 @@ struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
     var apiAddress: String?
     /// The queue in which AWS announces that it takes machines away.
     var terminationQueue: String?
+    var termination: TerminationSettings?
     /// What carries the API servers' addresses besides the store.
     var carriers: [String]
 
@@ -19,6 +20,7 @@ struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
         etcdClusters = config.controlPlane?.etcdClusters.map(\.name) ?? []
         apiAddress = config.network.apiAddress
         terminationQueue = config.controlPlane?.terminationQueue
+        termination = config.controlPlane?.termination
         carriers = (config.usesGossip == true ? ["gossip"] : []) + (config.controlPlane?.names == nil ? [] : ["DNS"])
     }
 

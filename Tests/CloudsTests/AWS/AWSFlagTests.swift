@@ -42,9 +42,16 @@ struct AWSFlagTests {
         #expect(try await specs("--zones us-east-1a \(flags)").ranges(of: line).count == 1)
     }
 
-    @Test(arguments: ["--authorization AlwaysAllow", "--api-loadbalancer-class classic"])
+    @Test(arguments: ["--authorization AlwaysAllow", "--api-loadbalancer-class application"])
     func aValueThatIsNotSupportedIsRefused(flag: String) async {
         #expect(await bench.run("create cluster --zones us-east-1a \(flag)").notes.contains("is not supported; use "))
+    }
+
+    @Test func aClassicLoadBalancerBecomesANetworkOne() async {
+        let result = await bench.run(
+            "create cluster --zones us-east-1a --api-loadbalancer-class classic --dry-run -o yaml"
+        )
+        #expect(result.output.contains("loadBalancer:") && result.notes.contains("warning: "), "\(result.text)")
     }
 
     @Test func tagsThatAWSRefusesAreRefusedWhenTheyAreWritten() async throws {

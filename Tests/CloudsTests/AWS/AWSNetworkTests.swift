@@ -266,8 +266,7 @@ struct AWSNetworkTests {
         try await bench.succeed("create cluster --zones us-east-1a,us-east-1b --topology private --bastion")
         for (object, old, new) in [
             ("cluster", "type: Utility", "type: Private"),
-            ("cluster", "type: Private", "type: Private\n    egress: nat-1"),
-            ("cluster", "type: Private", "type: Private\n    egress: i-1"),
+            ("cluster", "type: Private", "type: Private\n    egress: vgw-1"),
             ("cluster", "172.20.64.0/19", "172.20.32.0/20"),
             ("cluster", "nodes: private", "nodes: public"), ("cluster", "loadBalancer:", "dns: {}\n    loadBalancer:"),
             ("ig control-plane-us-east-1a", "  - us-east-1a", "  - us-east-1a\n  - us-east-1b"),

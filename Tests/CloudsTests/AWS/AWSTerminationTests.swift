@@ -145,7 +145,10 @@ struct AWSTerminationTests {
         #expect(empty.contains("has no effect without enabled: true; set that, or remove the whole field"))
         try await bench.succeed("\(Self.field).enabled=false")
         try await bench.succeed("\(Self.field).enabled=true")
-        let notes = await bench.run("\(Self.field).prometheusEnable=true").notes
-        #expect(notes.contains("spec.nodeTerminationHandler.prometheusEnable: "))
+        #expect(
+            await bench.run("\(Self.field).podTerminationGracePeriod=-2").notes.contains(
+                "podTerminationGracePeriod: must be"
+            )
+        )
     }
 }

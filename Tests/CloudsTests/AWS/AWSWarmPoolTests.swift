@@ -188,7 +188,7 @@ struct AWSWarmPoolTests {
                 "spec.warmPool.minSize: 3 is greater than maxSize 2; change one of them"
             ),
             (specs(base, nodes: "warmPool: {maxSize: -1}"), "spec.warmPool.maxSize: must be between 0 and 1000"),
-            (specs(base, nodes: "warmPool: {additionalImages: [a]}"), "warmPool.additionalImages: is not supported"),
+            (specs(base, nodes: "warmPool: {lifecycleHookTimeout: 9}"), "lifecycleHookTimeout: is not supported"),
         ]
         for example in cases {
             let text = await bench.run("replace --force -f specs.yaml", input: example.specs).text

@@ -39,7 +39,7 @@ final class CloudWire: HTTPClient {
 
     func send(_ request: HTTPRequest) async throws -> HTTPResponse {
         guard request.url.hasPrefix("http://127.0.0.1") else {
-            return try RepositoryHTTP(lacking: ["/kopslite/"]).send(request)
+            return try RepositoryHTTP.official(request) ?? RepositoryHTTP(lacking: ["/kopslite/"]).send(request)
         }
         let (call, isWrite) = identify(request)
         let (fault, isFirst, earlier) = state.withLock { state in

@@ -32,7 +32,7 @@ extension CloudSurface {
         // The load balancer always spans the zones of the one subnet, `maxSize` only limits a size that is found, and a zone and a network are looked up in the project.
         invisible: [
             "api.loadBalancer.class", "api.loadBalancer.crossZoneLoadBalancing", "api.loadBalancer.subnets.[].name",
-            "api.loadBalancer.useForInternalApi", "dnsZone", "maxSize", "networkID", "subnets.[].id",
+            "dnsZone", "maxSize", "networkID", "subnets.[].id",
         ],
         resources: { cluster, userData in
             try gceObjects(of: cluster, userData).map { "\($0.reference) \(AttributeValue.map($0.attributes))" }

@@ -43,12 +43,14 @@ struct AddonExamples {
         "kubeDNS.provider": "KubeDNS", "kubeDNS.memoryRequest": "80Mi", "networking.calico.ipipMode": "CrossSubnet",
         "networking.calico.vxlanMode": "CrossSubnet", "networking.cilium.tunnel": "geneve",
         "networking.calico.version": "v3.29.7",
+        "authentication.aws.cpuLimit": "1", "authentication.aws.cpuRequest": "20m",
     ]
 
     /// By the start of a field's name.
     private static let needs: [String: [String: JSONValue]] = [
         "addonOverrides.": ["networking.cilium": [:], "addonOverrides": [["name": "cilium"]]],
         "addonOverrides.[].enabled": ["addonOverrides": [["name": "metrics-server"]]],
+        "authentication.aws.identityMappings": ["authentication.aws.backendMode": "CRD"],
         "clusterAutoscaler.c": ["clusterAutoscaler.expander": "priority"],
         "networking.calico.typhaPrometheus": ["networking.calico.typhaReplicas": 1],
         "networking.calico.vxlanMode": ["networking.calico.encapsulationMode": "vxlan"],

@@ -6,6 +6,7 @@ import Foundation
 
 @testable import AWSMachine
 @testable import AWSProvider
+@testable import Assets
 @testable import Clouds
 @testable import ClusterAPI
 @testable import CommandTesting
@@ -31,7 +32,11 @@ struct ClusterOutput {
             cluster: resolved,
             declared: [:],
             keys: PublishedKeys(),
-            lock: AssetLock(assets: [])
+            lock: AssetLock(
+                assets: resolved.groups.flatMap { resolved.runtimeFiles(of: $0).values }.map {
+                    $0.entry(sha256: "", at: "\($0)")
+                }
+            )
         ).objects()
         var lines = objects.map { "\($0.key) \(String(decoding: $0.value, as: UTF8.self))" }.sorted()
         lines += try addons.map { "\($0.isManaged) " + String(decoding: try $0.recipe.encoded(), as: UTF8.self) }

@@ -66,7 +66,7 @@ struct CorpusTests {
     }
 
     /// How many of the files for AWS have been accepted so far; raise it with every one more.
-    private static let floor = 42
+    private static let floor = 43
 
     @Test(.enabled(if: directory != nil, Corpus.remedy))
     func acceptedFilesAreGivenBack() async throws {

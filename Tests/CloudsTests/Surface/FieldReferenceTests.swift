@@ -28,14 +28,15 @@ struct FieldReferenceTests {
 
             <!-- Written by FieldReferenceTests; UPDATE_GOLDEN=1 make unit rewrites it. -->
 
-            The fields of `spec` in `kops.k8s.io/v1alpha2`; they mean what they mean in kops. A field either takes effect (✓), or is
-            refused by its name (–) unless it only states what is so anyway. None is ignored. `[]` stands for each element of a list.
+            The fields of `spec` in `kops.k8s.io/v1alpha2`; they mean what they mean in kops. A field takes effect (✓), or is
+            refused by its name (–) unless it only states what is so anyway. A harmless field that has no effect here gets a warning.
+            `[]` stands for each element of a list.
 
             """
         let parts = [
             introduction, try section("Cluster", type: "cluster"), try section("InstanceGroup", type: "instanceGroup"),
             "## Kubernetes' components\n",
-            "In every cloud, each of these fields sets a flag or shapes a pod, and all others are refused. A group has `kubelet` too.\n",
+            "These are the same in every cloud. A group has `kubelet` too. [`extraArgs`](../customising.md#flags) sets any other flag.\n",
         ]
         let text = (parts + Component.allCases.map(flags)).joined(separator: "\n")
         try expectGolden(text, "../../../docs/reference/fields.md")
@@ -48,6 +49,7 @@ struct FieldReferenceTests {
             "|" + String(repeating: "---|", count: columns.count),
         ]
         var refused: [SpecProblem] = []
+        var harmless: [SpecProblem] = []
         var fields = SurfaceTests.fields(of: type, below: ["spec"])
         // It takes effect by being there, although none of its own fields does.
         if let place = fields.firstIndex(where: { $0.path.starts(with: ["spec", "networking", "cni"]) }) {
@@ -56,6 +58,11 @@ struct FieldReferenceTests {
         for field in fields where Self.components[field.path[1]] == nil {
             guard !refused.contains(where: { $0.covers(field.path) }) else { continue }
             let name = field.path.dropFirst().joined(separator: ".").replacing(".[]", with: "[]")
+            let spec = SampleSpecs.setting(Array(field.path.dropFirst()), to: field.values[0], in: [:])
+            if let warning = HarmlessFields.removing(from: spec, ofType: type).warnings.first {
+                if !harmless.contains(warning) { harmless.append(warning) }
+                continue
+            }
             let found = try KnownClouds.supported.all.map { cloud in
                 try (Self.values[name].map { [$0] } ?? field.values).flatMap {
                     try problems(of: field.path, $0, ofGroup: type != "cluster", in: cloud)
@@ -68,7 +75,10 @@ struct FieldReferenceTests {
                     $0.path.parts.count < $1.path.parts.count
                 })
             {
-                refused.append(narrowest)
+                // The refusal of one member may name its whole object, whose other members have their rows.
+                let isPartial = rows.contains { $0.hasPrefix("| `\(narrowest.field).") }
+                let path = isPartial ? narrowest.path.key(field.path[narrowest.path.parts.count]) : narrowest.path
+                refused.append(SpecProblem(path, narrowest.message, remedy: narrowest.remedy))
                 continue
             }
             let rule = found.joined().first { $0.message.hasPrefix("must be") }?.message.split(separator: ", found")[0]
@@ -81,7 +91,14 @@ struct FieldReferenceTests {
         let lines = reasons.map { remedy, problems in
             "- " + problems.map { "`\($0.field)`" }.joined(separator: ", ") + (remedy.map { ": \($0)" } ?? "")
         }
-        return (rows + ["", "Refused in every cloud, with all that is below them:", ""] + lines.sorted() + [""])
+        let warned = Dictionary(grouping: harmless, by: \.message).map { message, problems in
+            "- " + problems.map { "`\($0.field)`" }.joined(separator: ", ") + ": "
+                + message.trimmingPrefix("has no effect, since ")
+        }
+        return
+            (rows + ["", "Refused in every cloud, with all that is below them:", ""] + lines.sorted() + [
+                "", "Accepted with a warning:", "",
+            ] + warned.sorted() + [""])
             .joined(separator: "\n")
     }
 
@@ -120,19 +137,37 @@ struct FieldReferenceTests {
     private func flags(of component: Component) -> String {
         let table = FlagTable.of(component)
         let names = Self.components.filter { $0.value == component }.keys.sorted().joined(separator: ", ")
-        let rows = table.entries.sorted { $0.key < $1.key }.map { name, entry in
-            let kind = entry.kind == .int ? "number" : entry.kind == .flags ? "list" : "\(entry.kind)"
-            return "| `\(name)` | \(kind) | `--\(entry.flag)` |"
+        let own = table.settings.filter { $0.field != nil }.sorted { $0.field ?? "" < $1.field ?? "" }
+        let rows = own.filter(\.takesEffect).map { setting in
+            let kind = [.int: "number", .flags: "list", .document: "object"][setting.kind] ?? "\(setting.kind)"
+            let place = setting.flag.map { "--\($0)" } ?? setting.key ?? setting.variable
+            let from = setting.minors.lowerBound > 0 ? "from 1.\(setting.minors.lowerBound)" : ""
+            let until = setting.minors.upperBound < .max ? "until 1.\(setting.minors.upperBound)" : ""
+            return "| `\(setting.field ?? "")` | \(kind) | \(place.map { "`\($0)`" } ?? "") | \(from)\(until) |"
         }
-        let ofPod = table.podFields.keys.sorted().map { "`\($0)`" }.joined(separator: ", ")
-        let subject = component == .kubelet ? "[the pod network](../bare-metal.md)" : "[its pod](../components.md)"
-        let pod: [String] = ofPod.isEmpty ? [] : ["", "For \(subject): \(ofPod)."]
-        let refused = Dictionary(grouping: table.decided.sorted(by: <), by: \.value).map { remedy, fields in
-            "- \(fields.map { "`\($0.key)`" }.joined(separator: ", ")): \(remedy)"
+        func list(_ title: String, _ settings: [ComponentSetting]) -> [String] {
+            let lines = Dictionary(grouping: settings, by: \.remark).map { remark, settings in
+                let names = settings.map { "`\($0.field ?? $0.flag.map { "--\($0)" } ?? $0.key ?? "")`" }
+                return "- " + names.joined(separator: ", ") + (remark.isEmpty ? "" : ": \(remark)")
+            }
+            return lines.isEmpty ? [] : ["", title, ""] + lines.sorted()
         }
-        let head = ["### \(names)\n", "| Field | Type | Flag of \(component.rawValue) |", "|---|---|---|"]
-        let tail = refused.isEmpty ? [] : ["", "Refused for a reason:", ""] + refused.sorted()
-        let parts: [[String]] = [head, rows, pod, tail, [""]]
+        let parts: [[String]] = [
+            [
+                "### \(names)\n", "| Field | Type | Flag or key of \(component.rawValue) | Kubernetes |",
+                "|---|---|---|---|",
+            ], rows,
+            list(
+                "Refused unless they have the value that the cluster relies on:",
+                table.settings.filter { $0.ours != nil }
+            ),
+            list("Accepted with a warning, because they have no effect:", own.filter(\.isIdle)),
+            list(
+                "Refused, because no supported release has them:",
+                own.filter { !$0.minors.overlaps(KubernetesVersion.supportedMinors) }
+            ),
+            [""],
+        ]
         return parts.joined().joined(separator: "\n")
     }
 }

@@ -12,7 +12,7 @@ struct SurfaceExamples {
     /// Fields that can only state what is so anyway, or what the rest of the cluster decides; other values are refused.
     var fixed: Set<String> {
         let all: Set<String> = [
-            "api.loadBalancer.class", "api.loadBalancer.useForInternalApi",
+            "api.loadBalancer.class",
             "etcdClusters.[].enableEtcdTLS",
             "etcdClusters.[].enableTLSAuth", "etcdClusters.[].etcdMembers.[].instanceGroup", "etcdClusters.[].name",
             "etcdClusters.[].provider", "iam.legacy", "manager", "role",
@@ -29,7 +29,9 @@ struct SurfaceExamples {
         var names: Set<String> = ["api.dns", "authorization.rbac", "networking.kubenet"]
         // Another place only gets a warning.
         names.formUnion(["configBase", "keyStore", "secretStore", "etcdClusters.[].backups.backupStore"])
-        if cloud.name != "aws" { names.insert("iam.allowContainerRegistry") }
+        if cloud.registries.isEmpty { names.formUnion(["iam.allowContainerRegistry"]) }
+        // Its other values are refused.
+        names.formUnion(["kubelet.podManifestPath", "masterKubelet.podManifestPath"])
         // These steer commands that need servers, so the tests of those commands have to show their effect.
         names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
         names.formUnion(AddonExamples.invisible)
@@ -62,9 +64,7 @@ struct SurfaceExamples {
         default: break
         }
         if let value = Self.byName[field.name] { return [value] }
-        if field.path.count == 3, field.path[1].lowercased().contains("kube"), let value = Self.flags[field.path[2]] {
-            return [value]
-        }
+        if let value = field.setting.flatMap(ComponentExamples.special) { return [value] }
         return field.values
     }
 
@@ -74,7 +74,13 @@ struct SurfaceExamples {
         if cloud.name == "aws" { needs.merge(Self.needsOnAWS) { first, _ in first } }
         if cloud.name == "metal" { needs["cloudProvider"] = ["subnets.[].zone": "local-a"] }
         var result = AddonExamples(cloud: cloud).preparing(document, for: field)
-        for (prefix, settings) in needs where field.name.hasPrefix(prefix) {
+        if document["kind"] == "Cluster", let setting = field.setting, setting.takesEffect {
+            if !setting.minors.contains(20) { result["spec"]?["kubernetesVersion"] = "1.34.3" }
+            if setting.namesFile {
+                result["spec"]?["fileAssets"] = [["name": "a", "path": "/srv/a.yaml", "content": "x"]]
+            }
+        }
+        for (prefix, settings) in needs.sorted(by: { $0.key < $1.key }) where field.name.hasPrefix(prefix) {
             for (name, value) in settings {
                 let path: [String] = ["spec"] + name.split(separator: ".").map { String($0) }
                 result = SampleSpecs.setting(path, to: value, in: result)
@@ -82,19 +88,6 @@ struct SurfaceExamples {
         }
         return result
     }
-
-    private static let flags: [String: JSONValue] = [
-        "allowedUnsafeSysctls": ["net.core.somaxconn"], "auditLogFormat": "json", "auditLogPath": "/var/log/a",
-        "auditPolicyFile": "/srv/a.yaml", "authorizationMode": "Webhook", "cpuManagerPolicy": "none",
-        "additionalServiceAccountIssuers": ["https://a.example.com"],
-        "auditWebhookBatchThrottleQps": "2.5", "auditWebhookConfigFile": "/srv/a.yaml", "auditWebhookMode": "blocking",
-        "disableAdmissionPlugins": ["AlwaysPullImages"], "enableAdmissionPlugins": ["PodNodeSelector"],
-        "enforceNodeAllocatable": "pods", "evictionSoft": "pid.available<1", "imageGCHighThresholdPercent": 90,
-        "ipvsExcludeCidrs": ["10.0.0.0/8"], "ipvsScheduler": "lc", "kubeReservedCgroup": "/a", "nodeCIDRMaskSize": 25,
-        "oidcIssuerURL": "https://b.example.com", "oidcRequiredClaim": ["a=b"], "proxyMode": "ipvs", "resolvConf": "/a",
-        "systemReservedCgroup": "/a", "tlsCipherSuites": ["TLS_AES_128_GCM_SHA256"], "tlsMinVersion": "VersionTLS13",
-        "topologyManagerPolicy": "none", "cpuLimit": "2", "cpuRequest": "300m", "networkPluginMTU": 1400,
-    ]
 
     private static let byName: [String: JSONValue] = [
         "additionalNetworkCIDRs": ["10.65.0.0/16"], "addons.[].manifest": "https://example.com/addon.yaml",
@@ -136,20 +129,48 @@ struct SurfaceExamples {
         "topology.masters": "private", "topology.nodes": "private", "volumes.[].device": "/dev/xvde",
         "volumes.[].iops": 4000, "volumes.[].key": "arn:aws:kms:us-east-1:123456789012:key/a",
         "target.terraform.providerExtraConfig": ["max_retries": "10"],
-        "volumes.[].throughput": 200, "volumes.[].type": "gp2",
+        "volumes.[].throughput": 200,
+        "containerd.version": "1.7.28", "containerd.runc.version": "1.3.0", "updatePolicy": "external",
+        "containerd.packages.urlAmd64": "https://example.com/b",
+        "containerd.runc.packages.urlAmd64": "https://example.com/b",
+        "containerd.packages.hashAmd64": .string(String(repeating: "b", count: 64)),
+        "containerd.runc.packages.hashAmd64": .string(String(repeating: "b", count: 64)),
+        "tasks": [["directory": ["path": "/srv/a"]]], "hooks.[].roles": ["Master"],
+        "hooks.[].manifest": "ExecStart=/bin/false",
+        "volumeMounts.[].device": "/dev/xvde", "volumeMounts.[].filesystem": "xfs", "volumeMounts.[].path": "/srv/b",
+        "kubeDNS.stubDomains": ["example.org": ["10.0.0.2"]], "kubeDNS.externalCoreFile": ". {\n  whoami\n}\n",
+        "kubeDNS.affinity": ["nodeAffinity": [:]], "kubeDNS.tolerations": [["operator": "Exists"]],
+        "volumes.[].type": "gp2",
+    ]
+
+    private static let archive: JSONValue = [
+        "urlAmd64": "https://example.com/a", "hashAmd64": .string(String(repeating: "a", count: 64)),
     ]
 
     /// By the start of a field's name.
     private static let needs: [String: [String: JSONValue]] = [
         "egressProxy.": ["egressProxy.httpProxy.host": "10.0.0.3"],
         "kubeAPIServer.additionalServiceAccountIssuers": ["kubernetesVersion": "1.22.17"],
-        "kubeAPIServer.auditPolicyFile": ["fileAssets": [["name": "a", "path": "/srv/a.yaml", "content": "x"]]],
-        "kubeAPIServer.auditWebhookConfigFile": ["fileAssets": [["name": "a", "path": "/srv/a.yaml", "content": "x"]]],
+        "kubeAPIServer.serviceAccountIssuer": ["kubernetesVersion": "1.22.17"],
+        "kubeAPIServer.authorizationMode": [
+            "kubeAPIServer.authorizationWebhookConfigFile": "/srv/b.yaml",
+            "kubeAPIServer.authorizationMode": "Node,Webhook",
+        ],
+        "kubeAPIServer.authorizationWebhookConfigFile": [
+            "kubeAPIServer.authorizationWebhookConfigFile": "/srv/b.yaml", "kubeAPIServer.authorizationMode": "Webhook",
+        ],
+        "kubelet.shutdownGracePeriodCritical": ["kubelet.shutdownGracePeriod": "1m"],
+        "masterKubelet.shutdownGracePeriodCritical": ["masterKubelet.shutdownGracePeriod": "1m"],
+        "kubeDNS.cacheMax": ["kubeDNS.provider": "KubeDNS"], "kubeDNS.image": ["kubeDNS.provider": "KubeDNS"],
+        "containerd.packages.": ["containerd.packages": archive],
+        "containerd.runc.packages.": ["containerd.runc.packages": archive],
+        "hooks.": ["hooks": [["name": "a", "manifest": "ExecStart=/bin/true"]]],
+        "hooks.[].useRawManifest": ["hooks": [["name": "a", "manifest": "[Service]\nExecStart=/bin/true"]]],
+        "hooks.[].execContainer.": ["hooks": [["name": "a", "execContainer": ["image": "a"]]]],
+        "volumeMounts.": ["volumeMounts": [["device": "/dev/xvdd", "filesystem": "ext4", "path": "/srv/a"]]],
         "kubeAPIServer.oidc": [
             "kubeAPIServer.oidcIssuerURL": "https://a.example.com", "kubeAPIServer.oidcClientID": "a",
         ],
-        "kubeControllerManager.concurrentHorizontal": ["kubernetesVersion": "1.26.15"],
-        "kubeControllerManager.concurrentJobSyncs": ["kubernetesVersion": "1.28.15"],
         "kubeProxy.enabled": ["networking.cni": [:]],
         "kubelet.evictionSoft": ["kubelet.evictionSoftGracePeriod": "pid.available=2s"],
         "masterKubelet.evictionSoft": ["masterKubelet.evictionSoftGracePeriod": "pid.available=2s"],
@@ -157,6 +178,7 @@ struct SurfaceExamples {
 
     private static let needsOnAWS: [String: [String: JSONValue]] = [
         "api.loadBalancer.accessLog.bucketPrefix": ["api.loadBalancer.accessLog.bucket": "logs"],
+        "api.loadBalancer.accessLog.interval": ["api.loadBalancer.accessLog.bucket": "logs"],
         "api.loadBalancer.sslPolicy": ["api.loadBalancer.sslCertificate": "arn:aws:acm:us-east-1:1:certificate/a"],
         "api.loadBalancer.subnets.[].allocationId": ["api.loadBalancer.subnets.[].name": "a"],
         "api.loadBalancer.subnets.[].name": ["subnets": subnets(first: "Public")],

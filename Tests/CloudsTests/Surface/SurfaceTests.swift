@@ -8,8 +8,8 @@ import Testing
 @testable import ClusterAPI
 @testable import CommandTesting
 
-/// Sets every field of kops' API in a valid cluster of each cloud: each one changes an output or is refused as
-/// unsupported, except for those that ``SurfaceExamples`` names.
+/// Sets every field of kops' API in a valid cluster of each cloud: each one changes an output, gets a warning or is
+/// refused as unsupported, except for those that ``SurfaceExamples`` names.
 struct SurfaceTests {
     /// Valid values for fields whose type is not enough to choose one.
     private static let examples: [String: [JSONValue]] = [
@@ -23,11 +23,7 @@ struct SurfaceTests {
         "networkCIDR": ["10.70.0.0/24"], "nonMasqueradeCIDR": ["10.128.0.0/10"], "podCIDR": ["100.112.0.0/12"],
         "serverIP": ["100.64.0.20"], "serviceClusterIPRange": ["100.72.0.0/16"], "subnets": [["a"], ["b"]],
         "maxSurge": [1], "maxUnavailable": [2],
-        "featureGates": [["A": "true"]], "kubeReserved": [["cpu": "1"]], "systemReserved": [["cpu": "1"]],
-        "evictionHard": ["pid.available<1"], "evictionMinimumReclaim": ["pid.available=1"],
-        "evictionSoftGracePeriod": ["pid.available=1s"], "containerLogMaxSize": ["7Mi"], "minResyncPeriod": ["7h"],
-        "runtimeConfig": [["api/all": "true"]], "metricsBindAddress": ["0.0.0.0"],
-        "serviceNodePortRange": ["28000-32767"],
+        "featureGates": [["A": "true"]],
         "sysctlParameters": [["vm.max_map_count=262144"]], "taints": [["a=b:NoSchedule"]],
         "upstreamNameservers": [["10.0.0.1"]], "version": ["3.5.9"], "volumeSize": [5], "zones": [["local-a"], ["b"]],
     ]
@@ -37,6 +33,13 @@ struct SurfaceTests {
         let values: [JSONValue]
 
         var name: String { path.dropFirst().joined(separator: ".") }
+
+        /// Its row, if it is the field of a component.
+        var setting: ComponentSetting? {
+            let section = path[1] == "masterKubelet" ? "kubelet" : path[1]
+            return Component.allCases.map(FlagTable.of).first { $0.section == section }?
+                .setting(ofField: path.dropFirst(2).joined(separator: "."))
+        }
     }
 
     @Test("fields of a cluster", arguments: KnownClouds.supported.all.map(\.name))
@@ -117,8 +120,9 @@ struct SurfaceTests {
             let before = try prepared == document ? plain : render(prepared)
             let isFelt = examples.values(of: field).contains { value in
                 do {
-                    let after = try render(SampleSpecs.setting(field.path, to: value, in: prepared))
-                    return after != before || examples.invisible.contains(field.name)
+                    let changed = SampleSpecs.setting(field.path, to: value, in: prepared)
+                    return try render(changed) != before || examples.invisible.contains(field.name)
+                        || field.setting?.takesEffect == false || Self.isWarnedOf(field, in: changed)
                 } catch {
                     let isFixed = examples.fixed.contains(field.name) && Self.names(field, "\(error)")
                     let isRight = isFixed || Self.isUnsupported(field, error)
@@ -130,10 +134,18 @@ struct SurfaceTests {
         }
     }
 
+    /// Whether the field is left out with a warning.
+    private static func isWarnedOf(_ field: Field, in document: JSONValue) throws -> Bool {
+        let written =
+            document["kind"] == "Cluster"
+            ? try Cluster(document: document).written : try InstanceGroup(document: document).written
+        return written.warnings.contains { $0.covers(field.path) }
+    }
+
     /// Whether the field itself is refused; the refusal of a malformed value says nothing about it.
     private static func isUnsupported(_ field: Field, _ error: any Error) -> Bool {
         let phrases = [
-            "is not supported", "is not a supported setting", "is only supported on", "has no effect on bare metal",
+            "is not supported", "needs Kubernetes 1.", "is only supported on", "has no effect on bare metal",
             "bare metal has nothing", "bare-metal machines are not launched", "the local cloud cannot restrict",
             "the metal cloud cannot restrict", "the vsphere cloud cannot restrict",
             "needs a name server outside of",

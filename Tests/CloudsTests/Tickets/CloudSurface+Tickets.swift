@@ -12,7 +12,7 @@ import StateStore
 extension CloudSurface {
     /// A load balancer is of one class and spans all zones, `maxSize` only limits `minSize`, and user-data is made at a launch.
     static let ticketsInvisible: Set<String> = [
-        "api.loadBalancer.class", "api.loadBalancer.crossZoneLoadBalancing", "api.loadBalancer.useForInternalApi",
+        "api.loadBalancer.class", "api.loadBalancer.crossZoneLoadBalancing",
         "cloudConfig.manageStorageClasses", "compressUserData", "maxSize",
     ]
 

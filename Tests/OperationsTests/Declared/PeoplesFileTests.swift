@@ -63,6 +63,27 @@ struct PeoplesFileTests {
         #expect(try await !bench.succeed("get all a.example.com -o yaml").contains("colour"))
     }
 
+    @Test func aStrayKeyAtTheTopPassesOnRequestToo() async {
+        let result = await create("channel: stable\n" + Self.file(), "--validate=warn")
+        #expect(result.code == 0 && result.notes.contains("f:1: channel"), "\(result.text)")
+    }
+
+    @Test(arguments: [
+        ("gossipConfig: {protocol: mesh}", "spec.gossipConfig: has no effect"),
+        ("metricsServer: {insecure: true}", "has no effect without enabled: true"),
+        ("docker: {logDriver: local}", "spec.docker: has no effect"),
+        ("kubelet: {cloudProvider: external}", "spec.kubelet.cloudProvider: has no effect"),
+        ("kubelet: {extraConfig: {maxPod: 9}}", "did you mean maxPods?"),
+        ("kubeAPIServer: {tokenAuthFile: /srv/a}", "nothing declares the file /srv/a"),
+    ])
+    func aHarmlessFieldGetsAWarning(field: String, words: String) async {
+        let result = await create(Self.file(cluster: field))
+        #expect(
+            result.code == 0 && result.notes.hasPrefix("warning: f:4: ") && result.notes.contains(words),
+            "\(result.text)"
+        )
+    }
+
     @Test func allProblemsComeInOneRound() async {
         let text = Self.file(
             cluster: "networking: {weave: {}}, colour: red, kubelet: {maxPods: -1}",
@@ -95,6 +116,8 @@ struct PeoplesFileTests {
             (String(repeating: "[", count: 200), "100 levels"), (String(repeating: "[", count: 5000), "100 levels"),
             (String(repeating: "---\na: b\n", count: 10_001), "10000 documents"),
             (String(repeating: "---\na: b\n", count: 200), "first 100 of"),
+            ("a:\n\u{A0} b: c", "f:2: has a non-breaking space"),
+            ("a: b\nkind:\u{A0}Cluster", "f:2: has a non-breaking space"),
             ("a:\n\tb: c", "f:2: is not valid YAML: the line is indented with a tab"),
             ("kind: a\n\nkind: b", "f:3: kind: is given twice; put a line with ---"),
         ].enumerated().map { Refusal(number: $0, text: $1.0, words: $1.1) }

@@ -24,10 +24,10 @@ struct IssuerTests {
     }
 
     @Test("the public issuer signs, and the internal one is still accepted") func flags() throws {
-        let flags = try Self.cluster(store: "s3://keys/a").issuerFlags.compactMapValues { $0 }
+        let flags = try Self.cluster(store: "s3://keys/a").issuerFlags
         #expect(flags["service-account-issuer"] == "\(Self.outer)\n\(Self.inner)")
         #expect(flags["service-account-jwks-uri"] == "\(Self.outer)/openid/v1/jwks")
-        let plain = try Self.cluster(store: nil).issuerFlags.compactMapValues { $0 }
+        let plain = try Self.cluster(store: nil).issuerFlags
         #expect(plain.isEmpty)
     }
 
@@ -42,6 +42,18 @@ struct IssuerTests {
         let cluster = try Self.cluster(store: "s3://keys/a", controlPlanes: ["a", "b", "c"])
         try cluster.refuseIssuerChange(from: [Self.inner, Self.outer])
         #expect(throws: CommandFailure.self) { try cluster.refuseIssuerChange(from: []) }
+    }
+
+    @Test("tokens in use keep their issuer and their audience") func statedIssuerAndAudiences() throws {
+        let cluster = try SampleSpecs.resolved(
+            "kubeAPIServer: {serviceAccountIssuer: '\(Self.outer)', apiAudiences: [vault]}"
+        )
+        #expect(cluster.issuerFlags["service-account-issuer"] == "\(Self.outer)\n\(Self.inner)")
+        #expect(cluster.issuerFlags["api-audiences"] == "vault,\(Self.outer),\(Self.inner)")
+        try cluster.refuseIssuerChange(from: [])
+        #expect(throws: CommandFailure.self) {
+            try cluster.refuseIssuerChange(from: ["https://former.example.com", Self.inner])
+        }
     }
 
     @Test("a web key has the public coordinates and nothing else") func webKey() throws {

@@ -30,6 +30,9 @@ package struct AWSPlatform: MachinePlatform {
         services.notices = { TerminationQueue($0, of: boot.clusterName, client: client) }
         services.confine = { OwnPrefixStore($0) { try await client.userID() } }
         services.dnsZone = { Route53Zone(id: $0, name: $1, client: client) }
+        services.registryCredentials = { host in
+            try await AWSClient(ofMachineIn: AWSClient.region(ofRegistry: host) ?? client.region).registryCredentials()
+        }
         return services
     }
 }

@@ -26,6 +26,7 @@ package struct AWSService: Sendable, Equatable {
     static let route53 = Self(name: "route53", version: "2013-04-01", identifier: "ROUTE_53")
     package static let sts = Self(name: "sts", version: "2011-06-15", identifier: "STS")
     static let secrets = Self(name: "secretsmanager", version: "2017-10-17", identifier: "SECRETS_MANAGER")
+    static let registry = Self(name: "ecr", version: "2015-09-21", identifier: "ECR")
     package static let queues = Self(name: "sqs", version: "2012-11-05", identifier: "SQS")
     package static let events = Self(name: "events", version: "2015-10-07", identifier: "EVENTBRIDGE")
     package static let quotas = Self(name: "servicequotas", version: "2019-06-24", identifier: "SERVICE_QUOTAS")
@@ -33,6 +34,7 @@ package struct AWSService: Sendable, Equatable {
     func endpoint(in region: String, environment: [String: String]) -> String {
         let chosen = ["AWS_ENDPOINT_URL_\(identifier)", "AWS_ENDPOINT_URL"].compactMap { environment[$0] }
         if let url = chosen.first(where: { !$0.isEmpty }) { return url.hasSuffix("/") ? String(url.dropLast()) : url }
+        if self == .registry { return "https://api.ecr.\(region).amazonaws.com" }
         return isGlobal ? "https://\(name).amazonaws.com" : "https://\(name).\(region).amazonaws.com"
     }
 
@@ -52,6 +54,7 @@ package struct AWSService: Sendable, Equatable {
         switch self {
         case .queues: ("1.0", "AmazonSQS")
         case .events: ("1.1", "AWSEvents")
+        case .registry: ("1.1", "AmazonEC2ContainerRegistry_V20150921")
         case .quotas: ("1.1", "ServiceQuotasV20190624")
         default: ("1.1", name)
         }

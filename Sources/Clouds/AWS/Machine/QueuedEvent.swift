@@ -54,7 +54,8 @@ struct QueuedEvent: Equatable {
             cause: cause.rawValue,
             leaving: machines.filter(concerns),
             staying: machines.filter(clears),
-            awaitsRelease: cause == .lifecycle
+            awaitsRelease: cause == .lifecycle,
+            isAdvice: cause == .rebalance
         )
     }
 

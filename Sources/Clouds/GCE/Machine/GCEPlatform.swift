@@ -38,6 +38,7 @@ package struct GCEPlatform: MachinePlatform {
         services.volumes = machine
         services.admission = machine
         services.dnsZone = { CloudDNSZone(id: $0, name: $1, client: machine.client) }
+        services.registryCredentials = { _ in try await MetadataServer(context: .live).registryCredentials() }
         return services
     }
 }
@@ -45,6 +46,21 @@ package struct GCEPlatform: MachinePlatform {
 /// What a machine knows about itself.
 struct MetadataServer {
     let context: StoreContext
+
+    /// Artifact Registry takes the machine's access token as a password.
+    func registryCredentials() async throws -> RegistryCredentials {
+        let answer = try? JSONValue(parsing: Array(try await ask("instance/service-accounts/default/token").utf8))
+        guard let token = answer?["access_token"]?.string else {
+            throw Failure(
+                .transient,
+                code: "no-instance-metadata",
+                "the metadata server gives this machine no access token"
+            )
+        }
+        // The server hands out the same token until shortly before its end.
+        let seconds = Int(answer?["expires_in"]?.scalarText ?? "") ?? 0
+        return RegistryCredentials(user: "oauth2accesstoken", password: token, seconds: seconds / 2)
+    }
 
     /// Reads an entry, or writes one.
     @discardableResult

@@ -45,7 +45,7 @@ package struct GCEProvider: CloudProvider {
             .existingNetwork, .terraform,
         ],
         cluster: [
-            "project": project,
+            "project": project, "iam": .fields(["allowContainerRegistry": .any]),
             "cloudConfig": .fields([
                 "gceServiceAccount": account, "gceUseStartupScript": .any, "gcpPDCSIDriver": .any,
                 "manageStorageClasses": .any,
@@ -60,6 +60,9 @@ package struct GCEProvider: CloudProvider {
     )
 
     package let options = [ProviderOption("gce-service-account", field: "spec.cloudConfig.gceServiceAccount")]
+
+    package let registries = ["*.pkg.dev", "gcr.io", "*.gcr.io"]
+    package let timeServers = ["169.254.169.254"]
 
     package init() {}
 

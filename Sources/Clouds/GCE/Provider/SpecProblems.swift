@@ -79,15 +79,6 @@ extension GCEProvider {
                 )
             )
         }
-        if full.api?.loadBalancer?.useForInternalAPI == true {
-            warnings.append(
-                SpecProblem(
-                    path.key("useForInternalApi"),
-                    "machines reach the API servers directly instead",
-                    remedy: "remove it"
-                )
-            )
-        }
         if full.api?.loadBalancer?.subnets.contains(where: { $0.name != full.subnets.first?.name }) == true {
             warnings.append(
                 SpecProblem(path.key("subnets"), "the cluster's only subnet is used instead", remedy: "remove it")

@@ -13,7 +13,10 @@ enum IdleFields {
         "cluster.DisableSubnetTags": false, "cluster.isolateMasters": false, "cluster.useHostCertificates": false,
         "cluster.hooks": [], "instanceGroup.hooks": [], "loadBalancer.useForInternalApi": false, "iam.legacy": false,
         "iam.useServiceAccountExternalPermissions": false, "iam.serviceAccountExternalPermissions": [],
-        "docker.skipInstall": true, "ntp.managed": false, "cloudConfig.manageStorageClasses": false,
+        "containerd.address": "/run/containerd/containerd.sock", "containerd.root": "/var/lib/containerd",
+        "containerd.state": "/run/containerd", "containerd.installCriCtl": false, "containerd.installNerdCtl": false,
+        "instanceGroup.rootVolumeDeleteOnTermination": true,
+        "docker.skipInstall": true, "cloudConfig.manageStorageClasses": false,
         "kubelet.cpuManagerPolicy": "", "kubelet.topologyManagerPolicy": "", "kubeAPIServer.auditLogFormat": "",
 
     ]
@@ -21,8 +24,8 @@ enum IdleFields {
     /// A spec without them.
     static func removing(from spec: JSONValue, ofType type: String) -> JSONValue {
         var spec = spec
-        // kops writes it for every cloud, but only AWS has such a registry.
-        if spec["cloudProvider"] != "aws" { spec["iam"]?["allowContainerRegistry"] = nil }
+        // kops writes it for every cloud, but only these have such a registry.
+        if !["aws", "gce"].contains(spec["cloudProvider"]?.string) { spec["iam"]?["allowContainerRegistry"] = nil }
         var effective = pruned(spec, type)
         // A new cluster in these clouds gets a storage driver unless it says otherwise.
         guard let driver = ["aws": "awsEBSCSIDriver", "gce": "gcpPDCSIDriver"][spec["cloudProvider"]?.string ?? ""]
@@ -43,9 +46,9 @@ enum IdleFields {
                 members[name] = nil
             } else if field.kind == .object {
                 let rest = pruned(member, field.type)
-                // These two are on unless they are turned off.
+                // These are on unless they are turned off.
                 let isOff =
-                    member["enabled"] == .bool(false) && name != "kubeProxy" && name != "masquerade"
+                    member["enabled"] == .bool(false) && !["kubeProxy", "masquerade", "nri"].contains(name)
                     || name == "externalDns" && (member["disable"] == .bool(true) || member["provider"] == "none")
                 members[name] = isOff || containers.contains(name) && rest == .object([:]) ? nil : rest
             }

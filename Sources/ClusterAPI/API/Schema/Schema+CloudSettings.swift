@@ -15,7 +15,8 @@ extension Schema {
 
     /// The fields of a cluster, of its `kubeDNS` and of its `networking` whose meaning is the catalogue's to say.
     package static let addonSettings = [
-        "awsLoadBalancerController", "certManager", "cloudControllerManager", "clusterAutoscaler", "externalDns",
+        "authentication", "awsLoadBalancerController", "certManager", "cloudControllerManager", "clusterAutoscaler",
+        "externalDns",
         "metricsServer", "nodeProblemDetector", "podIdentityWebhook", "snapshotController",
     ]
     static let dnsSettings = ["nodeLocalDNS"]

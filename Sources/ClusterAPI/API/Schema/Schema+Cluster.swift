@@ -26,6 +26,7 @@ extension Schema {
                 keyStore kubernetesVersion masterInternalName masterPublicName networkCIDR networkID nonMasqueradeCIDR
                 podCIDR project secretStore serviceClusterIPRange sshKeyName updatePolicy
             lists externalPolicies
+            anys tasks
         addonOverride
             text name version
             bool enabled managed

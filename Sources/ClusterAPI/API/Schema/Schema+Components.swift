@@ -33,7 +33,7 @@ extension Schema {
                 compactionInterval eventTTL requestTimeout storageInitializationTimeout
             quantity auditWebhookBatchThrottleQps cpuLimit cpuRequest memoryLimit memoryRequest
             anys env
-            map featureGates runtimeConfig
+            map extraArgs featureGates runtimeConfig
         kubeControllerManager
             duration ClusterSigningDuration attachDetachReconcileSyncPeriod endpointSliceUpdatesBatchPeriod
                 endpointUpdatesBatchPeriod experimentalClusterSigningDuration
@@ -53,7 +53,7 @@ extension Schema {
                 concurrentResourceQuotaSyncs concurrentServiceSyncs concurrentServiceaccountTokenSyncs
                 kubeAPIBurst logLevel nodeCIDRMaskSize terminatedPodGCThreshold
             quantity cpuLimit cpuRequest horizontalPodAutoscalerTolerance kubeAPIQPS memoryLimit memoryRequest
-            map featureGates
+            map extraArgs featureGates
             object leaderElection:
         kubeDNS
             any affinity
@@ -76,7 +76,7 @@ extension Schema {
             int conntrackMaxPerCore conntrackMin logLevel
             quantity cpuLimit cpuRequest memoryLimit memoryRequest
             bool enabled masqueradeAll
-            map featureGates
+            map extraArgs featureGates
             texts ipvsExcludeCidrs
             duration ipvsMinSyncPeriod ipvsSyncPeriod
         kubeScheduler
@@ -86,7 +86,7 @@ extension Schema {
             int burst kubeAPIBurst logLevel maxPersistentVolumes
             quantity cpuLimit cpuRequest kubeAPIQPS memoryLimit memoryRequest qps
             bool enableContentionProfiling enableProfiling usePolicyConfigMap
-            map featureGates
+            map extraArgs featureGates
             object leaderElection:
         kubelet
             bool allowPrivileged anonymousAuth authenticationTokenWebhook babysitDaemons configureCbr0
@@ -112,7 +112,8 @@ extension Schema {
                 imageGCHighThresholdPercent imageGCLowThresholdPercent kubeAPIQPS logLevel maxParallelImagePulls
                 maxPods networkPluginMTU nodeLeaseDurationSeconds nvidiaGPUs podPidsLimit readOnlyPort
                 registryBurst registryPullQPS
-            map featureGates kubeReserved nodeLabels systemReserved
+            map extraArgs featureGates kubeReserved nodeLabels systemReserved
+            any extraConfig
         leaderElection
             bool leaderElect
             duration leaderElectLeaseDuration leaderElectRenewDeadlineDuration leaderElectRetryPeriod

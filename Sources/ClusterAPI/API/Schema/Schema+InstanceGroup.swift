@@ -19,6 +19,7 @@ extension Schema {
             text cpuCredits gcpProvisioningModel image instanceInterruptionBehavior machineType manager maxPrice
                 role rootVolumeEncryptionKey rootVolumeType securityGroupOverride tenancy updatePolicy
             duration maxInstanceLifetime
+            anys tasks
         additionalUserData
             text content name type
         externalLoadBalancer

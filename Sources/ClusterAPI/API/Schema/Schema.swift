@@ -6,8 +6,8 @@ package import Core
 /// The schema is independent of clouds: any valid document can be stored and shown, and ``ClusterCheck`` reports the
 /// fields that are not supported.
 ///
-/// - Source: kops `pkg/apis/kops/v1alpha2`; `addonOverrides`, `bootstrapper`, `mirrors`, `sealed`, `encrypted` and `masqueradeAll` are additions of this
-///   project.
+/// - Source: kops `pkg/apis/kops/v1alpha2`; `addonOverrides`, `bootstrapper`, `mirrors`, `sealed`, `encrypted`,
+///   `masqueradeAll`, `tasks`, `extraArgs` and `extraConfig` are additions of this project.
 package struct Schema: Sendable {
     /// The type of a field; `list` and `object` refer to another type by name.
     package enum Kind: String {

@@ -11,7 +11,7 @@ import SystemPackage
 struct GetAssets: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "assets",
-        abstract: "Show every file that machines download or add-ons are made from, or copy them to a mirror."
+        abstract: "Show every file and image that a cluster needs, or copy the files to a mirror."
     )
 
     @Argument(help: "The cluster's name.")
@@ -22,6 +22,9 @@ struct GetAssets: ContextCommand {
     var copy = false
     @Option(help: "The mirror: a directory or bucket, such as file:///srv/assets or s3://bucket/assets.")
     var to: String?
+    @Flag(help: "Show only the images, each as SOURCE and DESTINATION on a line, for skopeo or crane.")
+    var images = false
+
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
@@ -40,7 +43,10 @@ struct GetAssets: ContextCommand {
             console.line(Self.use(of: to))
             return
         }
+        let pulled = try await pulledImages(of: cluster, besides: lock, in: repository, context)
+        if images, pulled.isEmpty { context.console.note("every image of this cluster comes from its file repository") }
         switch output {
+        case .table where images: for image in pulled { context.console.line("\(image.source) \(image.destination)") }
         case .table:
             let rows = lock.assets.map { entry in
                 let roles =
@@ -49,8 +55,31 @@ struct GetAssets: ContextCommand {
                 return [entry.name, entry.size.map(String.init) ?? "-", entry.sha256, roles, entry.sources.first ?? ""]
             }
             context.console.output(Table(["NAME", "SIZE", "SHA256", "ROLES", "SOURCE"], rows: rows).text)
-        case .json, .yaml: try ObjectPrinter(console: context.console).value(lock, format: output)
+            guard ImageRewrite(cluster.cluster.spec) != nil else { return }
+            context.console.line()
+            context.console.output(
+                Table(["IMAGE", "PULLED AS"], rows: pulled.map { [$0.source, $0.destination] }).text
+            )
+        case .json, .yaml:
+            let listing = Listing(assets: images ? [] : lock.assets, images: pulled.isEmpty ? nil : pulled)
+            try ObjectPrinter(console: context.console).value(listing, format: output)
         }
+    }
+
+    private struct Listing: Encodable {
+        let assets: [AssetLock.Entry]
+        let images: [PulledImage]?
+    }
+
+    /// Finding them takes the add-ons' sources and helm, so that is only done for a cluster with a registry, or on request.
+    private func pulledImages(
+        of cluster: ResolvedCluster,
+        besides lock: AssetLock,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws -> [PulledImage] {
+        guard images || ImageRewrite(cluster.cluster.spec) != nil else { return [] }
+        return try await PulledImage.all(of: cluster, besides: lock, in: repository, context.world)
     }
 
     /// How to use a mirror: machines download over HTTP, not with a bucket's own protocol.
@@ -98,8 +127,11 @@ struct BundleCommand: ContextCommand {
         let lock = try await AssetLock.resolve(for: cluster, of: repository, in: context.world)
         try await lock.mirror(to: assets, in: context.world) { console.line($0) }
         var declared = try await repository.existing(name)
-        declared.spec.assets = AssetSource(fileRepository: found)
-        declared.spec.assets?.sealed = true
+        var source = declared.spec.assets ?? AssetSource()
+        source.fileRepository = found
+        source.mirrors = []
+        source.sealed = true
+        declared.spec.assets = source
         if !declared.spec.addons.isEmpty {
             console.note(
                 "warning: the files of spec.addons are not in the bundle; copy them, and change their URLs in cluster.yaml"

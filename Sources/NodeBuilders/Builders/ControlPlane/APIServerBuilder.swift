@@ -21,11 +21,12 @@ struct APIServerBuilder: NodeBuilder {
         guard context.isControlPlane else { return [] }
         let files =
             try authorities(context) + serviceAccountKeys(context) + certificates(context)
-            + APIServerPolicies(context: context).files()
-        let needed = files.map(\.id) + ImagesBuilder.imports(["pause", Self.name], in: context)
+            + APIServerPolicies(context: context).files() + TokenWebhookBuilder.files(context)
+        let named = try FlagFiles(of: .apiServer, in: context)
+        let needed = files.map(\.id) + named.needs + ImagesBuilder.imports(["pause", Self.name], in: context)
         let manifest = try pod(context, startedWith: files).task(after: needed, in: context)
         let directories = [Self.directory, NodePaths.deferredManifests].map { Declare.directory($0, mode: 0o700) }
-        return directories + files + [manifest]
+        return directories + files + named.checks + [manifest]
     }
 
     private func authorities(_ context: NodeContext) throws -> [any NodeTask] {
@@ -102,38 +103,32 @@ struct APIServerBuilder: NodeBuilder {
 
     func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
         let flags = flags(context).overridden(by: try APIServerPolicies(context: context).flags())
-        let policy = try flags["audit-policy-file"].flatMap { try FileAssetsBuilder.task(of: $0, in: context) }
-        let webhook = try flags["audit-webhook-config-file"].flatMap { try FileAssetsBuilder.task(of: $0, in: context) }
-        let readOnce = StartupFiles(by: .apiServer, among: files).adding(policy).adding(webhook)
+        let named = try FlagFiles(of: .apiServer, in: context)
+        let readOnce = StartupFiles(by: .apiServer, among: files).adding(named)
+        var probes = StaticPod.Probes(port: context.network.apiPort, live: "/livez", ready: "/readyz")
+        // kubelet's probes have no credentials.
+        probes.onlyConnect = flags["anonymous-auth"] == "false"
         return StaticPod(
             name: Self.name,
             image: context.config.image(of: Self.name, in: context.release),
             flags: flags,
             directory: Self.directory.string,
             resources: ContainerResources(of: .apiServer, in: context.config),
-            mounts: Self.auditMounts(flags),
+            mounts: named.mounts(besides: Self.directory) + Self.auditMounts(flags),
             startedWith: readOnce.fingerprint,
             capabilities: ["NET_BIND_SERVICE"],
-            probes: StaticPod.Probes(port: context.network.apiPort, live: "/livez", ready: "/readyz"),
+            probes: probes,
             grace: context.release.apiServerStop.limit,
-            proxy: context.config.egressProxy
+            proxy: context.config.egressProxy,
+            variables: context.config.controlPlane?.variables?[Self.name] ?? []
         )
     }
 
     /// The mounts for an audit log; it needs the whole directory, because the API server renames full files.
     private static func auditMounts(_ flags: FlagList) -> [StaticPod.Mount] {
-        var mounts: [StaticPod.Mount] = []
-        for name in ["audit-policy", "audit-webhook-config"] {
-            guard let file = flags["\(name)-file"], !FilePath(file).starts(with: directory) else { continue }
-            mounts.append(StaticPod.Mount(name: name, path: file, type: "File", isReadOnly: true))
-        }
-        if let log = flags["audit-log-path"], log != "-" {
-            let directory = FilePath(log).removingLastComponent().string
-            mounts.append(
-                StaticPod.Mount(name: "audit-log", path: directory, type: "DirectoryOrCreate", isReadOnly: false)
-            )
-        }
-        return mounts
+        guard let log = flags["audit-log-path"], log != "-" else { return [] }
+        let directory = FilePath(log).removingLastComponent().string
+        return [StaticPod.Mount(name: "audit-log", path: directory, type: "DirectoryOrCreate", isReadOnly: false)]
     }
 
     private func flags(_ context: NodeContext) -> FlagList {
@@ -169,6 +164,9 @@ struct APIServerBuilder: NodeBuilder {
             // The format is group/resource#URL;URL. The core group's name is empty, and events of events.k8s.io are
             // stored with its events.
             flags["etcd-servers-overrides"] = "/events#" + Self.url(of: events)
+        }
+        if context.config.controlPlane?.tokenWebhook != nil {
+            flags["authentication-token-webhook-config-file"] = TokenWebhookBuilder.configuration.string
         }
         for (flag, value) in context.release.apiServerStop.flags { flags[flag] = value }
         // No flag depends on the number of API servers, so a growing cluster does not restart the one it has.

@@ -50,7 +50,9 @@ struct APIServerPolicies {
         func list(_ flag: String) -> [String] { declared[flag]?.split(separator: ",").map(String.init) ?? [] }
         let enabled = list("enable-admission-plugins")
         let named = enabled + list("disable-admission-plugins")
-        return ["EventRateLimit", "NodeRestriction"].filter { !named.contains($0) } + enabled
+        // That plugin does not start without its settings, which the operator's own file is unlikely to have.
+        let limits = declared["admission-control-config-file"] == nil ? ["EventRateLimit"] : []
+        return (limits + ["NodeRestriction"]).filter { !named.contains($0) } + enabled
     }
 
     private var documents: [(flag: String, file: String, contents: JSONValue)] {

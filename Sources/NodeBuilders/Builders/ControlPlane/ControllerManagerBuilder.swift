@@ -31,18 +31,21 @@ struct ControllerManagerBuilder: NodeBuilder {
         let component = ControlPlaneClient(name: Self.name, directory: Self.directory)
         let client = [try component.certificate(context), try component.kubeconfig(context)]
         let pod = try pod(context, startedWith: files + client)
-        return [Declare.directory(Self.directory, mode: 0o700)] + files + client
-            + [try component.laterManifest(pod, needs: files.map(\.id), in: context)]
+        let named = try FlagFiles(of: .controllerManager, in: context)
+        return [Declare.directory(Self.directory, mode: 0o700)] + files + client + named.checks
+            + [try component.laterManifest(pod, needs: files.map(\.id) + named.needs, in: context)]
     }
 
     func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
-        StaticPod(
+        let named = try FlagFiles(of: .controllerManager, in: context)
+        return StaticPod(
             name: Self.name,
             image: context.config.image(of: Self.name, in: context.release),
             flags: flags(context).overridden(by: context.config.flags[Self.name]),
             directory: Self.directory.string,
             resources: ContainerResources(of: .controllerManager, in: context.config),
-            startedWith: StartupFiles(by: .controllerManager, among: files).fingerprint,
+            mounts: named.mounts(besides: Self.directory),
+            startedWith: StartupFiles(by: .controllerManager, among: files).adding(named).fingerprint,
             probes: StaticPod.Probes(port: 10257, live: "/healthz", ready: nil)
         )
     }

@@ -22,8 +22,9 @@ struct SchedulerBuilder: NodeBuilder {
             Declare.file(authority, text: try context.authority(KeysetName.kubernetes)),
         ]
         let pod = try pod(context, startedWith: files)
-        return [Declare.directory(Self.directory, mode: 0o700)] + files
-            + [try component.laterManifest(pod, needs: [.file(authority)], in: context)]
+        let named = try FlagFiles(of: .scheduler, in: context)
+        return [Declare.directory(Self.directory, mode: 0o700)] + files + named.checks
+            + [try component.laterManifest(pod, needs: [.file(authority)] + named.needs, in: context)]
     }
 
     func pod(_ context: NodeContext, startedWith files: [any NodeTask]) throws -> StaticPod {
@@ -37,14 +38,17 @@ struct SchedulerBuilder: NodeBuilder {
             "profiling": "false",
         ]
         if context.release.hasInsecureComponentPort { flags["port"] = "0" }
+        let named = try FlagFiles(of: .scheduler, in: context)
         return StaticPod(
             name: Self.name,
             image: context.config.image(of: Self.name, in: context.release),
             flags: flags.overridden(by: context.config.flags[Self.name]),
             directory: Self.directory.string,
             resources: ContainerResources(of: .scheduler, in: context.config),
-            startedWith: StartupFiles(by: .scheduler, among: files).fingerprint,
-            probes: StaticPod.Probes(port: 10259, live: "/healthz", ready: nil)
+            mounts: named.mounts(besides: Self.directory),
+            startedWith: StartupFiles(by: .scheduler, among: files).adding(named).fingerprint,
+            probes: StaticPod.Probes(port: 10259, live: "/healthz", ready: nil),
+            variables: context.config.controlPlane?.variables?[Self.name] ?? []
         )
     }
 }

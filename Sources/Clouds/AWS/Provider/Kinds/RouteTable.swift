@@ -10,12 +10,14 @@ struct RouteTable: AWSObject {
         case internet(Link<InternetGateway>)
         case nat(Link<NATGateway>)
         case transit(id: String)
+        /// An instance that translates addresses.
+        case instance(id: String)
 
         var attribute: AttributeValue {
             switch self {
             case .internet(let gateway): gateway.attribute
             case .nat(let gateway): gateway.attribute
-            case .transit(let id): .text(id)
+            case .transit(let id), .instance(let id): .text(id)
             }
         }
     }
@@ -83,6 +85,7 @@ struct RouteTable: AWSObject {
             return nil
         }
         if !route["natGatewayId"].isEmpty { return .nat(await account.link(to: route["natGatewayId"])) }
+        if !route["instanceId"].isEmpty { return .instance(id: route["instanceId"]) }
         if !route["transitGatewayId"].isEmpty { return .transit(id: route["transitGatewayId"]) }
         return .internet(await account.link(to: route["gatewayId"]))
     }
@@ -103,6 +106,7 @@ struct RouteTable: AWSObject {
             case .internet(let gateway): route["GatewayId"] = try await gateway.id(in: account)
             case .nat(let gateway): route["NatGatewayId"] = try await gateway.id(in: account)
             case .transit(let gateway): route["TransitGatewayId"] = .string(gateway)
+            case .instance(let instance): route["InstanceId"] = .string(instance)
             }
             try await account.ec2(found?.exit == nil ? "CreateRoute" : "ReplaceRoute", route)
         }

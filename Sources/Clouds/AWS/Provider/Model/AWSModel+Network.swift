@@ -95,6 +95,7 @@ extension AWSModel {
         let name = "\(zone).\(cluster.name)"
         guard first.needsNATGateway, let place = subnet(for: name, in: zone, facing: .public) else {
             let id = first.egress ?? ""
+            if id.hasPrefix("i-") { return table(to: .instance(id: id)) }
             return table(to: id.hasPrefix("nat-") ? .nat(.shared(id: id)) : .transit(id: id))
         }
         let address: Link<ElasticIP> = first.egress.map { .shared(id: $0) } ?? .own(name: name)

@@ -20,11 +20,12 @@ extension AWSModel {
 
     private func iamRole(_ role: InstanceRole) throws -> IAMRole {
         let (name, settings) = (names.iamRole(role), spec.cloudSettings)
-        let additional = try settings.part("additionalPolicies")?.text(role.policyKey).flatMap {
+        let (policies, external) = (settings.part("additionalPolicies"), settings.part("externalPolicies"))
+        let additional = try policies?.text(role.policyKey(in: policies)).flatMap {
             try JSONValue(parsing: Array($0.utf8)).array
         }
         var statements = storeStatements(of: role) + (role == .controlPlane ? controlPlaneStatements : [])
-        if settings.part("iam")?.flag("allowContainerRegistry") == true { statements.append(Self.registryStatement) }
+        if spec.allowsCloudRegistry { statements.append(Self.registryStatement) }
         statements += addonStatements(of: role)
         if role == .node, !groupsWithWarmPoolHook.isEmpty {
             statements.append(Self.allowing(["autoscaling:CompleteLifecycleAction"], on: groupsWithWarmPoolHook))
@@ -34,7 +35,7 @@ extension AWSModel {
             throw Failure(
                 .permanent,
                 code: "policy-too-large",
-                "Cluster \(cluster.name): spec.additionalPolicies.\(role.policyKey): the policy would have"
+                "Cluster \(cluster.name): spec.additionalPolicies.\(role.policyKey(in: policies)): the policy would have"
                     + " \(policy.line.count) characters, but AWS allows \(Self.policyLimit)",
                 hint: "create a managed policy, and name it in spec.externalPolicies"
             )
@@ -42,7 +43,7 @@ extension AWSModel {
         return IAMRole(
             name: name,
             policy: policy,
-            attached: Set(settings.part("externalPolicies")?.texts(role.policyKey) ?? []),
+            attached: Set(external?.texts(role.policyKey(in: external)) ?? []),
             boundary: settings.part("iam")?.text("permissionsBoundary"),
             tags: tags(name).adding([AWSAccount.regionTag: region])
         )

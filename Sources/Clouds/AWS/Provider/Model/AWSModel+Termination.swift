@@ -36,6 +36,8 @@ extension AWSModel {
     func draining(_ scaling: AutoscalingGroup, of group: InstanceGroup) -> AutoscalingGroup {
         guard spec.terminationHandler != nil, !group.spec.role.isBastion else { return scaling }
         let name = AWSNames.terminationHook(of: group.metadata.name)
+        var scaling = scaling
+        if let key = spec.terminationHandler?.text("managedASGTag") { scaling.tags = scaling.tags.adding([key: ""]) }
         return scaling.adding(
             LifecycleHook(
                 name: name,

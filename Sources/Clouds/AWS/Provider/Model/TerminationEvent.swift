@@ -15,7 +15,7 @@ enum TerminationEvent: String, CaseIterable {
         case .lifecycle, .stateChange: true
         case .spotInterruption: handler.flag("enableSpotInterruptionDraining") ?? true
         case .scheduledChange: handler.flag("enableScheduledEventDraining") ?? true
-        case .rebalance: handler.flag("enableRebalanceDraining") ?? false
+        case .rebalance: ["enableRebalanceDraining", "enableRebalanceMonitoring"].contains { handler.flag($0) == true }
         }
     }
 

@@ -70,16 +70,7 @@ extension AWSProvider {
     }
 
     package func warnings(in check: ClusterCheck) -> [SpecProblem] {
-        guard check.full.cloudSettings.part("nodeTerminationHandler")?.flag("enableSQSTerminationDraining") == false
-        else { return [] }
-        let path = SpecPath("spec", "nodeTerminationHandler", "enableSQSTerminationDraining")
-        return [
-            SpecProblem(
-                path,
-                "notices come through a queue nevertheless, not from the metadata service",
-                remedy: "remove it"
-            )
-        ]
+        check.egressWarnings() + check.awsSettingWarnings()
     }
 
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] {
@@ -106,6 +97,21 @@ extension AWSProvider {
 
     package func issuer(of cluster: Cluster) -> String? {
         cluster.discoveryLocation?.issuer(in: cluster.awsRegion ?? "")
+    }
+
+    package var registries: [String] {
+        ["*.dkr.ecr.*.amazonaws.com", "*.dkr.ecr-fips.*.amazonaws.com", "*.dkr-ecr.*.on.aws"]
+    }
+    package var timeServers: [String] { ["169.254.169.123"] }
+
+    package func terminationSettings(of cluster: Cluster) -> TerminationSettings {
+        var settings = TerminationSettings()
+        guard let handler = cluster.spec.terminationHandler else { return settings }
+        settings.cordonsOnAdvice =
+            handler.flag("enableRebalanceMonitoring") == true && handler.flag("enableRebalanceDraining") != true
+        settings.leavesLoadBalancers = handler.flag("excludeFromLoadBalancers") == true
+        settings.podGracePeriod = handler.number("podTerminationGracePeriod").flatMap { $0 < 0 ? nil : $0 }
+        return settings
     }
 
     package func noticeQueue(of cluster: Cluster) -> String? {

@@ -18,6 +18,10 @@ extension ClusterCheck {
             let (field, remedy) = (path.key("nodeTerminationHandler"), "set that, or remove the whole field")
             problems.append(SpecProblem(field, "has no effect without enabled: true", remedy: remedy))
         }
+        for field in ["additionalPolicies", "externalPolicies"]
+        where InstanceRole.controlPlane.policyKeys.allSatisfy({ settings.part(field)?.values[$0] != nil }) {
+            problems.append(SpecProblem(path.key(field), "has both master and control-plane", remedy: "join the two"))
+        }
         // Without bastions, their policies ask for nothing.
         for field in ["additionalPolicies", "externalPolicies"]
         where settings.part(field)?.values["bastion"] != nil && groups.contains(where: \.spec.role.isBastion) {
@@ -26,10 +30,11 @@ extension ClusterCheck {
         }
         for role in InstanceRole.allCases where !role.needsIAMRole(among: groups) {
             for field in ["additionalPolicies", "externalPolicies"] {
-                guard settings.part(field)?.values[role.policyKey] != nil else { continue }
+                let key = role.policyKey(in: settings.part(field))
+                guard settings.part(field)?.values[key] != nil else { continue }
                 problems.append(
                     SpecProblem(
-                        path.key(field).key(role.policyKey),
+                        path.key(field).key(key),
                         "has no effect, since all groups of that role have an iam.profile",
                         remedy: "add the policy to the role of that profile"
                     )
@@ -37,6 +42,22 @@ extension ClusterCheck {
             }
         }
         return problems
+    }
+
+    func awsSettingWarnings() -> [SpecProblem] {
+        var warnings: [SpecProblem] = []
+        if full.cloudSettings.part("nodeTerminationHandler")?.flag("enableSQSTerminationDraining") == false {
+            let path = SpecPath("spec", "nodeTerminationHandler", "enableSQSTerminationDraining")
+            let message = "notices come through a queue nevertheless, not from the metadata service"
+            warnings.append(SpecProblem(path, message, remedy: "remove it"))
+        }
+        if full.topology?.bastion?.bastionPublicName != nil, full.dnsZone == nil, !cluster.wantsHostedZone {
+            let path = SpecPath("spec", "topology", "bastion", "bastionPublicName")
+            warnings.append(
+                SpecProblem(path, "has no effect without a hosted zone", remedy: "set spec.dnsZone, or remove it")
+            )
+        }
+        return warnings
     }
 }
 

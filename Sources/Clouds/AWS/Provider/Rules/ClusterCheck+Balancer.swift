@@ -8,9 +8,6 @@ extension ClusterCheck {
         guard let balancer = full.api?.loadBalancer else { return [] }
         let path = SpecPath("spec", "api", "loadBalancer")
         var problems: [SpecProblem] = []
-        if balancer.useForInternalAPI == true {
-            problems.append(SpecProblem(path.key("useForInternalApi"), "must be false, found true"))
-        }
         if let certificate = balancer.sslCertificate, !certificate.hasPrefix("arn:") {
             let remedy = "use the ARN of a certificate in ACM or IAM"
             problems.append(SpecProblem(path.key("sslCertificate"), "is not an ARN", remedy: remedy))

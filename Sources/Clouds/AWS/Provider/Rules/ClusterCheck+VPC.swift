@@ -43,13 +43,10 @@ extension ClusterCheck {
     private func egressProblem(of subnet: SubnetSpec, at path: SpecPath) -> SpecProblem? {
         if let egress = subnet.egress, egress != SubnetSpec.externalEgress {
             guard subnet.type == .private else { return SpecProblem(path, "is only for private subnets") }
-            let kinds = subnet.id == nil ? ["nat", "tgw", "eipalloc"] : ["nat"]
+            let kinds = ["nat", "tgw", "eipalloc", "i"]
             guard kinds.contains(where: { AWSNames.isID(egress, of: $0) }) else {
                 let remedy = "use External, or an ID that starts with \(kinds.joined(separator: "-, "))-"
                 return SpecProblem(path, "\"\(egress)\" is not a way out of this subnet", remedy: remedy)
-            }
-            if !egress.hasPrefix("eipalloc-"), full.networkID == nil {
-                return SpecProblem(path, "\(egress) cannot serve a VPC that is new", remedy: "set spec.networkID")
             }
         }
         guard subnet.type == .private, subnet.id == nil else { return nil }
@@ -61,6 +58,27 @@ extension ClusterCheck {
             first.egress != subnet.egress
         else { return nil }
         return SpecProblem(path, "differs from that of \(first.name)", remedy: "use one egress in each zone")
+    }
+
+    /// A file may be completed with its VPC before the first update, so only the plan refuses it without one.
+    func egressWarnings() -> [SpecProblem] {
+        full.subnets.enumerated().compactMap { number, subnet in
+            let path = SpecPath("spec", "subnets").index(number).key("egress")
+            guard let egress = subnet.egress, egress != SubnetSpec.externalEgress else { return nil }
+            if subnet.id != nil, !egress.hasPrefix("nat-") {
+                return SpecProblem(
+                    path,
+                    "has no effect, since an existing subnet keeps its routes",
+                    remedy: "remove it"
+                )
+            }
+            guard subnet.leavesByExistingObject, full.networkID == nil else { return nil }
+            return SpecProblem(
+                path,
+                "\(egress) cannot serve a VPC that is new",
+                remedy: "set spec.networkID before the first update"
+            )
+        }
     }
 
     /// The problems of load balancers and their names.
@@ -83,7 +101,7 @@ extension ClusterCheck {
         }
         if let name = bastion?.bastionPublicName {
             let path = bastionPath.key("bastionPublicName")
-            if full.dnsZone == nil || cluster.dnsServer != nil {
+            if cluster.dnsServer != nil {
                 refuse(path, "needs a hosted zone", "set spec.dnsZone, or remove it")
             }
             if !DNSName.isSubdomain(name) || name == full.masterPublicName {

@@ -13,8 +13,13 @@ extension InstanceGroupSpec {
 }
 
 extension InstanceRole {
-    /// The role's key in `additionalPolicies` and `externalPolicies`.
-    var policyKey: String { self == .controlPlane ? "master" : "node" }
+    /// The role's keys in `additionalPolicies` and `externalPolicies`.
+    var policyKeys: [String] { self == .controlPlane ? ["master", "control-plane"] : ["node"] }
+
+    /// The one of them that such a field has.
+    func policyKey(in field: CloudSettings?) -> String {
+        policyKeys.first { field?.values[$0] != nil } ?? policyKeys[0]
+    }
 
     /// Whether the cluster needs an IAM role for it, because not all of its groups bring their own profile.
     func needsIAMRole(among groups: [InstanceGroup]) -> Bool {

@@ -17,6 +17,11 @@ extension SettingRule {
         "nodeTerminationHandler": .fields([
             "enableRebalanceDraining": .any, "enableSQSTerminationDraining": .any,
             "enableScheduledEventDraining": .any, "enableSpotInterruptionDraining": .any, "enabled": .any,
+            "enableRebalanceMonitoring": .any, "excludeFromLoadBalancers": .any,
+            "podTerminationGracePeriod": .number(-1...3600),
+            "managedASGTag": .form("the key of a tag", example: "aws-node-termination-handler/managed") { key in
+                TagRules.problem(key, "") == nil
+            },
         ]),
         "serviceAccountIssuerDiscovery": discovery, "target": target,
     ]
@@ -103,7 +108,9 @@ extension SettingRule {
         } == true
     }
 
-    private static func byRole(_ rule: Self) -> Self { .fields(["bastion": rule, "master": rule, "node": rule]) }
+    private static func byRole(_ rule: Self) -> Self {
+        .fields(["bastion": rule, "control-plane": rule, "master": rule, "node": rule])
+    }
 
     private static func arn(_ noun: String, _ owner: String, _ type: String) -> Self {
         .form("the ARN of \(noun)", example: "arn:aws:\(owner):\(type)…") { text in

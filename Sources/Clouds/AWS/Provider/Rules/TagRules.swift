@@ -39,12 +39,15 @@ enum TagRules {
     /// A group's labels only go to EC2 and Auto Scaling, together with the cluster's.
     static func problems(of group: InstanceGroupSpec, in cluster: ClusterSpec) -> [SpecProblem] {
         let problems = group.cloudLabels.sorted { $0.key < $1.key }.compactMap { problem($0, $1) }
-        let hooks = [cluster.terminationHandler != nil, WarmPool(of: group, in: cluster)?.hasHook == true]
+        let hooks = [
+            cluster.terminationHandler != nil, WarmPool(of: group, in: cluster)?.hasHook == true,
+            cluster.terminationHandler?.text("managedASGTag") != nil,
+        ]
         let count = Set(cluster.cloudLabels.keys).union(group.cloudLabels.keys).count
         return problems + excess(of: count, beside: 6 + hooks.count { $0 })
     }
 
-    private static func problem(_ key: String, _ value: String) -> SpecProblem? {
+    static func problem(_ key: String, _ value: String) -> SpecProblem? {
         if names.contains(key) || prefixes.contains(where: key.hasPrefix) || key.lowercased().hasPrefix("aws:") {
             return SpecProblem(path.key(key), "is a reserved tag", remedy: "use another key")
         }

@@ -21,7 +21,11 @@ struct SharedResources: Sendable {
         if let name = spec.dnsZone, cluster.cluster.dnsServer == nil {
             zone = try await Self.zone(name, isPrivate: spec.topology?.dns?.type == .private, client)
         }
-        guard let id = spec.networkID else { return }
+        guard let id = spec.networkID else {
+            guard let number = spec.subnets.firstIndex(where: \.leavesByExistingObject) else { return }
+            let reason = "\(spec.subnets[number].egress ?? "") cannot serve a VPC that is new"
+            throw Self.refusal("subnets[\(number)].egress", reason, "set spec.networkID to the VPC that has it")
+        }
         func list(_ set: String, _ action: String, by filter: String = "vpc-id") async throws -> [AWSAnswer] {
             try await client.list(set, .ec2, action, .ec2Filters([filter: [id]]))
         }
@@ -35,6 +39,12 @@ struct SharedResources: Sendable {
                 else { continue }
                 throw Self.refusal("subnets[\(number)].egress", "\(id) has no available NAT gateway \(egress)")
             }
+        }
+        for (number, subnet) in spec.subnets.enumerated() where subnet.id == nil {
+            guard let egress = subnet.egress, egress.hasPrefix("i-") else { continue }
+            let filters = JSONValue.ec2Filters(["instance-id": [egress], "vpc-id": [id]])
+            let found = try await client.list("reservationSet", .ec2, "DescribeInstances", filters)
+            if found.isEmpty { throw Self.refusal("subnets[\(number)].egress", "\(id) has no instance \(egress)") }
         }
         guard !spec.publiclyRoutedSubnets.isEmpty else { return }
         let gateways = try await list("internetGatewaySet", "DescribeInternetGateways", by: "attachment.vpc-id")
@@ -138,4 +148,9 @@ extension ClusterSpec {
     var publiclyRoutedSubnets: [SubnetSpec] {
         subnets.filter { $0.id == nil && $0.type != .private && $0.egress == nil }
     }
+}
+
+extension SubnetSpec {
+    /// Whether its way out is a gateway or an instance that belongs to a VPC already.
+    var leavesByExistingObject: Bool { ["nat-", "tgw-", "i-"].contains { egress?.hasPrefix($0) == true } }
 }

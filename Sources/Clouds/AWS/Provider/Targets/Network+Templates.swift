@@ -100,10 +100,15 @@ extension RouteTable: AWSResource {
     func terraform(in region: String) -> [TerraformResource] {
         let table = TF.reference("aws_route_table", name)
         var route: [String: HCL] = ["route_table_id": table, "destination_cidr_block": .text(Self.everywhere)]
+        var sources: [TerraformResource] = []
         switch exit {
         case .internet(let gateway): route["gateway_id"] = gateway.terraform
         case .nat(let gateway): route["nat_gateway_id"] = gateway.terraform
         case .transit(let id): route["transit_gateway_id"] = .text(id)
+        case .instance(let id):
+            // The provider only takes an instance's interface.
+            sources = [TF("aws_instance", name, ["instance_id": .text(id)], mode: "data")]
+            route["network_interface_id"] = TF.reference("data.aws_instance", name, "network_interface_id")
         case nil: break
         }
         let associations = subnets.map {
@@ -113,7 +118,7 @@ extension RouteTable: AWSResource {
                 ["route_table_id": table, "subnet_id": TF.reference("aws_subnet", $0)]
             )
         }
-        return associations + [
+        return sources + associations + [
             TF("aws_route_table", name, ["vpc_id": vpc.terraform, "tags": .map(markedTags.values)]),
             TF("aws_route", "route-\(routeName)", route),
         ]
@@ -129,6 +134,7 @@ extension RouteTable: AWSResource {
             if case .own(let name) = gateway { attached = name }
         case .nat(let gateway): route["NatGatewayId"] = gateway.cloudFormation
         case .transit(let id): route["TransitGatewayId"] = .string(id)
+        case .instance(let id): route["InstanceId"] = .string(id)
         case nil: break
         }
         let associations = subnets.map {

@@ -14,9 +14,10 @@ extension GCEModel {
             project.sharedAccount != nil
             ? []
             : InstanceRole.allCases.map { ServiceAccount.declared($0.rawValue, ["display_name": .text($0.rawValue)]) }
-        return try accounts + InstanceRole.allCases.flatMap(storeBindings) + controlPlaneBindings + addonBindings + [
-            secret()
-        ]
+        return try accounts + InstanceRole.allCases.flatMap(storeBindings) + controlPlaneBindings + addonBindings
+            + registryBindings + [
+                secret()
+            ]
     }
 
     func account(of role: InstanceRole) -> AttributeValue {
@@ -33,6 +34,13 @@ extension GCEModel {
                 for: role,
                 if: $0.expression
             )
+        }
+    }
+
+    private var registryBindings: [Resource] {
+        guard cluster.cluster.spec.allowsCloudRegistry else { return [] }
+        return InstanceRole.allCases.map {
+            binding(ProjectBinding.self, "\($0.rawValue)-registry", .text("roles/artifactregistry.reader"), for: $0)
         }
     }
 

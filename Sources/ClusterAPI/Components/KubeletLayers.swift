@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// The sections of the specs that configure one group's kubelets, whose flags have to fit together once they are merged.
 ///
@@ -22,7 +23,7 @@ struct KubeletLayers {
     func problems(ofGroup: Bool) -> [SpecProblem] {
         // A value that is wrong by itself is reported as that.
         guard FlagRule.problems(of: merged, in: "kubelet").isEmpty else { return [] }
-        return (imageCollection + softEviction + reservations).compactMap { clash in
+        return (imageCollection + softEviction + reservations + shutdown).compactMap { clash in
             guard let last = layers.lastIndex(where: { layer in clash.fields.contains { layer.flags[$0] != nil } }),
                 let field = clash.fields.first(where: { layers[last].flags[$0] != nil }),
                 (last == layers.count - 1) == ofGroup
@@ -53,6 +54,19 @@ struct KubeletLayers {
         return signals(fields[0]).filter { !signals(fields[1]).contains($0) }.map {
             Clash(fields: fields, message: "\($0) is in \(fields[0]), so it needs a period in \(fields[1])")
         }
+    }
+
+    private var shutdown: [Clash] {
+        let fields = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"]
+        let configuration = ComponentOptions(merged, of: .kubelet).configuration
+        let seconds = fields.map { configuration[$0]?.scalarText.flatMap { GoText.seconds($0) } }
+        guard seconds[0] ?? 0 > seconds[1] ?? 30 else { return [] }
+        return [
+            Clash(
+                fields: fields + ["extraConfig"],
+                message: "\(fields[1]) must be at least \(fields[0]), which is a part of it"
+            )
+        ]
     }
 
     private var reservations: [Clash] {

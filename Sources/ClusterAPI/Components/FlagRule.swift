@@ -21,9 +21,7 @@ package struct FlagRule: Sendable {
     static func problems(of flags: [String: FlagValue], in section: String) -> [SpecProblem] {
         let type = Schema.kops.types["cluster"]?[section]?.type ?? section
         return flags.sorted { $0.key < $1.key }.flatMap { name, value -> [SpecProblem] in
-            guard let rule = byName[name] ?? ofTexts[name] ?? standard(for: Schema.kops.types[type]?[name]?.kind) else {
-                return []
-            }
+            guard let rule = rule(of: name, in: type) else { return [] }
             let path = SpecPath("spec", section, name)
             switch value {
             case .list(let elements): return rule.problems(of: elements, at: path)
@@ -34,6 +32,26 @@ package struct FlagRule: Sendable {
             default: return rule.problems(of: value.argument, at: path)
             }
         }
+    }
+
+    /// The problem of a flag's value in `extraArgs`.
+    static func problem(
+        ofArgument text: String,
+        for setting: ComponentSetting,
+        in type: String,
+        at path: SpecPath
+    ) -> SpecProblem? {
+        guard setting.takesEffect, setting.kind != .map else { return nil }
+        let standard: FlagRule? =
+            setting.kind == .bool ? truth : setting.kind == .int ? number(from: Int(Int32.min)) : nil
+        let rule = setting.field.flatMap { Self.rule(of: $0, in: type) } ?? standard
+        return (setting.isList ? setting.elements(of: text) : [text]).flatMap { rule?.problems(of: $0, at: path) ?? [] }
+            .first
+    }
+
+    private static func rule(of name: String, in type: String) -> FlagRule? {
+        let own = byName["\(type).\(name)"] ?? byName[name] ?? ofTexts["\(type).\(name)"] ?? ofTexts[name]
+        return own ?? standard(for: Schema.kops.types[type]?[name]?.kind)
     }
 
     func problems(of texts: [String], at path: SpecPath) -> [SpecProblem] {
@@ -64,6 +82,8 @@ package struct FlagRule: Sendable {
         "concurrentHorizontalPodAustoscalerSyncs": number(from: 1), "concurrentJobSyncs": number(from: 1),
         "auditWebhookBatchBufferSize": number(from: 1), "auditWebhookBatchMaxSize": number(from: 1),
         "auditWebhookBatchThrottleBurst": number(from: 1), "auditWebhookBatchThrottleQps": rate,
+        "kubeControllerManager.kubeAPIQPS": rate, "kubeScheduler.kubeAPIQPS": rate, "qps": rate,
+        "maxParallelImagePulls": number(from: 1), "nodeLeaseDurationSeconds": number(from: 1), "nodeLabels": labelValue,
         "networkPluginMTU": number(from: 576, to: 65535),
         "containerLogMaxFiles": number(from: 2), "nodeCIDRMaskSize": number(from: 1, to: 32),
         "imageGCHighThresholdPercent": number(from: 0, to: 100), "imageGCLowThresholdPercent": number(from: 0, to: 100),
@@ -147,7 +167,8 @@ extension ClusterCheck {
             ("kubeProxy", stated.kubeProxy), ("kubeScheduler", stated.kubeScheduler), ("kubelet", stated.kubelet),
             ("masterKubelet", stated.controlPlaneKubelet),
         ]
-        return sections.flatMap { FlagRule.problems(of: $0.flags, in: $0.name) } + relationProblems()
+        return sections.flatMap { FlagRule.problems(of: $0.flags, in: $0.name) } + componentChecks.flatMap(\.problems)
+            + relationProblems()
             + FlagRule.problems(ofPackages: stated.packages, sysctls: stated.sysctlParameters)
     }
 }

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// The fields of kops that have no effect here and do no harm; each gets a warning, and is then left out.
+package enum HarmlessFields {
+    private static let protokubeDrains = "protokube drains the machines, not a pod"
+    private static let gossip = "gossip needs no settings here"
+    private static let networkBalancer = "a Network load balancer has no such setting"
+    private static let controller = "the cloud's controller needs no such setting"
+
+    /// The reasons by `TYPE.FIELD`.
+    package static let reasons: [String: String] = [
+        "accessLog.interval": networkBalancer, "bastion.idleTimeoutSeconds": networkBalancer,
+        "loadBalancer.idleTimeoutSeconds": networkBalancer,
+        "loadBalancer.useForInternalApi": "machines reach the API servers directly",
+        "backups.image": "protokube takes the backups, not a container",
+        "cloudConfig.multizone": controller, "cloudConfig.nodeInstancePrefix": controller,
+        "cloudConfig.nodeTags": controller,
+        "cluster.DisableSubnetTags": "only the subnets that the cluster creates are tagged",
+        "cluster.useHostCertificates": "nodeup and protokube use the machine's certificates anyway",
+        "cluster.configStore": "everything is in the state store",
+        "cluster.dnsControllerGossipConfig": gossip, "cluster.gossipConfig": gossip,
+        "cluster.nodeAuthorization": "every machine is admitted with a key of its own",
+        "containerd.installCriCtl": "only ctr is installed", "containerd.installNerdCtl": "only ctr is installed",
+        "etcdCluster.image": "protokube runs etcd, not a container",
+        "etcdCluster.heartbeatInterval": "etcd keeps its default",
+        "etcdCluster.leaderElectionTimeout": "etcd keeps its default",
+        "manager.discoveryPollInterval": "protokube manages etcd, not a container",
+        "instanceGroup.rootVolumeDeleteOnTermination": "a machine's own disk is always deleted with it",
+        "kubeDNS.cpaImage": "the number of replicas is that of spec.kubeDNS.replicas",
+        "nodeTerminationHandler.cpuRequest": protokubeDrains, "nodeTerminationHandler.memoryLimit": protokubeDrains,
+        "nodeTerminationHandler.memoryRequest": protokubeDrains, "nodeTerminationHandler.version": protokubeDrains,
+        "nodeTerminationHandler.prometheusEnable": protokubeDrains,
+        "nodeTerminationHandler.deleteSQSMsgIfNodeNotFound": "such messages are always deleted",
+        "nodeTerminationHandler.enableOutOfServiceTaint": "the Node of a machine that is gone is deleted",
+        "nodeTerminationHandler.taintNode": "nodes are cordoned, which taints them",
+        "nodeTerminationHandler.webhookTemplate": "no webhook is called",
+        "nodeTerminationHandler.webhookURL": "no webhook is called",
+        "packages.hashArm64": "all machines are amd64", "packages.urlArm64": "all machines are amd64",
+        "volumeMount.formatOptions": "a file system is made with its defaults, as in kops",
+        "warmPool.additionalImages": "a warm machine loads only the cluster's own images",
+    ]
+
+    /// A spec without them, and their warnings.
+    static func removing(from spec: JSONValue, ofType type: String) -> (rest: JSONValue, warnings: [SpecProblem]) {
+        var warnings = Self.warnings(in: spec, type, at: SpecPath("spec"))
+        let minor = spec["kubernetesVersion"]?.scalarText.flatMap { KubernetesVersion($0) }?.minor ?? 0
+        if spec["docker"] != nil,
+            spec["containerRuntime"] == "containerd" || minor >= KubernetesVersion.firstMinorWithoutDocker
+        {
+            warnings.append(warning(at: SpecPath("spec", "docker"), "the runtime is containerd"))
+        }
+        let kind = SpecPath("spec", "api", "loadBalancer", "class")
+        if spec.member(at: "api.loadBalancer.class") == "Classic" {
+            warnings.append(
+                SpecProblem(kind, "the cluster gets a Network load balancer instead", remedy: "use Network")
+            )
+        }
+        return (warnings.reduce(spec) { $0.removing(SpecPath(Array($1.path.parts.dropFirst()))) }, warnings)
+    }
+
+    private static func warnings(in value: JSONValue, _ type: String, at path: SpecPath) -> [SpecProblem] {
+        (value.object ?? [:]).sorted { $0.key < $1.key }.flatMap { name, member -> [SpecProblem] in
+            guard let field = Schema.kops.types[type]?[name], member != .null else { return [] }
+            if let reason = reasons["\(type).\(name)"] { return [warning(at: path.key(name), reason)] }
+            guard field.kind == .list else { return warnings(in: member, field.type, at: path.key(name)) }
+            return (member.array ?? []).enumerated().flatMap {
+                warnings(in: $1, field.type, at: path.key(name).index($0))
+            }
+        }
+    }
+
+    private static func warning(at path: SpecPath, _ reason: String) -> SpecProblem {
+        SpecProblem(path, "has no effect, since \(reason)", remedy: "remove it")
+    }
+}

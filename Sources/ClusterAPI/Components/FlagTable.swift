@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// A Kubernetes component with configurable flags.
+public enum Component: String, Sendable, CaseIterable {
+    /// Runs on every machine.
+    case kubelet
+    /// Runs on every machine.
+    case proxy = "kube-proxy"
+    /// Runs on the control plane.
+    case apiServer = "kube-apiserver"
+    /// Runs on the control plane.
+    case controllerManager = "kube-controller-manager"
+    /// Runs on the control plane.
+    case scheduler = "kube-scheduler"
+}
+
+/// The settings of a component, with what each of them does.
+///
+/// - Source: kops `pkg/apis/kops/componentconfig.go`, and the help of the programs from 1.20 to 1.34.
+public struct FlagTable: Sendable {
+    /// The kind of value a flag takes.
+    public enum Kind: Sendable {
+        case bool
+        case int
+        case text
+        case list
+        case map
+        /// A list whose elements are passed as separate flags.
+        case flags
+        /// A value with a structure of its own.
+        case document
+    }
+
+    /// A field's flag.
+    public struct Entry: Sendable {
+        /// The flag's name without dashes, such as `max-pods`.
+        public let flag: String
+        /// The kind of its value.
+        public let kind: Kind
+    }
+
+    /// The component's field in a cluster's spec, which is also its type in ``Schema``.
+    package let section: String
+    package let settings: [ComponentSetting]
+    private let byField: [String: ComponentSetting]
+
+    init(_ section: String, _ rows: String) {
+        self.section = section
+        settings = (Self.everywhere + "\n" + rows).split(separator: "\n").map { ComponentSetting($0, in: section) }
+        byField = settings.reduce(into: [:]) { all, setting in
+            if let field = setting.field { all[field] = setting }
+        }
+    }
+
+    private static let everywhere = """
+        extraArgs elsewhere
+        logLevel --v
+        """
+
+    /// The flags of a component.
+    public static func of(_ component: Component) -> Self {
+        switch component {
+        case .kubelet: kubelet
+        case .proxy: proxy
+        case .apiServer: apiServer
+        case .controllerManager: controllerManager
+        case .scheduler: scheduler
+        }
+    }
+
+    package func setting(ofField field: String) -> ComponentSetting? { byField[field] }
+    package func setting(ofFlag flag: String) -> ComponentSetting? { settings.first { $0.flag == flag } }
+
+    /// The flags by field name.
+    public var entries: [String: Entry] {
+        byField.compactMapValues { setting in
+            setting.takesEffect ? setting.flag.map { Entry(flag: $0, kind: setting.kind) } : nil
+        }
+    }
+
+    /// The kinds of the fields that take effect without setting a flag.
+    public var podFields: [String: Kind] { byField.filter { $1.takesEffect && $1.flag == nil }.mapValues(\.kind) }
+
+    /// Fields of kops that cannot be changed here, with the remedy.
+    public var decided: [String: String] { byField.filter { $1.ours != nil }.mapValues(\.remark) }
+
+    /// The values by flag name without dashes; each line of a value is passed as a separate flag.
+    public func arguments(_ fields: [String: FlagValue]) -> [String: String] {
+        ComponentOptions(fields, of: self).flags
+    }
+
+    static func read(
+        _ value: JSONValue,
+        of component: Component,
+        at path: SpecPath,
+        into problems: inout [SpecProblem]
+    ) -> [String: FlagValue] {
+        guard case .object(let members) = value else {
+            problems.append(SpecProblem(path, "must be a map, found \(value.shape)"))
+            return [:]
+        }
+        let table = of(component)
+        var result: [String: FlagValue] = [:]
+        for (name, member) in members.sorted(by: { $0.key < $1.key }) where member != .null {
+            result[name] = table.read(name, member, at: path.key(name), into: &problems)
+        }
+        return result
+    }
+
+    private func read(
+        _ name: String,
+        _ value: JSONValue,
+        at path: SpecPath,
+        into problems: inout [SpecProblem]
+    ) -> FlagValue? {
+        switch byField[name]?.kind {
+        case .bool?: return Bool.decoded(from: value, at: path, into: &problems).map(FlagValue.bool)
+        case .int?: return Int.decoded(from: value, at: path, into: &problems).map(FlagValue.int)
+        case .text?: return String.decoded(from: value, at: path, into: &problems).map(FlagValue.text)
+        case .list?, .flags?: return [String].decoded(from: value, at: path, into: &problems).map(FlagValue.list)
+        case .map?: return [String: String].decoded(from: value, at: path, into: &problems).map(FlagValue.map)
+        case .document?: return .document(value)
+        case nil:
+            problems.append(Schema.unknown(name, among: byField.keys.sorted(), at: path))
+            return nil
+        }
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+
+/// One of the operator's own tasks, as a machine gets it.
+package struct OperatorTask: Codable, Sendable, Equatable {
+    /// What has to wait for a task, or what it waits for.
+    package enum Stage: String, Codable, Sendable {
+        case beforeRuntime, beforeKubelet, afterKubelet
+    }
+
+    /// The task's ID, under which a plan shows it.
+    package var name: String
+    /// Where it is declared, such as `spec.hooks of the cluster`.
+    package var field: String
+    /// As in a tasks file.
+    package var task: JSONValue
+    package var stage: Stage
+    /// Whether a machine that runs has to be replaced when it comes, goes or changes; `nil` means no.
+    package var needsNewMachine: Bool?
+
+    package init(name: String, field: String, task: JSONValue, stage: Stage) {
+        self.name = name
+        self.field = field
+        self.task = task
+        self.stage = stage
+    }
+}
+
+/// Checks `tasks`, `hooks` and `volumeMounts`, which takes the kinds of task.
+package protocol TaskRules: Sendable {
+    /// The problems of a group's own, beside its cluster's; without a group, those of the cluster's.
+    func problems(of group: InstanceGroup?, in cluster: Cluster) -> [SpecProblem]
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Foundation
+import NodeBuilders
+
+/// Refuses settings that the nodeup of a running machine is too old to know, and so would ignore without a word.
+struct OlderMachineCheck {
+    let cluster: ResolvedCluster
+    let board: StatusBoard
+
+    /// Checks the objects of the next generation.
+    func run(publishing objects: [String: [UInt8]], over inForce: CurrentConfiguration?) throws {
+        let older = cluster.machines.filter { machine in
+            board.report(of: "nodeup", on: machine.name).map { $0.takesTasks == nil } == true
+        }
+        for (group, machines) in Dictionary(grouping: older, by: \.group).sorted(by: { $0.key < $1.key }) {
+            guard let old = inForce?.nodes[group], let bytes = objects["nodes/\(group).json"] else { continue }
+            let before = Self.newerSettings(of: old)
+            let after = Self.newerSettings(of: try JSONDecoder().decode(NodeConfig.self, from: Data(bytes)))
+            guard let setting = after.filter({ before[$0] != $1 }).keys.min() else { continue }
+            try MachineReplacement(of: machines.map(\.name), in: cluster.name)?
+                .refuse(
+                    "have a nodeup that is too old for the change of \(setting), so leave that out until they are replaced"
+                )
+        }
+    }
+
+    /// By their names in messages.
+    private static func newerSettings(of config: NodeConfig) -> [String: String] {
+        // An earlier nodeup mounts only the files for auditing.
+        let files = Set(config.controlPlaneFiles).subtracting(
+            ["audit-policy-file", "audit-webhook-config-file"].compactMap {
+                config.flags[Component.apiServer.rawValue]?[$0]
+            }
+        )
+        let others: [String: String?] = [
+            "the files that flags name": files.isEmpty ? nil : "\(files.sorted())",
+            "the images": config.images.flatMap {
+                $0.keys.contains { $0 != "kube-dns" } ? "\($0.values.sorted())" : nil
+            },
+            "spec.ntp": config.timeServers?.joined(), "spec.updatePolicy": config.updatePolicy?.rawValue,
+            "spec.containerd.skipInstall": config.containerd?.skipInstall == true ? "" : nil,
+            "spec.authentication": config.controlPlane?.tokenWebhook?.url,
+            "the components' variables": config.controlPlane?.variables?.keys.sorted().joined(),
+        ]
+        return config.nodeCustomisations.merging(others.compactMapValues(\.self)) { $1 }
+    }
+}
