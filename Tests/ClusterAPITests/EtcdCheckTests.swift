@@ -188,11 +188,8 @@ struct EtcdCheckTests {
         let foreign = try resolve(backups(["backupStore": "s3://other/backups"]), store: "s3://state").cluster
         let warnings = ClusterCheck(cluster: foreign, groups: [], store: "s3://state").warnings()
         #expect(warnings.map(\.message) == ["s3://other/backups is not used; \(place) in the state store is"])
-        let former = try resolve(backups(["image": "kopeio/etcd-backup:1.0"])).cluster
         #expect(
-            ClusterCheck(cluster: former, groups: [], store: nil).warnings().map(\.message).joined().contains(
-                "has no effect"
-            )
+            try resolve(backups(["encrypted": true, "image": "kopeio/etcd-backup:1.0"])).etcd.backups?.encrypted == true
         )
         #expect(throws: SpecError.self) { try resolve(backups(["encrypt": true])) }
     }
