@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
-import CloudObjects
 import ClusterAPI
 import Core
 import FoundationEssentials
