@@ -4,6 +4,8 @@
 #define KOPSLITE_CCURL_H
 
 #include <curl/curl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 
 static inline CURLcode ccurl_set_long(CURL *handle, CURLoption option, long value) {
     return curl_easy_setopt(handle, option, value);
@@ -59,6 +61,20 @@ static inline CURLcode ccurl_set_progress(CURL *handle, ccurl_progress_function 
     if (code == CURLE_OK)
         code = curl_easy_setopt(handle, CURLOPT_XFERINFODATA, context);
     return code != CURLE_OK ? code : curl_easy_setopt(handle, CURLOPT_NOPROGRESS, 0L);
+}
+
+static inline int ccurl_limit_probes(void *context, curl_socket_t socket, curlsocktype purpose) {
+    int probes = 2;
+    setsockopt(socket, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+    return CURL_SOCKOPT_OK;
+}
+
+// Ends a connection after two keep-alive probes without an answer; CURLOPT_TCP_KEEPCNT came only with 8.9.
+static inline CURLcode ccurl_set_keepalive(CURL *handle, long seconds) {
+    CURLcode code = curl_easy_setopt(handle, CURLOPT_TCP_KEEPIDLE, seconds);
+    if (code == CURLE_OK)
+        code = curl_easy_setopt(handle, CURLOPT_TCP_KEEPINTVL, seconds);
+    return code != CURLE_OK ? code : curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, ccurl_limit_probes);
 }
 
 static inline CURLcode ccurl_info_long(CURL *handle, CURLINFO info, long *value) {

@@ -24,6 +24,18 @@ public final class CurlClient: HTTPClient {
         try await perform(request, sink: .memory)
     }
 
+    /// See ``HTTPClient/stream(_:keepAlive:to:)``.
+    ///
+    /// It has a thread and a connection of its own, so a slow receiver holds up only its own server, and a connection
+    /// that has died is never used again. ``Timeouts/stall`` is the longest silence.
+    public func stream(
+        _ request: HTTPRequest,
+        keepAlive: Duration,
+        to receive: @escaping @Sendable ([UInt8]) -> Void
+    ) async throws -> HTTPResponse {
+        try await CurlClient().perform(request, sink: .stream(keepAlive: keepAlive, receive))
+    }
+
     /// Downloads a URL (`http`, `https`, `file`), resuming after the bytes that the file already has.
     ///
     /// An interrupted download can be resumed by the next call. The content is not verified.
@@ -104,6 +116,7 @@ public final class CurlClient: HTTPClient {
 enum Sink: Sendable {
     case memory
     case file(Download, from: Int64)
+    case stream(keepAlive: Duration, @Sendable ([UInt8]) -> Void)
 }
 
 /// A request for the thread.

@@ -7,6 +7,19 @@ public protocol HTTPClient: Sendable {
     ///
     /// - Throws: ``FetchError`` if there is no response.
     func send(_ request: HTTPRequest) async throws -> HTTPResponse
+    /// Sends a request whose response goes on for a long time, and passes on its body as it arrives.
+    ///
+    /// `receive` is called with no bytes when a response with a status of 2xx begins, and then with each part of it.
+    /// Any other response is returned whole. The connection is probed after `keepAlive` of silence, and ends once
+    /// two probes are lost.
+    ///
+    /// - Throws: ``FetchError`` if there is no response, or if it breaks off.
+    func stream(
+        _ request: HTTPRequest,
+        keepAlive: Duration,
+        to receive: @escaping @Sendable ([UInt8]) -> Void
+    ) async throws -> HTTPResponse
+
     /// Downloads a URL into a file, resuming after the bytes that the file already has if the source supports it.
     ///
     /// - Throws: ``FetchError`` if there is no response, its status is not 2xx, or the size is not as expected.
@@ -23,6 +36,19 @@ public protocol HTTPClient: Sendable {
 }
 
 extension HTTPClient {
+    /// Passes on the body once it is complete; for clients that only support requests.
+    public func stream(
+        _ request: HTTPRequest,
+        keepAlive: Duration,
+        to receive: @escaping @Sendable ([UInt8]) -> Void
+    ) async throws -> HTTPResponse {
+        let response = try await send(request)
+        guard (200..<300).contains(response.status) else { return response }
+        receive([])
+        receive(response.body)
+        return HTTPResponse(status: response.status, headers: response.headers)
+    }
+
     /// Throws; for clients that only support requests.
     public func download(_ download: Download) async throws {
         throw Self.unsupported("GET", download.url)

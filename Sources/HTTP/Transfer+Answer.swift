@@ -19,7 +19,15 @@ extension Transfer {
         } else if let colon = text.firstIndex(of: ":") {
             let value = text[text.index(after: colon)...].drop { $0 == " " || $0 == "\t" }
             headers.append((text[..<colon].lowercased(), String(value.prefix { !$0.isNewline })))
+        } else if text.allSatisfy(\.isNewline) {
+            receiver?([])
         }
+    }
+
+    /// Who takes the body of this response as it arrives.
+    private var receiver: (@Sendable ([UInt8]) -> Void)? {
+        guard case .stream(_, let receive) = job.sink, (200..<300).contains(status) else { return nil }
+        return receive
     }
 
     /// Handles a part of the body; `false` aborts the transfer because of `refusal`.
@@ -27,6 +35,8 @@ extension Transfer {
         do throws(FetchError) {
             if let sink {
                 try sink.take(bytes, status: status, headers: headers)
+            } else if let receiver {
+                receiver(Array(bytes))
             } else {
                 try remember(bytes)
             }

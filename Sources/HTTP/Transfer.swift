@@ -80,6 +80,14 @@ final class Transfer {
         try configureAddress(request.address)
         try configureProxy(request)
         try configureAnswer()
+        if case .stream(let keepAlive, _) = job.sink { try configureStream(keepAlive: keepAlive) }
+    }
+
+    /// Frames of HTTP/2 would only add work to a connection that has one request.
+    private func configureStream(keepAlive: Duration) throws(FetchError) {
+        try check(ccurl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)), "HTTP version")
+        try check(ccurl_set_long(easy, CURLOPT_LOW_SPEED_LIMIT, 1), "timeouts")
+        try check(ccurl_set_keepalive(easy, max(1, keepAlive.milliseconds / 1000)), "keep-alive")
     }
 
     /// Only HTTP/1.1 can switch protocols; what the server sends after that is the body, until it closes the connection.

@@ -20,7 +20,7 @@ public struct KubeClient: Sendable {
     private let endpoint: String
     private let address: String?
     private let identity: TLSIdentity
-    private let http: any HTTPClient
+    let http: any HTTPClient
     private let timeouts: Timeouts
     private let discovery = Discovery()
 
@@ -138,15 +138,32 @@ public struct KubeClient: Sendable {
         try await discovery.resource(of: object) { try await get($0) }
     }
 
+    /// Passes on some fields of each item of a collection, so that no more than one page is in memory whole.
+    ///
+    /// - Returns: The collection's resource version.
+    func list(_ path: String, fields: FieldMask, each: (JSONValue) -> Void) async throws -> String {
+        var version = ""
+        try await pages(path, pageSize: 250, fields: ["metadata": .all, "items": fields]) { page in
+            version = page["metadata"]?["resourceVersion"]?.string ?? ""
+            for item in page["items"]?.array ?? [] { each(item) }
+        }
+        return version
+    }
+
     private func pages(_ path: String, pageSize: Int?) async throws -> [JSONValue] {
         var items: [JSONValue] = []
+        try await pages(path, pageSize: pageSize, fields: .all) { items += Self.items(of: $0) }
+        return items
+    }
+
+    private func pages(_ path: String, pageSize: Int?, fields: FieldMask, each: (JSONValue) -> Void) async throws {
         var token = ""
         let separator = path.contains("?") ? "&" : "?"
         repeat {
             var page = path + (pageSize.map { "\(separator)limit=\($0)" } ?? "")
             if !token.isEmpty { page += "&continue=\(PathText.escaped(token))" }
-            let list = try Self.document(await send("GET", page), "GET", path)
-            items += Self.items(of: list)
+            let list = try Self.document(await send("GET", page), "GET", path, fields: fields)
+            each(list)
             let next = list["metadata"]?["continue"]?.string ?? ""
             guard next.isEmpty || next != token else {
                 throw KubeError(
@@ -157,7 +174,6 @@ public struct KubeClient: Sendable {
             }
             token = next
         } while !token.isEmpty
-        return items
     }
 
     private static func items(of list: JSONValue) -> [JSONValue] {
@@ -178,19 +194,14 @@ public struct KubeClient: Sendable {
         type: String? = nil,
         headers: [(name: String, value: String)] = [(name: "Accept", value: "application/json")]
     ) async throws -> HTTPResponse {
-        var headers = headers
-        if let type { headers.append((name: "Content-Type", value: type)) }
-        return try await http.send(
-            HTTPRequest(
-                method: method,
-                url: endpoint + path,
-                headers: headers,
-                body: body,
-                identity: identity,
-                timeouts: timeouts,
-                address: address
-            )
-        )
+        var request = request(method, path)
+        (request.headers, request.body) = (headers, body)
+        if let type { request.headers.append((name: "Content-Type", value: type)) }
+        return try await http.send(request)
+    }
+
+    func request(_ method: String, _ path: String) -> HTTPRequest {
+        HTTPRequest(method: method, url: endpoint + path, identity: identity, timeouts: timeouts, address: address)
     }
 
     static func check(_ response: HTTPResponse, _ method: String, _ path: String) throws(KubeError) {
@@ -200,10 +211,11 @@ public struct KubeClient: Sendable {
     static func document(
         _ response: HTTPResponse,
         _ method: String,
-        _ path: String
+        _ path: String,
+        fields: FieldMask = .all
     ) throws(KubeError) -> JSONValue {
         try check(response, method, path)
-        guard let document = try? JSONValue(parsing: response.body), document.object != nil else {
+        guard let document = try? fields.parse(response.body), document.object != nil else {
             throw KubeError(
                 code: response.status,
                 reason: "BadAnswer",
