@@ -13,11 +13,25 @@ struct EndpointFollowerTests {
             var ready: Set<String> = []
             var led: [String] = []
             var reads = 0
+            var checks = 0
         }
 
         let state = Mutex(State())
 
-        func answers(_ address: String) -> Bool { state.withLock { $0.ready.contains(address) } }
+        let opened = AsyncStream.makeStream(of: Void.self)
+        let cut = AsyncStream.makeStream(of: Void.self)
+
+        func answers(_ address: String) -> Bool {
+            state.withLock { state in
+                state.checks += 1
+                return state.ready.contains(address)
+            }
+        }
+        func hold(_ address: String, opened: @escaping @Sendable () -> Void) async {
+            opened()
+            self.opened.continuation.yield()
+            for await _ in cut.stream {}
+        }
         func lead(to address: String, droppingConnections: Bool) {
             state.withLock { $0.led.append(address + (droppingConnections ? "!" : "")) }
         }
@@ -54,6 +68,23 @@ struct EndpointFollowerTests {
             await follower.readStore(at: .milliseconds(half * 500))
             if half % 3 == 0 { await follower.check() }
         }
+    }
+
+    @Test func aHeldConnectionSparesChecksAndItsEndIsNoticedAtOnce() async throws {
+        try serve([1, 2, 3])
+        let follower = try follower()
+        await run(follower, 0..<3)
+        let first = try #require(network.target)
+        async let holding = follower.hold()
+        for await _ in network.opened.stream { break }
+        network.state.withLock { $0.checks = 0 }
+        await run(follower, 3..<63)
+        #expect(network.state.withLock(\.checks) == 4)
+        network.state.withLock { _ = $0.ready.remove(first) }
+        network.cut.continuation.finish()
+        #expect(await holding)
+        await follower.check()
+        #expect(network.target != first)
     }
 
     @Test func aSilentServerIsLeftAtTheNextCheckEvenWithoutTheStore() async throws {

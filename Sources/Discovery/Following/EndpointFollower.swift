@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 public import FoundationEssentials
+import Synchronization
 
 /// Keeps a machine's knowledge of the servers true, and its local address on one that answers.
 ///
@@ -72,7 +73,13 @@ public actor EndpointFollower {
                 every(.milliseconds(500)) { await self.receive() }
                 every(.seconds(5)) { await self.join() }
             }
-            if setup.route != nil { every(Self.interval) { await self.check() } }
+            if setup.route != nil {
+                every(Self.interval) { await self.check() }
+                every(Self.interval) {
+                    // A server that refuses the connection is not asked for another at once.
+                    if await !self.hold() { try? await clock.sleep(for: .seconds(.random(in: 10.0...20))) }
+                }
+            }
         }
     }
 
@@ -108,14 +115,46 @@ public actor EndpointFollower {
     /// Together with two time-outs of a check, this bounds how long connections go to a server that is cut off.
     static let interval = Duration.milliseconds(1500)
     private var checks = 0
+    /// The checks in a row at which no server has answered.
+    private var misses = 0
+    /// The task that holds a connection to the current server, and whether that is open.
+    private var held: Task<Void, Never>?
+    private let isHeld = Atomic(false)
+    /// Whether such a connection has ended since the last check.
+    private var wasCut = false
+
+    /// Holds a connection to the current server until it ends; the kernel then does the checking, at no cost to the server.
+    ///
+    /// - Returns: `false` if there is a server and it did not accept one.
+    @discardableResult
+    func hold() async -> Bool {
+        guard let route = setup.route, let address = known.target, answers else { return true }
+        let task = Task { await route.hold(address) { self.isHeld.store(true, ordering: .relaxed) } }
+        held = task
+        await withTaskCancellationHandler(operation: { await task.value }, onCancel: { task.cancel() })
+        let wasOpen = isHeld.exchange(false, ordering: .relaxed)
+        if wasOpen, !task.isCancelled { wasCut = true }
+        return wasOpen
+    }
+
+    /// Every how many intervals the server is asked whether it is ready.
+    private var stride: Int {
+        guard answers else { return misses > 40 ? 4 : 1 }
+        guard known.addresses.contains(known.target ?? ""), !wasCut else { return 1 }
+        // With one server there is nowhere to go, so the check only decides when to read the store.
+        let isAlone = known.addresses.count == 1
+        return isHeld.load(ordering: .relaxed) ? (isAlone ? 20 : 10) : (isAlone ? 4 : 1)
+    }
 
     func check() async {
         guard let route = setup.route else { return }
         checks += 1
         let current = known.target
-        // With one server there is nowhere to go, so the check only decides when to read the store.
-        if answers, known.addresses == [current], checks % 4 != 0 { return }
-        answers = if let current { await route.answers(current) } else { false }
+        guard checks % stride == 0 else { return }
+        let isSuspect = wasCut
+        wasCut = false
+        // A connection that has been cut was the first sign already.
+        answers = if let current, !isSuspect { await route.answers(current) } else { false }
         var chosen = current
         let returnsHome = checks % 20 == 0 && candidates.first == setup.address && current != setup.address
         let looksFurther = returnsHome || !candidates.contains { $0 == current }
@@ -125,6 +164,7 @@ public actor EndpointFollower {
             answers = ready.contains { $0 == current }
             if !answers || looksFurther { chosen = candidates.first(where: ready.contains) ?? current }
         }
+        misses = answers || chosen != current ? 0 : misses + 1
         // The rules are also written again now and then, since a firewall's reload removes them.
         guard let chosen, chosen != current || checks % 20 == 0 else { return }
         let drops = chosen != current && !answers
@@ -136,6 +176,7 @@ public actor EndpointFollower {
             chosen != current
         else { return }
         (known.target, answers) = (chosen, true)
+        held?.cancel()
         await save()
     }
 
@@ -190,12 +231,4 @@ public actor EndpointFollower {
             return nil
         }
     }
-}
-
-/// The way from a machine's local address to a server.
-public protocol Route: Sendable {
-    /// Whether the server at an address is ready; this takes at most two seconds.
-    func answers(_ address: String) async -> Bool
-    /// Leads new connections to a server, and ends the existing ones if their server is gone.
-    func lead(to address: String, droppingConnections: Bool) async throws
 }

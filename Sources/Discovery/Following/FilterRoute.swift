@@ -54,6 +54,22 @@ public final class FilterRoute: Route {
         return [200, 401, 403].contains(status)
     }
 
+    /// Watches the Service `kubernetes`, which every node may do and which never changes.
+    public func hold(_ address: String, opened: @escaping @Sendable () -> Void) async {
+        let identity = await identity()
+        guard identity.certificate != nil else { return }
+        let seconds = Int.random(in: 1800...3600)
+        let query = "watch=1&resourceVersion=0&fieldSelector=metadata.name%3Dkubernetes&timeoutSeconds=\(seconds)"
+        let limit = Duration.seconds(seconds + 30)
+        let request = HTTPRequest(
+            url: "https://\(host):\(port)/api/v1/namespaces/default/services?\(query)",
+            identity: identity,
+            timeouts: Timeouts(connect: .seconds(2), total: limit, stall: limit),
+            address: address
+        )
+        _ = try? await CurlClient().stream(request, keepAlive: .seconds(1)) { if $0.isEmpty { opened() } }
+    }
+
     /// Replaces the rules in one transaction.
     public func lead(to address: String, droppingConnections: Bool) async throws {
         // It has a route and is no address of the machine, since a pod's hostPort takes that port of all those.
