@@ -14,10 +14,13 @@ extension LiveNode {
 
     /// See ``NodeReader/sourceSHA256(of:)``; taken from below the root if it is there, otherwise from this machine.
     public func sourceSHA256(of path: FilePath) async throws -> String? {
-        let machine = FileTree(root: "/")
+        let machine = files.isMachine ? files : FileTree(root: "/")
         let source = try files.sourcePath(of: path)
         return try machine.status(of: source) == nil ? nil : try machine.sha256(of: source)
     }
+
+    /// Spares later checks of a file whose digest this process has just verified, for as long as the file stays as it is.
+    package func remember(_ sha256: String, of path: FilePath) { try? files.remember(sha256, of: path) }
 
     /// See ``NodeReader/list(_:)``; this program's temporary files are left out.
     public func list(_ path: FilePath) async throws -> [ByteString] { try files.list(path) }

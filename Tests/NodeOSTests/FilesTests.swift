@@ -108,7 +108,7 @@ import Testing
             let file = open(path.string, O_CREAT | O_RDWR, 0o600)
             defer { close(file) }
             #expect(ftruncate(file, 1 << 20) == 0)
-            let cache = DigestCache(now: { time(nil) + 3600 })
+            let cache = DigestCache(now: { timespec.now.seconds + 3600 })
             var reads = 0
             func lookTwice(_ cache: DigestCache) throws -> [String] {
                 try (0..<2).map { _ in
@@ -120,11 +120,12 @@ import Testing
             }
             let first = try lookTwice(cache)
             #expect(first == ["1", "1"])
+            let moment = timespec.now.seconds
             var times = [timespec(tv_sec: 0, tv_nsec: 0), timespec(tv_sec: 1, tv_nsec: 0)]
             #expect(pwrite(file, "x", 1, 0) == 1 && futimens(file, &times) == 0)
             let changed = try lookTwice(cache)
             #expect(changed == ["2", "2"])
-            let early = try lookTwice(DigestCache())
+            let early = try lookTwice(DigestCache(now: { moment }))
             #expect(early == ["3", "4"], "its next change might have the same timestamp")
         }
     }

@@ -25,6 +25,20 @@ struct ConvergeTests {
         )
     }
 
+    @Test("a long list changes what differs, once and in order", arguments: [1, 4], [0, 3, 250])
+    func longList(width: Int, every: Int) async throws {
+        let names = (0..<900).map { TaskID("t\($0)") }
+        let stubs = names.enumerated().map { StubTask(id: $1, after: $0 < 450 ? [] : [names[$0 - 450]]) }
+        let differing = Set(names.indices.filter { every == 0 || $0 % every == 0 }.map { names[$0] })
+        let ledger = Ledger()
+        ledger.update { $0.done = Set(names).subtracting(differing) }
+        let report = try await run(stubs, width: width, ledger: ledger)
+        #expect(report.tasks.count == 900 && report.tasks.allSatisfy { $0.isAsDeclared && $0.attempts == 1 })
+        #expect(Set(report.tasks.filter(\.changed).map(\.id)) == differing && ledger.order.count == differing.count)
+        let places = Dictionary(uniqueKeysWithValues: ledger.order.enumerated().map { ($1, $0) })
+        #expect((0..<450).allSatisfy { places[names[$0]] ?? -1 < places[names[$0 + 450]] ?? .max })
+    }
+
     @Test func permanentFailureStopsItsBranchOnly() async throws {
         let ledger = Ledger()
         ledger.fail("b", with: [Failure(.permanent, code: "broken", "do b", hint: "mend it")])

@@ -11,6 +11,8 @@ struct Schedule {
     /// Ready tasks by lane.
     private var waiting: [String: Heap<Int>] = [:]
     private var busy: Set<String> = []
+    /// The free tasks that have been in a wave.
+    private var checked: Set<Int> = []
     private let lanes: [String?]
     private let mergers: [ObjectIdentifier?]
 
@@ -36,11 +38,26 @@ struct Schedule {
         }
     }
 
+    /// Takes the ready tasks without a lane that have not been in a wave yet, if there are so many.
+    mutating func takeWave(ofAtLeast count: Int) -> [Int]? {
+        guard free.count - checked.count >= count else { return nil }
+        let wave = free.unordered.filter { !checked.contains($0) }.sorted()
+        free = Heap(checked)
+        return wave
+    }
+
+    /// Makes a task of a wave ready again, to be run alone.
+    mutating func putBack(_ place: Int) {
+        checked.insert(place)
+        free.insert(place)
+    }
+
     /// The first task whose lane is free, with all tasks that can be combined with it.
     mutating func next() -> [Int]? {
         let lane = waiting.filter { !busy.contains($0.key) && !$0.value.isEmpty }
             .min { ($0.value.min ?? .max) < ($1.value.min ?? .max) }
         if let first = free.min, lane.map({ first < $0.value.min ?? .max }) ?? true {
+            checked.remove(first)
             return free.popMin().map { [$0] }
         }
         guard let lane, let first = lane.value.min else { return nil }

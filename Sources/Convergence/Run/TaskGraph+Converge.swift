@@ -16,7 +16,9 @@ extension TaskGraph {
         journal: (any ConvergeJournal)? = nil
     ) async -> ConvergeReport {
         let started = options.now()
-        var random = options.random
+        // The system's generator costs a system call for each number.
+        var source = options.random
+        var random = SeededGenerator(seed: source.next())
         let runner = Runner(
             graph: self,
             writer: writer,
@@ -32,12 +34,28 @@ extension TaskGraph {
         return ConvergeReport(tasks: reports, started: started, ended: options.now())
     }
 
+    /// From this many ready tasks on, they are first checked together: running one alone costs more than most checks do.
+    private static var waveSize: Int { 200 }
+
     private func schedule(_ runner: Runner) async -> [TaskRecord] {
         var schedule = Schedule(dependencies: dependencies, lanes: tasks.map(\.lane), mergers: tasks.map(Self.merger))
         var reports = [TaskRecord?](repeating: nil, count: tasks.count)
         await withTaskGroup(of: [(place: Int, report: TaskRecord)].self) { group in
             var running = 0
             while true {
+                while let wave = schedule.takeWave(ofAtLeast: Self.waveSize) {
+                    for (place, report) in await runner.check(wave) {
+                        guard let report else {
+                            schedule.putBack(place)
+                            continue
+                        }
+                        reports[place] = report
+                        await runner.observer?.taskStarted(report.id)
+                        await runner.journal?.ended(report)
+                        await runner.observer?.taskFinished(report)
+                        _ = schedule.finish(place, succeeded: true)
+                    }
+                }
                 while running < runner.options.width, let batch = schedule.next() {
                     running += 1
                     for place in batch { await runner.observer?.taskStarted(tasks[place].id) }

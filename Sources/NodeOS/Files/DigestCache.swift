@@ -14,14 +14,15 @@ final class DigestCache: Sendable {
 
         /// Smaller files are read faster than it is worth to remember them, in bytes.
         private static let least: Int64 = 1 << 20
-        /// The kernel's timestamps may be the same for two changes in quick succession, in seconds.
-        private static let grain = 2
+        /// Two changes within this many seconds may get the same timestamp: a few ticks of the kernel's clock, or more
+        /// on a file system that keeps whole seconds.
+        private static func grain(of time: timespec) -> Double { time.tv_nsec == 0 ? 3 : 0.03 }
 
         /// Returns `nil` if the file is small, or changed so recently that its next change might not be seen.
-        init?(of descriptor: CInt, at now: Int) {
+        init?(of descriptor: CInt, at now: Double) {
             var status = stat()
             guard fstat(descriptor, &status) == 0, status.st_size >= Self.least,
-                now - status.st_ctim.tv_sec > Self.grain
+                now - status.st_ctim.seconds > Self.grain(of: status.st_ctim)
             else { return nil }
             file = File(device: UInt64(status.st_dev), inode: UInt64(status.st_ino))
             size = Int64(status.st_size)
@@ -36,10 +37,10 @@ final class DigestCache: Sendable {
     }
 
     /// The wall clock, in seconds.
-    private let now: @Sendable () -> Int
+    private let now: @Sendable () -> Double
     private let known = Mutex<[File: (version: Version, digest: String)]>([:])
 
-    init(now: @escaping @Sendable () -> Int = { time(nil) }) { self.now = now }
+    init(now: @escaping @Sendable () -> Double = { timespec.now.seconds }) { self.now = now }
 
     /// The digest of an open file: the remembered one if the file has not changed since, otherwise that of `hash`.
     func digest(of descriptor: CInt, _ hash: () throws(Failure) -> String) throws(Failure) -> String {
@@ -53,4 +54,14 @@ final class DigestCache: Sendable {
         }
         return digest
     }
+}
+
+extension timespec {
+    static var now: timespec {
+        var time = timespec()
+        clock_gettime(CLOCK_REALTIME, &time)
+        return time
+    }
+
+    var seconds: Double { Double(tv_sec) + Double(tv_nsec) / 1e9 }
 }

@@ -98,8 +98,8 @@ package struct FileTree: Sendable {
         while true {
             let piece = try readPiece(file.raw, upTo: room, path)
             if bytes.isEmpty { bytes = piece } else { bytes += piece }
-            if piece.isEmpty { return bytes }
-            room = max(room - piece.count, 65_536)
+            if piece.count < room { return bytes }
+            room = 65_536
         }
     }
 
@@ -111,6 +111,12 @@ package struct FileTree: Sendable {
             try forEachPiece(of: file.raw, path) { (piece) throws(Failure) in hash.update(bufferPointer: piece) }
             return hash.finalize().hex
         }
+    }
+
+    /// Remembers the digest of a file that the caller has just verified.
+    func remember(_ sha256: String, of path: FilePath) throws(Failure) {
+        let file = try openForReading(path)
+        _ = try digests.digest(of: file.raw) { () throws(Failure) -> String in sha256 }
     }
 
     /// The names in a directory, sorted, without temporary files; empty if it does not exist.

@@ -96,15 +96,19 @@ public struct ListRun: Sendable {
         options: ConvergeOptions = ConvergeOptions(),
         observer: (any ConvergeObserver)? = nil
     ) async throws -> ConvergeReport {
+        async let stored = OwnershipRecord.read(list, on: node)
+        async let history = RunHistory(on: node, isLive: { _ in false })
         let graph = try await graph.ordered(on: node)
         var options = options
         if let expected = request.expected { options.approved = try await approved(expected, request) }
-        var record = try await recovered(try await OwnershipRecord.read(list, on: node))
+        var record = try await stored
         // The journal about to be replaced may hold the only trace of objects that an interrupted run created.
-        if try await RunHistory(on: node, isLive: { _ in false })?.unrecorded != nil {
+        if try await history?.unrecorded != nil {
+            record = try await recovered(record)
             try await record.write(on: node)
         }
 
+        let written = record
         let removal = request.prunes || !withdrawn.isEmpty ? try await pruning(record, request) : nil
         let journal = RunJournal(on: node, keys: keys, now: options.now)
         try await journal.begin(list: list, pid: pid, total: graph.count + (removal?.keys.count ?? 0))
@@ -130,7 +134,7 @@ public struct ListRun: Sendable {
             }
             report = report.followed(by: removed)
         }
-        try await record.write(on: node)
+        if record != written || record.marks.isEmpty { try await record.write(on: node) }
         try await journal.finish(failed: report.failed, summary: report.summary)
         return report
     }

@@ -29,12 +29,13 @@ struct FieldName: CodingKey {
 /// The fields of one object in a tasks file, validated as they are read.
 struct Fields {
     let container: KeyedDecodingContainer<FieldName>
+    private let names: [String]
 
     /// Opens an object that may contain only these keys and `ensure`.
     init(_ decoder: any Decoder, _ allowed: String...) throws {
         container = try decoder.container(keyedBy: FieldName.self)
-        for key in container.allKeys.sorted(by: { $0.stringValue < $1.stringValue })
-        where key.stringValue != "ensure" && !allowed.contains(key.stringValue) {
+        names = container.allKeys.map { $0.stringValue }
+        if let key = names.filter({ $0 != "ensure" && !allowed.contains($0) }).min().map({ FieldName($0) }) {
             throw InvalidValue(
                 path: container.codingPath + [key],
                 reason: "unknown key; valid keys are \((allowed + ["ensure"]).sorted().joined(separator: ", "))"
@@ -46,7 +47,7 @@ struct Fields {
         InvalidValue(path: container.codingPath + [FieldName(name)], reason: reason)
     }
 
-    func has(_ name: String) -> Bool { container.contains(FieldName(name)) }
+    func has(_ name: String) -> Bool { names.contains(name) }
 
     /// A field of any decodable type; `nil` if it is missing.
     ///
@@ -139,9 +140,23 @@ struct Fields {
     static func absolute(_ text: String) -> FilePath? {
         guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count < 4096, !hasControl(text) else { return nil }
         // Split by bytes, because a slash followed by a combining accent is a single Character.
-        let parts = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).dropFirst()
-        let clean = parts.allSatisfy { !["", ".", ".."].contains(ByteString(bytes: $0)) && $0.count < 256 }
+        var (length, dots, clean) = (0, 0, true)
+        for byte in text.utf8.dropFirst() {
+            if byte == UInt8(ascii: "/") {
+                clean = clean && isName(ofLength: length, dots: dots)
+                (length, dots) = (0, 0)
+            } else {
+                length += 1
+                if byte == UInt8(ascii: ".") { dots += 1 }
+            }
+        }
+        clean = clean && isName(ofLength: length, dots: dots)
         return clean || text == "/" ? FilePath(text) : nil
+    }
+
+    /// Whether a part of a path is neither empty, `.`, `..` nor too long.
+    private static func isName(ofLength length: Int, dots: Int) -> Bool {
+        (length > 2 || dots < length) && length < 256
     }
 
     static func hasControl(_ text: String) -> Bool { text.utf8.contains { $0 < 0x20 || $0 == 0x7F } }

@@ -140,7 +140,8 @@ private struct TaskEntry: Decodable {
 
     init(from decoder: any Decoder) throws {
         let container = try decoder.container(keyedBy: FieldName.self)
-        let names = container.allKeys.map(\.stringValue).filter { $0 != "id" && $0 != "after" }.sorted()
+        let keys = container.allKeys.map { $0.stringValue }
+        let names = keys.filter { $0 != "id" && $0 != "after" }.sorted()
         if let unknown = names.first(where: { TasksFile.kinds[$0] == nil }) {
             let known = TasksFile.kinds.keys.sorted().joined(separator: ", ")
             throw InvalidValue(
@@ -155,6 +156,7 @@ private struct TaskEntry: Decodable {
             )
         }
         task = try kind.init(from: container.superDecoder(forKey: FieldName(name)))
+        guard keys.count > 1 else { return }
         if let id = try Self.text(container, "id") { task.id = TaskID(id) }
         task.after += try container.decodeIfPresent([TaskID].self, forKey: FieldName("after")) ?? []
     }
