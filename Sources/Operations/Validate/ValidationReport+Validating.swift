@@ -22,7 +22,7 @@ extension ValidationReport {
     ) async throws -> ValidationReport {
         let elapsed = world.stopwatch()
         let limit = wait ?? .zero
-        var (said, successes) = ("", 0)
+        var (progress, successes) = (WaitProgress(), 0)
         while true {
             let observation = try await ClusterObservation.take(of: cluster, repository: repository, world: world)
             var report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
@@ -50,12 +50,7 @@ extension ValidationReport {
                 )
                 return report
             }
-            let names = Set(report.problems.map(\.subject)).sorted().joined(separator: ", ")
-            let line =
-                "waiting for \(names): \(Count.of(report.problems.count, "problem")), the first:"
-                + " \(report.problems[0].message)"
-            if line != said { note(line) }
-            said = line
+            for line in progress.lines(about: report.problems, at: elapsed()) { note(line) }
             try await world.clock.sleep(for: min(interval, left))
         }
     }

@@ -224,8 +224,10 @@ import Testing
         }
         let waited = await bench.run(Self.validate, "--wait 10m")
         #expect(waited.code == 0, "\(waited.text)")
-        #expect(waited.notes.contains("waiting for control-plane-local-a-1, nodes-1: 2 problems"), "\(waited.notes)")
-        #expect(waited.notes.contains("waiting for nodes-1: 1 problem,"), "\(waited.notes)")
+        #expect(
+            waited.notes == "waiting for control-plane-local-a-1, nodes-1\nwaiting for nodes-1\n",
+            "\(waited.notes)"
+        )
     }
 
     @Test("a machine that is still applying the update has not applied it")
