@@ -30,7 +30,7 @@ public struct MachineImage: Sendable {
     public func tasks(on facts: NodeFacts) throws -> [any NodeTask] {
         let context = try NodeContext(inputs(facts))
         let builders: [any NodeBuilder] = [RuntimeBuilder(), ImagesBuilder(), PackagesBuilder()]
-        let programs = ["kubelet", "kubectl"].compactMap { name in
+        let programs = ["kubelet", "kubectl", "protokube"].compactMap { name in
             assets[name].map { Declare.install($0, to: NodePaths.binaries.appending(name)) }
         }
         return try builders.flatMap { try $0.tasks(for: context) } + programs + CNIBuilder.plugins(context)

@@ -105,9 +105,10 @@ struct NodeRun {
             )
             if let wait { outcome = .init(inputs: sealed, obstacle: wait) }
         }
-        if sealed == nil {
-            let note = try await ImageCheck(node: node).admit(to: outcome.inputs.config)
-            if let note { Console.error("nodeup: \(note)") }
+        var baked: [String: String] = [:]
+        if sealed == nil, let note = try await ImageCheck(node: node).admit(to: outcome.inputs.config) {
+            Console.error("nodeup: \(note)")
+            baked = try await ImageReceipt.read(on: node)?.assets ?? [:]
         }
         let refusal = await MachineProxy.change(
             from: EgressProxy.current,
@@ -127,8 +128,7 @@ struct NodeRun {
 
         let config = outcome.inputs.config
         await reporter.enter(.downloading, "\(config.assets.count) assets", inputs: outcome.inputs)
-        try await Downloads(http: CurlClient()).fetch(config.assets, allowedBy: outcome.inputs.lock)
-        try await copyAgents(of: config, from: store, to: node)
+        try await Downloads(http: CurlClient()).fetch(for: outcome.inputs, besides: baked, from: store, to: node)
 
         let tasks = try NodeGraph.tasks(for: outcome.inputs)
         var undo = try await UndoRecord.read(on: node)
@@ -208,18 +208,5 @@ struct NodeRun {
         on node: LiveNode
     ) async throws -> ListRun {
         try await undo.run(of: tasks, as: Self.list(of: boot.clusterName), on: node).tidying(Self.tidied)
-    }
-
-    private func copyAgents(of config: NodeConfig, from store: any StateStore, to node: LiveNode) async throws {
-        let agents = StoredAgents(store: store, layout: ClusterLayout(clusterName: config.clusterName))
-        for agent in config.assets.values where agent.isInStore {
-            let path = NodeInputs.cache.appending(agent.sha256)
-            guard try await node.sourceSHA256(of: path) != agent.sha256 else { continue }
-            do {
-                try await node.write(agents.read(agent), to: path, attributes: FileAttributes(mode: 0o600))
-            } catch {
-                throw Failure(acquiringFrom: store.url, error)
-            }
-        }
     }
 }

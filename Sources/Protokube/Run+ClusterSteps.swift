@@ -7,14 +7,17 @@ extension Run {
     func clusterSteps(
         _ clusterState: ClusterState,
         _ reporter: Reporter,
+        _ watches: ClusterWatches,
         _ decides: @escaping @Sendable () -> Bool
     ) -> [any Step] {
         let nodeState = NodeState(node: node)
-        let api = LocalAPIServer(nodeState: nodeState, http: http)
+        let api = LocalAPIServer(nodeState: nodeState, http: http, nodes: watches.nodes)
         let addons = AddonSource(nodeState: nodeState, clusterState: clusterState)
         return [
+            RoutesStep(nodeState: nodeState, publisher: watches.routes),
             ServingCertificatesStep(
                 client: { try await api.client() },
+                requests: { try await watches.requests.all() },
                 clusterName: boot.clusterName,
                 addresses: { try await clusterState.addresses(nodeState) },
                 decides: decides
@@ -33,7 +36,12 @@ extension Run {
                 follows: { await reporter.follows(generation: $0, despite: $1) }
             ),
             AddonsStep(isEssential: false, source: addons, cluster: api, clock: clock),
-            DNSPlacementStep(client: { try await api.client() }, decides: decides),
+            DNSPlacementStep(
+                client: { try await api.client() },
+                pods: { try await watches.dnsPods.all() },
+                nodes: { try await watches.nodes.all() },
+                decides: decides
+            ),
         ]
     }
 }

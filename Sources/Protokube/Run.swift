@@ -52,6 +52,9 @@ struct Run: Sendable {
         async let _ = Self.keep(keepers)
         async let _ = polls.run()
         let reported = ReportedRun(node: node, clusterState: clusterState, clock: clock, log: log, devices: devices)
+        let watched = LocalAPIServer(nodeState: nodeState, http: http)
+        let watches = ClusterWatches { try await watched.client() }
+        async let _ = watches.run(on: clock, waking: reported.wakeSignal)
         return try await reported.run(once: once) { reporter in
             // If the inputs cannot be read, the first step reports why, and no other step can run.
             let blueprint = (try? await nodeState.inputs()).map { StepRequirements($0.config) }
@@ -65,52 +68,31 @@ struct Run: Sendable {
             let address = blueprint.apiAddress == nil ? [] : [addressStep(found, keeper, recess, places)]
             // The machine that holds the API address decides; without such an address, every machine does.
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
-            let server = apiServerSteps(reporter, places.first, recess)
+            let server = apiServerSteps(reporter, places, recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
-            let cloud = cloudSteps(blueprint.etcdClusters, witness)
+            let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
             var steps: [any Step] = [inputs] + address + [discovery]
             steps += carrierSteps(blueprint.carriers, clusterState, reporter) + [server.idle]
-            steps += cloud.volumes + etcd.flatMap(\.member) + etcd.flatMap(\.upkeep)
+            steps += cloud.volumes + etcd.prefix(1).flatMap(\.member) + [server.early]
+            steps += etcd.dropFirst().flatMap(\.member) + etcd.flatMap(\.upkeep)
             steps +=
                 server.run + cloud.machines
                 + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)
-            return steps + clusterSteps(clusterState, reporter, decides)
+            return steps + clusterSteps(clusterState, reporter, watches, decides)
         }
-    }
-
-    /// The steps that call the cloud, as far as it has these services.
-    private func cloudSteps(
-        _ etcdClusters: [String],
-        _ witness: StoreWitness
-    ) -> (volumes: [any Step], machines: [any Step]) {
-        let (services, nodeState) = (boot.services, NodeState(node: node))
-        let attachment = services.volumes.map {
-            AttachmentStep(cloud: $0, boot: boot, etcdClusters: etcdClusters, node: node)
-        }
-        let api = LocalAPIServer(nodeState: nodeState, http: http)
-        let instances = services.admission.map {
-            InstancesStep(
-                cloud: $0,
-                nodeState: nodeState,
-                // Not the idle store, since new workers cannot wake it.
-                clusterState: ClusterState(boot: boot, witness: witness, open: { try open(boot.store) }),
-                kube: { try await api.client() },
-                now: { Date() }
-            )
-        }
-        return (attachment.map { [$0] } ?? [], instances.map { [$0] } ?? [])
     }
 
     /// The steps for static pods: one withdraws them and runs before anything that waits for etcd, the others start
     /// them.
     private func apiServerSteps(
         _ reporter: Reporter,
-        _ etcd: EtcdPlace?,
+        _ etcd: [EtcdPlace],
         _ recess: AddressSuspension
-    ) -> (idle: any Step, run: [any Step]) {
+    ) -> (idle: any Step, early: any Step, run: [any Step]) {
         let nodeState = NodeState(node: node)
         let api = LocalAPIServer(nodeState: nodeState, http: http, timeouts: KubeLeases.timeouts)
-        let pods = StaticPods(node: node, now: { Date() })
+        var pods = StaticPods(node: node, now: { Date() })
+        pods.log = { [log] in log.info("\($0)") }
         let elapsed = Stopwatch(clock).elapsed
         let restart = APIServerRestart(now: elapsed)
         func turn(_ subject: RestartTurn.Subject) -> RestartTurn {
@@ -128,9 +110,21 @@ struct Run: Sendable {
             return config.sandboxImage(in: try KubernetesRelease(config.kubernetesVersion))
         }
         return (
-            IdlePodsStep(api: api, pods: pods, etcdServes: { await etcd?.serves() ?? false }, now: elapsed),
+            IdlePodsStep(
+                api: api,
+                pods: pods,
+                etcdServes: { await etcd.first?.serves() ?? false },
+                othersServe: {
+                    for place in etcd.dropFirst() where await !place.serves() { return false }
+                    return true
+                },
+                now: elapsed
+            ),
+            EarlyAPIServerStep(nodeState: nodeState, pods: pods),
             [
-                APIServerStep(api: api, pods: pods, restart: restart, sandboxImage: sandboxImage),
+                APIServerStep(api: api, pods: pods, restart: restart, sandboxImage: sandboxImage) {
+                    try await KubernetesRelease(nodeState.inputs().config.kubernetesVersion).startsPodsWithoutAPI
+                },
                 APIServerRestartStep(
                     api: api,
                     pods: pods,

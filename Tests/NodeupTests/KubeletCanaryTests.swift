@@ -31,6 +31,14 @@ import Testing
                 ]
             ]
         }
+        private(set) var labels: [String: String] = [:]
+        private(set) var lists = 0
+
+        func label(_ machine: String, _ value: String) { labels[machine] = value }
+        func list() throws -> [JSONValue] {
+            lists += 1
+            return try nodes()
+        }
         func hold(_ settings: String) { held = .string(settings) }
         func set(unready: Set<String> = [], isDown: Bool = false) { (self.unready, self.isDown) = (unready, isDown) }
         func annotate(_ machine: String, _ value: String) throws {
@@ -58,8 +66,16 @@ import Testing
         /// What happens between this machine's first look and its announcement.
         var meanwhile: @Sendable () async throws -> Void = {}
 
-        func nodes() async throws -> [JSONValue] { try await cluster.nodes() }
-        func own() async -> JSONValue? { await cluster.own() }
+        func nodes() async throws -> [JSONValue] { try await cluster.list() }
+        func nodes(labelled name: String, _ value: String) async throws -> [JSONValue] {
+            let labels = await cluster.labels
+            return try await cluster.nodes().filter { labels[$0["metadata"]?["name"]?.string ?? ""] == value }
+        }
+        func label(_ name: String, _ value: String) async { await cluster.label(machine, value) }
+        func own() async throws -> JSONValue? {
+            if let reported = await cluster.own() { return reported }
+            return try await cluster.nodes().first { $0["metadata"]?["name"]?.string == machine }
+        }
         func annotate(_ name: String, _ value: String) async throws {
             try await meanwhile()
             try await cluster.annotate(machine, value)
@@ -101,6 +117,16 @@ import Testing
         #expect(try await b.admit(from: old, to: new, isUrged: false)?.message.contains("a is not ready") == true)
         await cluster.set()
         for other in [b, c] { #expect(try await other.admit(from: old, to: new, isUrged: false) == nil) }
+    }
+
+    @Test func onlyTheCanaryListsAllNodes() async throws {
+        let (a, b) = await (machine("a"), machine("b"))
+        #expect(try await a.admit(from: old, to: new, isUrged: false) == nil)
+        let lists = await cluster.lists
+        #expect(try await b.admit(from: old, to: new, isUrged: false) != nil)
+        #expect(try await a.pass(new) == nil)
+        #expect(try await b.admit(from: old, to: new, isUrged: false) == nil)
+        #expect(await cluster.lists == lists)
     }
 
     @Test func aRollingUpdateHoldsOnlyTheSettingsThatItNames() async throws {

@@ -10,7 +10,7 @@ import Testing
 @Suite("the pods' bridge") struct PodBridgeTests {
     private func routes() throws -> PodRoutes {
         let node: JSONValue = ["metadata": ["name": "n"], "spec": ["podCIDR": "100.96.1.0/24"]]
-        return PodRoutes([node], of: "n", in: try #require(IPv4CIDR("100.96.0.0/11")))
+        return PodRoutes(PodRouteTable(nodes: [node], in: try #require(IPv4CIDR("100.96.0.0/11"))), of: "n")
     }
 
     private func bridge(_ address: String, state: String = "UP") -> String {
@@ -74,13 +74,5 @@ import Testing
             "ctr --namespace=k8s.io tasks kill --signal=SIGKILL old", "ip address delete 100.96.0.1/24 dev cni0",
         ]
         #expect(found == expected)
-    }
-
-    @Test("a node looks often while it waits or nodes change, but not for ever", arguments: [false, true])
-    func pace(succeeds: Bool) throws {
-        let found: PodRoutes? = succeeds ? try routes() : nil
-        var pace = NetworkPace()
-        let pauses = (0..<300).map { _ in pace.pause(after: found) }
-        #expect(pauses[0] <= Duration.seconds(1) && pauses[299] == Duration.seconds(5))
     }
 }

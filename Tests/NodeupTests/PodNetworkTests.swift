@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import FoundationEssentials
+import NodeBuilders
 import NodeTesting
 import SystemPackage
 import Testing
@@ -21,13 +22,17 @@ import Testing
             return ["metadata": metadata, "spec": ["podCIDR": .string(claim.0)], "status": ["addresses": [address]]]
         }
         let (pods, node) = (try #require(IPv4CIDR("100.96.0.0/11")), FakeNode())
-        let programs = TestPrograms([
-            "ip route show": "100.96.1.0/24 via 10.0.0.2 dev eth0\n100.96.9.0/24 via 10.0.0.9 dev eth0\n",
-            "ip route replace 100.96.2.0/24": nil,
-        ])
+        await node.change { $0.putDirectory("/run") }
+        let programs = TestPrograms(
+            [
+                "ip route show": "100.96.1.0/24 via 10.0.0.2 dev eth0\n100.96.9.0/24 via 10.0.0.9 dev eth0\n",
+                "ip route replace 100.96.2.0/24": nil,
+            ],
+            batchesOn: node
+        )
         await #expect(throws: Failure.self) {
             try await PodNetwork(node: node, runner: programs, pods: pods).converge(
-                PodRoutes(nodes.reversed(), of: "n0", in: pods)
+                PodRoutes(PodRouteTable(nodes: nodes.reversed(), in: pods), of: "n0")
             )
         }
         #expect(
@@ -50,13 +55,17 @@ import Testing
             ]
         }
         let (pods, node) = (try #require(IPv4CIDR("100.96.0.0/11")), FakeNode())
-        let programs = TestPrograms([
-            "ip -json": #"[{"ifname": "ens5", "mtu": 9001, "addr_info": [{"local": "10.0.0.1"}]}, \#(link)]"#,
-            "ip route show": "100.96.1.0/24 via 10.0.0.9 onlink\n",
-        ])
+        await node.change { $0.putDirectory("/run") }
+        let programs = TestPrograms(
+            [
+                "ip -json": #"[{"ifname": "ens5", "mtu": 9001, "addr_info": [{"local": "10.0.0.1"}]}, \#(link)]"#,
+                "ip route show": "100.96.1.0/24 via 10.0.0.9 onlink\n",
+            ],
+            batchesOn: node
+        )
         let tunnel = PodTunnel(runner: programs, address: try #require(IPv4Address("10.0.0.1")))
         try await PodNetwork(node: node, runner: programs, pods: pods, tunnel: tunnel)
-            .converge(PodRoutes(nodes, of: "10.0.0.1", in: pods))
+            .converge(PodRoutes(PodRouteTable(nodes: nodes, in: pods), of: "10.0.0.1"))
         let file = try JSONValue(parsing: try await node.read("/etc/cni/net.d/10-kopslite.conflist"))
         let changes = programs.lines.filter { line in !["--check", "-json", " show "].contains { line.contains($0) } }
         return (changes, file["plugins"]?[0])
@@ -73,12 +82,11 @@ import Testing
                     + " local 10.0.0.1 nolearning",
                 "ip address add 100.96.0.0/32 dev kopslite-vxlan",
                 "ip route replace 100.96.0.0/11 dev kopslite-vxlan metric 1",
-                "ip route delete 100.96.1.0/24 via 10.0.0.9 dev kopslite-vxlan proto 87",
-                "ip neighbour delete 10.0.0.9 dev kopslite-vxlan",
-                "bridge fdb delete 02:57:0a:00:00:09 dev kopslite-vxlan",
                 "bridge fdb replace 02:57:0a:00:c8:02 dev kopslite-vxlan dst 10.0.200.2",
                 "ip neighbour replace 10.0.200.2 lladdr 02:57:0a:00:c8:02 dev kopslite-vxlan",
                 "ip route replace 100.96.1.0/24 via 10.0.200.2 onlink dev kopslite-vxlan proto 87",
+                "ip neighbour delete 10.0.0.9 dev kopslite-vxlan",
+                "bridge fdb delete 02:57:0a:00:00:09 dev kopslite-vxlan",
             ]
         )
     }

@@ -85,7 +85,12 @@ import Testing
         let cluster = Cluster(state)
         let identity = TLSIdentity(authorities: "authority", certificate: "certificate", privateKey: "key")
         let client = KubeClient(endpoint: "https://api.example.com", identity: identity, http: cluster)
-        let step = DNSPlacementStep(client: { client }, decides: { true })
+        let step = DNSPlacementStep(
+            client: { client },
+            pods: { try await client.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns") },
+            nodes: { try await client.list("/api/v1/nodes") },
+            decides: { true }
+        )
         for _ in 0..<20 { try await step.converge(SilentObserver()) }
         return cluster.state
     }

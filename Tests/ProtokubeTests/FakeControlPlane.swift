@@ -42,6 +42,11 @@ final class FakeControlPlane: HTTPClient {
             throw FetchError(.transient, code: "connection-refused", "nothing listens at \(request.url)")
         }
         let path = String(request.url.dropFirst("https://127.0.0.1:443".count).prefix { $0 != "?" })
+        if request.url.contains("watch=1") {
+            for await _ in AsyncStream<Void>(bufferingPolicy: .unbounded, { _ in }) {}
+            throw CancellationError()
+        }
+        if path.hasSuffix("/kopslite-routes/configmaps"), request.method == "GET" { return answer(["items": []]) }
         if path == "/readyz" { return HTTPResponse(status: state.withLock(\.isAPIReady) ? 200 : 503) }
         if path == "/api/v1/nodes" { return answer(["kind": "NodeList", "items": .array(nodes)]) }
         if path.hasSuffix("/certificatesigningrequests") { return answer(["items": []]) }

@@ -26,6 +26,33 @@ import Testing
         #expect(last.tasksDone == 4 && last.tasksTotal == 4)
     }
 
+    @Test func lanesWaitSideBySideAndLaterStepsForAllOfThem() async throws {
+        func step(_ name: String, lane: String?, until time: Int = 0) -> ScriptedStep {
+            ScriptedStep(name, clock: clock, lane: lane) { _, now in
+                if now < .seconds(time) { throw Self.failure(.waiting) }
+            }
+        }
+        let steps = [
+            step("inputs", lane: nil, until: 1), step("volume", lane: "main", until: 5), step("etcd", lane: "main"),
+            step("volume-events", lane: "events", until: 2), step("etcd-events", lane: "events"),
+            step("api-server", lane: nil),
+        ]
+        #expect(try await bench.pipeline(steps).runOnce() == .converged)
+        #expect(steps.map { $0.times.first?.components.seconds } == [0, 1, 5, 1, 2, 5])
+    }
+
+    @Test func aStepThatIsWokenAllTheTimeLeavesRoomForLaterOnes() async throws {
+        let signal = WakeSignal()
+        let busy = ScriptedStep("busy", clock: clock, isEssential: false) { _, _ in signal.wake("busy") }
+        let later = ScriptedStep("later", clock: clock) { _, now in
+            if now < .seconds(2) { throw Self.failure(.waiting) }
+        }
+        var pipeline = bench.pipeline([busy, later])
+        pipeline.wakeSignal = signal
+        #expect(try await pipeline.runOnce() == .converged)
+        #expect(busy.times == (0...4).map { .milliseconds(500 * $0) })
+    }
+
     @Test func whatIsAwaitedIsPolledOftenAndNamed() async throws {
         let api = ScriptedStep("api-server", clock: clock) { _, now in
             if now < .seconds(20) { throw Self.failure(.waiting) }

@@ -126,11 +126,12 @@ import Testing
         #expect(status.generation == 1)
         #expect(
             status.spans.map(\.name) == [
-                "inputs", "discovery", "idle-pods", "volume", "volume-size", "etcd", "space", "etcd-program",
+                "inputs", "discovery", "idle-pods", "volume", "volume-size", "etcd", "api-server-early", "space",
+                "etcd-program",
                 "backup-main",
                 "backup-request-main",
                 "api-server", "api-server-restart", "first-node", "manifests", "controller-restart",
-                "serving-certificates", "node-labels",
+                "pod-routes", "serving-certificates", "node-labels",
                 "addons:bootstrap",
                 "addons:kube-dns",
                 "addons",

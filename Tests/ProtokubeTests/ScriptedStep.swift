@@ -16,6 +16,7 @@ final class ScriptedStep: Step {
     let patience: Duration
     let cadence: Duration
     let isEssential: Bool
+    let lane: String?
     private let clock: SimulatedClock
     private let script: @Sendable (Int, Duration) throws -> Void
     private let looks = Mutex<[Duration]>([])
@@ -26,6 +27,7 @@ final class ScriptedStep: Step {
         patience: Duration = .seconds(60),
         cadence: Duration = .seconds(30),
         isEssential: Bool = true,
+        lane: String? = nil,
         _ script: @escaping @Sendable (_ look: Int, _ now: Duration) throws -> Void = { _, _ in }
     ) {
         self.name = name
@@ -33,6 +35,7 @@ final class ScriptedStep: Step {
         self.patience = patience
         self.cadence = cadence
         self.isEssential = isEssential
+        self.lane = lane
         self.clock = clock
         self.script = script
     }

@@ -119,6 +119,25 @@ import Testing
         cause: FetchError(.transient, code: "connection-refused", "refused")
     )
 
+    @Test(arguments: [false, true]) func theControllersStartOnceWhenTheAPIServerFirstAnswers(
+        overlaps: Bool
+    ) async throws {
+        let machine = Machine("a", Shared())
+        var step = machine.step
+        step.overlaps = { overlaps }
+        for name in ["kube-apiserver", "kube-scheduler"] { await machine.declare("one", name) }
+        machine.server.answer(Self.down)
+        _ = await code(step)
+        #expect(await machine.handed("kube-scheduler")?.object == nil)
+        let starting = KubeError(code: 500, reason: "InternalError", message: "a hook has not finished")
+        machine.server.answer(Failure(.waiting, code: "api-server-not-ready", "starting", cause: starting))
+        _ = await code(step)
+        #expect(await (machine.handed("kube-scheduler")?.object != nil) == overlaps)
+        try await machine.pods.take("kube-scheduler.json")
+        _ = await code(step)
+        #expect(await machine.handed("kube-scheduler")?.object == nil)
+    }
+
     private func code(_ step: any Step) async -> String? {
         do {
             try await step.converge(SilentObserver())

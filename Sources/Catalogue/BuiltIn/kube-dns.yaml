@@ -143,7 +143,8 @@ spec:
           failureThreshold: 5
         readinessProbe:
           $merge: {$if: dns.hasReady, $then: {httpGet: {path: /ready, port: 8181}}, $else: {tcpSocket: {port: 53}}}
-          periodSeconds: 2
+          periodSeconds: 1
+          failureThreshold: 6
         ports:
         - {name: dns, containerPort: 53, protocol: UDP}
         - {name: dns-tcp, containerPort: 53, protocol: TCP}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Convergence
 import NodeTasks
 
 /// Programs that kubelet and protokube call.
@@ -19,14 +20,14 @@ struct PackagesBuilder: NodeBuilder {
         let stated = context.config.packages.map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
         let versions = Dictionary(stated.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }
         let names = Set(needed + stated.compactMap(\.first)).subtracting(runtime).sorted()
-        // kubelet starts without these, so they are installed after the runtime, in a separate transaction. e2fsprogs,
-        // which protokube needs, is installed together with the runtime.
+        // The node's own are installed together with the runtime, since a second transaction costs seconds. The
+        // operator's come after it, so that one which fails leaves a working node.
+        let early = RuntimeBuilder.preparations(context) + context.config.tasks(.beforeRuntime)
         return names.map { name in
-            Declare.package(
-                name,
-                version: versions[name],
-                after: name == "e2fsprogs" ? RuntimeBuilder.preparations(context) : runtime.map { .package($0) }
-            )
+            let after = Self.own.contains(name) ? early : runtime.map { TaskID.package($0) }
+            return Declare.package(name, version: versions[name], after: after)
         }
     }
+
+    private static let own = everywhere + ["e2fsprogs"]
 }

@@ -18,7 +18,7 @@ package struct ImageReceipt: Codable, Equatable {
     var kubernetesVersion: String
     var containerRuntime: ContainerRuntime
     /// The SHA-256 of each download, by name.
-    var assets: [String: String]
+    package var assets: [String: String]
     /// The version of each package that a task declares, by name.
     var packages: [String: String]
     /// The programs, and directories of programs.
@@ -84,6 +84,7 @@ package struct ImageReceipt: Codable, Equatable {
     /// The value of ``files`` for a machine as it is.
     private static func files(below paths: [String], on node: any NodeReader) async throws -> [String: String] {
         var files: [String: String] = [:]
+        var regular: [(name: String, place: FilePath, status: FileStatus)] = []
         // An archive's path is a link to its contents.
         var waiting: [(name: FilePath, place: FilePath)] = []
         for path in paths.map({ FilePath($0) }) { waiting.append((path, try await node.resolve(path))) }
@@ -91,11 +92,17 @@ package struct ImageReceipt: Codable, Equatable {
             guard let status = try await node.status(of: place) else { continue }
             switch status.kind {
             case .directory: waiting += try await node.list(place).map { (name.appending($0), place.appending($0)) }
-            case .regular: files[name.string] = "\(try await node.sha256(of: place)) \(String(status.mode, radix: 8))"
+            case .regular: regular.append((name.string, place, status))
             default: files[name.string] = try await node.target(of: place)?.legible ?? status.kind.rawValue
             }
         }
-        return files
+        // A machine's boot waits for this, so all cores take part, and the largest files begin.
+        return try await withThrowingTaskGroup(of: (String, String).self) { group in
+            for (name, place, status) in regular.sorted(by: { $0.status.size > $1.status.size }) {
+                group.addTask { (name, "\(try await node.sha256(of: place)) \(String(status.mode, radix: 8))") }
+            }
+            return try await group.reduce(into: files) { $0[$1.0] = $1.1 }
+        }
     }
 
     private static func altered(_ paths: [String]) -> Failure {

@@ -160,6 +160,10 @@ public struct KubernetesRelease: Sendable, Equatable {
         }
     }
 
+    /// Whether kubelet starts static pods at once while the API server is not ready, and reports its node ready as
+    /// soon as it is.
+    package var startsPodsWithoutAPI: Bool { minor >= 27 }
+
     /// Whether controller manager and scheduler have an insecure port, which `--port=0` closes; the flag is unknown
     /// from 1.24.
     public var hasInsecureComponentPort: Bool { minor < 23 }

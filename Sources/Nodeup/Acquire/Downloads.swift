@@ -3,11 +3,41 @@ import ClusterAPI
 import Core
 import HTTP
 import NodeBuilders
+import NodeOS
 import StateStore
+import SystemPackage
 
 /// Fills the machine's cache of assets.
 struct Downloads {
     let http: any HTTPClient
+
+    /// Gets all files of a node, apart from those that its image was baked with, which are given by name.
+    ///
+    /// What the image has installed needs its file no more. A task that does need it checks its digest, and if that
+    /// fails, the next run looks at all files.
+    func fetch(
+        for inputs: NodeInputs,
+        besides baked: [String: String],
+        from store: any StateStore,
+        to node: LiveNode
+    ) async throws {
+        func path(of asset: Asset) -> FilePath { NodeInputs.cache.appending(asset.sha256) }
+        var assets = inputs.config.assets
+        for (name, asset) in assets where baked[name] == asset.sha256 {
+            if try await node.status(of: path(of: asset)) != nil { assets[name] = nil }
+        }
+        try await fetch(assets, allowedBy: inputs.lock)
+        for asset in assets.values where !asset.isInStore { node.remember(asset.sha256, of: path(of: asset)) }
+        let agents = StoredAgents(store: store, layout: ClusterLayout(clusterName: inputs.config.clusterName))
+        for agent in assets.values where agent.isInStore {
+            guard try await node.sourceSHA256(of: path(of: agent)) != agent.sha256 else { continue }
+            do {
+                try await node.write(agents.read(agent), to: path(of: agent), attributes: FileAttributes(mode: 0o600))
+            } catch {
+                throw Failure(acquiringFrom: store.url, error)
+            }
+        }
+    }
 
     /// Downloads those that are not in the state store; with a lock, only from the sources that it lists.
     func fetch(_ assets: [String: Asset], allowedBy lock: AssetLock? = nil) async throws {

@@ -63,8 +63,12 @@ struct InstanceKeys {
         let forgery = "\(try layout.admission(of: boot.instance)) was answered by somebody else than the control plane"
         try await admission.ask(request)
         Console.print("waiting for the control plane to admit \(boot.instance)")
-        for _ in 0..<Int(Self.patience / Self.pause) {
-            try await clock.sleep(for: Self.pause)
+        // A control plane that is up answers within a second.
+        let pauses =
+            Array(repeating: Self.pause / 4, count: 8)
+            + repeatElement(Self.pause, count: Int(Self.patience / Self.pause) - 2)
+        for pause in pauses {
+            try await clock.sleep(for: pause)
             switch try await admission.reply(to: request, openedWith: key) {
             case .pending: continue
             case .keys(let keys) where isIssued(keys, under: config): return keys

@@ -55,6 +55,7 @@ struct BakeRun {
     func run(pid: Int32, observer: (any ConvergeObserver)? = nil) async throws -> ConvergeReport {
         let tasks = try image.tasks(on: try await NodeFactsProbe.observe(node))
         try await node.remove(ImageReceipt.path)
+        try await installSerf(pid: pid)
         let report = try await ListRun(list: "image", tasks: tasks, on: node).converge(pid: pid, observer: observer)
         guard !report.failed else { return report }
         // A snapshot of a running runtime could hold half-written databases.
@@ -64,6 +65,21 @@ struct BakeRun {
         for path in Self.identities { try await node.remove(path) }
         try await ImageReceipt.of(image, tasks: tasks, key: key, on: node).write(signedBy: key, on: node)
         return report
+    }
+
+    /// Only clusters with gossip need it, so a mirror may well lack it.
+    private func installSerf(pid: Int32) async throws {
+        let package = PackageTask("serf")
+        // The package starts an agent of its own, as root and without a key.
+        let agent = ServiceTask("serf.service", running: false, enabled: false, after: [package.id])
+        let once = ConvergeOptions(retry: RetryPolicy(attempts: 1))
+        let report = try await ListRun(list: "image gossip", tasks: [package, agent], on: node)
+            .converge(pid: pid, options: once)
+        guard let root = report.rootFailures.first, let failure = root.failure else { return }
+        guard root.id == package.id else { throw failure }
+        Console.error(
+            "nodeup: the image has no Serf, which machines of a cluster with gossip will install: \(failure.chain)"
+        )
     }
 
     private static func tied(by path: String) -> Failure {

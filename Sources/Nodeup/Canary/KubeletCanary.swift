@@ -16,6 +16,9 @@ struct KubeletCanary: Sendable {
     /// Holds the settings that this machine had before, to which it may return while the API server is down.
     private static let former: FilePath = "/var/lib/kopslite/kubelet-former"
 
+    /// On the Node of a machine that was the first to try some settings: the start of their digest.
+    static let label = "kopslite.io/canary-of"
+
     let boot: BootConfig
     let node: any NodeWriter
     let registry: any NodeRegistry
@@ -98,15 +101,21 @@ struct KubeletCanary: Sendable {
     }
 
     private func objection(to settings: String) async throws -> String? {
-        let all = try await registry.nodes().map(Trial.init)
-        if all.contains(where: { $0.machine == boot.instance && $0.held == settings }) {
+        if try await registry.own().map(Trial.init)?.held == settings {
             return "it waits for its turn in a rolling update"
         }
-        let trials = all.filter { $0.machine != boot.instance }
-        if trials.contains(where: { $0.hasPassed(settings) && $0.isReady }) { return nil }
-        if let canary = trials.first(where: { $0.isUnderWay || $0.hasPassed(settings) }) {
-            return canary.isUnderWay ? "\(canary.machine) tries them first" : "\(canary.machine) is not ready with them"
+        let mark = String(settings.prefix(32))
+        // All Nodes are listed only if no label leads to a canary, since every machine asks at every change.
+        for isWhole in [false, true] {
+            let nodes = try await isWhole ? registry.nodes() : registry.nodes(labelled: Self.label, mark)
+            let trials = nodes.map(Trial.init).filter { $0.machine != boot.instance }
+            if trials.contains(where: { $0.hasPassed(settings) && $0.isReady }) { return nil }
+            if let canary = trials.first(where: \.isUnderWay) { return "\(canary.machine) tries them first" }
+            if isWhole, let canary = trials.first(where: { $0.hasPassed(settings) }) {
+                return "\(canary.machine) is not ready with them"
+            }
         }
+        try await registry.label(Self.label, mark)
         // Each machine announces itself before it looks again, so of two at the same time at least one sees the other.
         try await registry.annotate(CanaryAnnotation.name, "\(Trial.started) \(settings)")
         return try await registry.nodes().map(Trial.init).first { $0.isUnderWay && $0.machine != boot.instance }

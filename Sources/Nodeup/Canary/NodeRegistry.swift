@@ -9,10 +9,14 @@ import NodeOS
 /// The cluster's Node objects, of which a machine can only change its own.
 protocol NodeRegistry: Sendable {
     func nodes() async throws -> [JSONValue]
+    /// The Nodes that have a label, as the server has last seen them.
+    func nodes(labelled name: String, _ value: String) async throws -> [JSONValue]
     /// This machine's Node; `nil` if it has not registered.
     func own() async throws -> JSONValue?
     /// Sets an annotation of this machine's Node.
     func annotate(_ name: String, _ value: String) async throws
+    /// Sets a label of this machine's Node.
+    func label(_ name: String, _ value: String) async throws
 }
 
 /// The API server, accessed with kubelet's certificate.
@@ -23,6 +27,16 @@ struct LiveNodeRegistry: NodeRegistry {
 
     func nodes() async throws -> [JSONValue] { try await client().list("/api/v1/nodes") }
 
+    /// The version 0 is answered from the server's cache, without reading all Nodes from etcd.
+    func nodes(labelled name: String, _ value: String) async throws -> [JSONValue] {
+        try await client().get("/api/v1/nodes?resourceVersion=0&labelSelector=\(name)%3D\(value)")?["items"]?.array
+            ?? []
+    }
+
+    func label(_ name: String, _ value: String) async throws {
+        try await client().merge(["metadata": ["labels": .object([name: .string(value)])]], into: path)
+    }
+
     func own() async throws -> JSONValue? { try await client().get(path) }
 
     func annotate(_ name: String, _ value: String) async throws {
@@ -32,7 +46,7 @@ struct LiveNodeRegistry: NodeRegistry {
 
     private var path: String { "/api/v1/nodes/\(inputs.boot.instance)" }
 
-    private func client() async throws -> KubeClient {
+    func client() async throws -> KubeClient {
         let network = inputs.config.network
         return KubeClient(
             endpoint: "https://\(network.apiHost):\(network.apiPort)",

@@ -52,7 +52,7 @@ struct ApplyCommand: AsyncParsableCommand {
             report = try await NodeRun(configFile: source.configPath, isAttended: !unattended)
                 .converge(request, options: options)
         }
-        Console.print(try output.render(report))
+        Console.print(unattended && output.output == .text ? report.logText : try output.render(report))
         if report.failed { throw ExitCode(1) }
     }
 }

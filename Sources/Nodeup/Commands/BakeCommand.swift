@@ -74,8 +74,8 @@ struct BakeCommand: AsyncParsableCommand {
             etcdVersion: etcd ?? AssetCatalogue.etcdVersion
         )
         let resolver = try await AssetResolver(base: site ?? AssetCatalogue.releaseSite, mirrors: [], http: http)
-        // The agents belong to the cluster, which names their digests.
         var entries = try await resolver.resolve(catalogue.requests(for: role).filter { $0.origin != .installation })
+        if role == .controlPlane { entries["protokube"] = await protokube(catalogue.agent("protokube"), resolver) }
         let images = try resolver.lockedImages(AssetCatalogue.optionalImages) + resolver.images(carrying: preloadImage)
         for image in images where entries[image.name] == nil { entries[image.name] = image }
         return MachineImage(
@@ -84,6 +84,16 @@ struct BakeCommand: AsyncParsableCommand {
             role: role,
             assets: entries.mapValues(\.asset)
         )
+    }
+
+    /// That of the file repository, or else the one beside this program; a cluster that names another replaces it.
+    private func protokube(_ request: AssetResolver.Request, _ resolver: AssetResolver) async -> AssetLock.Entry? {
+        if let entry = try? await resolver.resolve([request])[request.name] { return entry }
+        let node = LiveNode()
+        guard let path = try? await node.resolve("/proc/self/exe").removingLastComponent().appending(request.name),
+            let sha256 = try? await node.sha256(of: path)
+        else { return nil }
+        return request.entry(sha256: sha256, at: "file://\(path)")
     }
 
     private func key() throws -> DocumentKey {

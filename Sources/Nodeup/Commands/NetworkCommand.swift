@@ -17,49 +17,49 @@ struct NetworkCommand: AsyncParsableCommand {
 
     func run() async throws {
         let node = LiveNode()
-        var (http, said) = (CurlClient(), "")
-        var pace = NetworkPace()
         while true {
             let inputs = try await SealedInputs.required(on: node, by: "network", for: "there are no pods to connect")
-            var line = ""
-            var routes: PodRoutes?
-            do {
-                if inputs.config.facts.apiAddress == .perMachine {
-                    try HostsCopy(path: NodePaths.hostsCopy).write(try await node.read("/etc/hosts"))
-                }
-                if inputs.config.network.hasExternalCNI == true {
-                    line = "the pod network is the operator's, so only kube-proxy's hosts file is kept up"
-                } else {
-                    routes = try await converge(inputs, on: node, http)
-                    line = "routes lead to the pods of \(routes?.others.count ?? 0) other nodes"
-                }
-            } catch {
-                line = ErrorReport(error).text(usage: nil)
-                // libcurl would keep using its HTTP/2 connection to an API server that has vanished.
-                http = CurlClient()
+            try await withThrowingTaskGroup { group in
+                group.addTask { await Self.connect(inputs, on: node) }
+                try await Self.awaitOtherSettings(than: inputs, on: node)
+                group.cancelAll()
             }
-            if line != said { Console.print(line) }
-            said = line
-            let isExternal = inputs.config.network.hasExternalCNI == true
-            try await ContinuousClock().sleep(for: isExternal ? .seconds(5) : pace.pause(after: routes))
         }
     }
 
-    private func converge(_ inputs: NodeInputs, on node: LiveNode, _ http: CurlClient) async throws -> PodRoutes {
-        let network = inputs.config.network
-        guard let pods = IPv4CIDR(network.podCIDR) else {
-            throw Failure(.permanent, code: "config-damaged", "\(network.podCIDR) is not a network")
+    private static func connect(_ inputs: NodeInputs, on node: LiveNode) async {
+        guard inputs.config.network.hasExternalCNI != true else {
+            return Console.print("the pod network is the operator's, so only kube-proxy's hosts file is kept up")
         }
-        var podNetwork = PodNetwork(node: node, runner: SubprocessRunner(), pods: pods)
-        if inputs.config.facts.podRouting == .tunnel, let address = IPv4Address(inputs.boot.address) {
-            podNetwork.tunnel = PodTunnel(runner: podNetwork.runner, address: address)
+        let run = NetworkRun(inputs: inputs, node: node, runner: SubprocessRunner(), clock: ContinuousClock()) {
+            Console.print($0)
         }
-        let nodes = try await LiveNodeRegistry(inputs: inputs, node: node, http: http).nodes()
-        let routes = PodRoutes(nodes, of: inputs.boot.instance, in: pods)
-        podNetwork.linkMTU = await LinkMTU.of(inputs.boot.address, on: node)
-        podNetwork.declaredMTU = inputs.config.podMTU
-        podNetwork.runtime = inputs.config.containerRuntime
-        try await podNetwork.converge(routes)
-        return routes
+        // libcurl would keep using its HTTP/2 connection to an API server that has vanished, so each list has a client.
+        await run.run { try await LiveNodeRegistry(inputs: inputs, node: node, http: CurlClient()).client() }
+    }
+
+    /// Keeps kube-proxy's hosts file until the machine's inputs change in a way that the pod network has to follow.
+    ///
+    /// Other changes leave the watch alone, or each update would make every machine list the routes.
+    private static func awaitOtherSettings(than inputs: NodeInputs, on node: LiveNode) async throws {
+        var sealed: [UInt8] = []
+        while true {
+            if inputs.config.facts.apiAddress == .perMachine, let found = try? await node.read("/etc/hosts") {
+                let copy = try? await node.read(NodePaths.hostsCopy)
+                if copy != found { try HostsCopy(path: NodePaths.hostsCopy).write(found) }
+            }
+            try await ContinuousClock().sleep(for: .seconds(2))
+            guard let found = try? await node.read(NodeInputs.path), found != sealed else { continue }
+            sealed = found
+            if let new = try await SealedInputs.read(from: node), !new.hasSamePodNetwork(as: inputs) { return }
+        }
+    }
+}
+
+extension NodeInputs {
+    fileprivate func hasSamePodNetwork(as other: NodeInputs) -> Bool {
+        boot == other.boot && config.network == other.config.network && config.facts == other.config.facts
+            && config.podMTU == other.config.podMTU && config.containerRuntime == other.config.containerRuntime
+            && config.certificateAuthorities == other.config.certificateAuthorities
     }
 }

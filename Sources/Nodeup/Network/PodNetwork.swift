@@ -28,7 +28,12 @@ struct PodNetwork {
     /// Sets up whatever is missing; a node that cannot be reached does not hold up the others.
     func converge(_ routes: PodRoutes) async throws {
         guard let own = routes.own else {
-            throw Failure(.waiting, code: "pod-cidr-missing", "this node has no spec.podCIDR yet")
+            throw Failure(
+                .waiting,
+                code: "pod-cidr-missing",
+                "this node has no spec.podCIDR yet",
+                hint: "the controller manager assigns it, and protokube publishes it"
+            )
         }
         try await masquerade(own)
         for side in ["-s", "-d"] { try await rule("filter", ["FORWARD", side, "\(pods)"], "ACCEPT") }
@@ -71,32 +76,29 @@ struct PodNetwork {
         )
     }
 
-    private func route(_ others: [IPv4CIDR: IPv4Address]) async throws {
-        let wanted = others.sorted { $0.key < $1.key }.map { (route: ["\($0)", "via", "\($1)"], peer: $1) }
-        let found = try await ip(["show"]).table.map { Array($0.prefix(3)) }
-        var failure: (any Error)?
-        for route in found where !wanted.contains(where: { $0.route == route }) {
-            do { try await ip(["delete"] + route) } catch { failure = error }
-            if let peer = route.last.flatMap({ IPv4Address($0) }), !others.values.contains(peer) {
-                await tunnel?.remove(peer)
-            }
-        }
-        for (route, peer) in wanted where !found.contains(route) {
-            do {
-                try await tunnel?.add(peer)
-                try await ip(["replace"] + route + (tunnel == nil ? [] : ["onlink"]))
-            } catch { failure = error }
-        }
-        if let failure { throw failure }
+    /// Changes the routes that differ, in one batch.
+    func route(_ others: [IPv4CIDR: IPv4Address]) async throws {
+        let link = (tunnel == nil ? "" : " dev \(PodTunnel.link)") + " proto \(Self.routeProtocol)"
+        var show = Command("ip", ("route show" + link).split(separator: " ").map(String.init))
+        show.outputLimit = 16 << 20
+        let listed = try await runner.run(show, failing: "pod-route-failed", hint: hint)
+        let found = Set(listed.table.map { $0.prefix(3).joined(separator: " ") })
+        let wanted = Dictionary(others.map { ("\($0) via \($1)", $1) }) { $1 }
+        let (stale, missing) = (found.filter { wanted[$0] == nil }.sorted(), wanted.filter { !found.contains($0.key) })
+        let peers = Set(others.values)
+        let gone = stale.compactMap { $0.split(separator: " ").last.flatMap { IPv4Address(String($0)) } }
+            .filter { !peers.contains($0) }
+        // A route that is replaced never disappears, unlike one that is deleted first.
+        let replaced = Set(missing.keys.map { $0.prefix { $0 != " " } })
+        let deletions = stale.filter { !replaced.contains($0.prefix { $0 != " " }) }.map { "route delete \($0)\(link)" }
+        let additions = missing.keys.sorted().map { "route replace \($0)\(tunnel == nil ? "" : " onlink")\(link)" }
+        let batch = IPBatch(node: node, runner: runner)
+        var refusal: (any Error)?
+        do { try await tunnel?.add(missing.values.sorted(), with: batch) } catch { refusal = error }
+        try await batch.run("ip", deletions + additions, failing: "pod-route-failed", hint: hint)
+        await tunnel?.remove(gone, with: batch)
+        if let refusal { throw refusal }
     }
 
-    @discardableResult
-    private func ip(_ words: [String]) async throws -> String {
-        let link = tunnel == nil ? [] : ["dev", PodTunnel.link]
-        return try await runner.run(
-            Command("ip", ["route"] + words + link + ["proto", Self.routeProtocol]),
-            failing: "pod-route-failed",
-            hint: tunnel == nil ? "all nodes have to be on the same link" : "check the node's InternalIP"
-        )
-    }
+    private var hint: String { tunnel == nil ? "all nodes have to be on the same link" : "check the node's InternalIP" }
 }

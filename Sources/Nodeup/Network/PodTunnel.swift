@@ -9,6 +9,7 @@ struct PodTunnel {
     static let link = "kopslite-vxlan"
     /// The outer IP, UDP and VXLAN headers, and the inner Ethernet header.
     private static let overhead = 50
+    private static let hint = "use an image whose kernel has the module vxlan, and let nothing else use UDP port 8472"
 
     let runner: any CommandRunner
     /// This machine's address.
@@ -35,17 +36,20 @@ struct PodTunnel {
         return mtu
     }
 
-    /// Makes another machine a neighbour on the link, so that it can be a gateway.
-    func add(_ peer: IPv4Address) async throws {
-        let hardware = Self.hardwareAddress(of: peer)
-        try await run("bridge", ["fdb", "replace", hardware, "dev", Self.link, "dst", "\(peer)"])
-        try await run("ip", ["neighbour", "replace", "\(peer)", "lladdr", hardware, "dev", Self.link])
+    /// Makes other machines neighbours on the link, so that they can be gateways.
+    func add(_ peers: [IPv4Address], with batch: IPBatch) async throws {
+        let forwards = peers.map { "fdb replace \(Self.hardwareAddress(of: $0)) dev \(Self.link) dst \($0)" }
+        let neighbours = peers.map { "neighbour replace \($0) lladdr \(Self.hardwareAddress(of: $0)) dev \(Self.link)" }
+        try await batch.run("bridge", forwards, failing: "pod-tunnel-failed", hint: Self.hint)
+        try await batch.run("ip", neighbours, failing: "pod-tunnel-failed", hint: Self.hint)
     }
 
-    /// Forgets a machine; entries that remain are harmless, since they are right for whoever gets its address.
-    func remove(_ peer: IPv4Address) async {
-        _ = try? await run("ip", ["neighbour", "delete", "\(peer)", "dev", Self.link])
-        _ = try? await run("bridge", ["fdb", "delete", Self.hardwareAddress(of: peer), "dev", Self.link])
+    /// Forgets machines; entries that remain are harmless, since they are right for whoever gets their addresses.
+    func remove(_ peers: [IPv4Address], with batch: IPBatch) async {
+        let neighbours = peers.map { "neighbour delete \($0) dev \(Self.link)" }
+        let forwards = peers.map { "fdb delete \(Self.hardwareAddress(of: $0)) dev \(Self.link)" }
+        try? await batch.run("ip", neighbours, failing: "pod-tunnel-failed", hint: Self.hint)
+        try? await batch.run("bridge", forwards, failing: "pod-tunnel-failed", hint: Self.hint)
     }
 
     /// The address comes last, since it marks the link as complete.
@@ -66,10 +70,6 @@ struct PodTunnel {
 
     @discardableResult
     private func run(_ program: String, _ arguments: [String]) async throws -> String {
-        try await runner.run(
-            Command(program, arguments),
-            failing: "pod-tunnel-failed",
-            hint: "use an image whose kernel has the module vxlan, and let nothing else use UDP port 8472"
-        )
+        try await runner.run(Command(program, arguments), failing: "pod-tunnel-failed", hint: Self.hint)
     }
 }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import HTTP
 
 /// Formats the error with which the program ends.
 struct ErrorReport {
     let error: any Error
 
     init(_ error: any Error) { self.error = error }
+
+    /// What kind of error it is, without the details that differ each time.
+    var code: String { (error as? Failure)?.code ?? (error as? FetchError)?.code ?? "\(error)" }
 
     /// `nodeup: <chain> [<code>]` and a line with the remedy; the parser's own message for a usage error.
     func text(usage: String?) -> String {

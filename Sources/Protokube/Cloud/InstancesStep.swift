@@ -4,29 +4,29 @@ import Core
 import FoundationEssentials
 import KubeAPI
 import NodeBuilders
-import PKI
 import Platform
 import StateStore
 
-/// Follows the machines that autoscaling groups launch and terminate: lists them in the store, admits new workers, and
+/// Follows the machines that autoscaling groups launch and terminate: lists them in the store, has new workers admitted, and
 /// cleans up after those that are gone.
 ///
 /// Every control plane does so, without a leader: all of them derive the same changes from the cloud's list, and two answers
 /// to one request for keys are equally good.
 struct InstancesStep: Step {
-    let cloud: any InstanceListing & Attestation
+    let cloud: any InstanceListing
     let nodeState: NodeState
     let clusterState: ClusterState
     let kube: @Sendable () async throws -> KubeClient
-    let now: @Sendable () -> Date
+    let nodes: @Sendable () async throws -> [JSONValue]
+    let admission: AdmissionStep
 
     let name = "instances"
-    let activity = "admitting new machines"
+    let activity = "following the cloud's machines"
     let patience: Duration = .seconds(120)
     let cadence: Duration = .seconds(10)
     let isEssential = false
 
-    private static let nodes = "/api/v1/nodes"
+    static let collection = "/api/v1/nodes"
     /// On a worker's Node: the ID of the machine that has registered it.
     static let idAnnotation = "kopslite.io/instance-id"
     /// Per run, so that other steps get their turn.
@@ -41,9 +41,8 @@ struct InstancesStep: Step {
         let instances: [CloudInstance]
         do { instances = try await cloud.instances() } catch let partial as PartialListing {
             // Successors in other zones are needed most during an outage.
-            let nodes = try await kube().list(Self.nodes).compactMap { $0["metadata"]?["name"]?.string }
-            let workers = partial.instances.filter { $0.isRunning && $0.role == .node && !nodes.contains($0.name) }
-            try await admit(workers, in: clusterState.open(), observer)
+            let nodes = Set(try await self.nodes().compactMap { $0["metadata"]?["name"]?.string })
+            admission.expect(partial.instances.filter { $0.isRunning && $0.role == .node && !nodes.contains($0.name) })
             throw partial.failure
         }
         guard instances.contains(where: { $0.name == clusterState.boot.instance }) else {
@@ -55,21 +54,26 @@ struct InstancesStep: Step {
             )
         }
         let (store, kube) = (try clusterState.open(), try await kube())
-        let listed = try await kube.list(Self.nodes)
-        let gone = Self.leftovers(among: listed, beside: instances, in: cloud)
-        for node in gone { _ = try await kube.delete("\(Self.nodes)/\(node)") }
+        let listed = try await self.nodes()
+        var gone: [String] = []
+        for name in Self.leftovers(among: listed, beside: instances, in: cloud) {
+            // The watch may still show the former node of that name.
+            let live = try await kube.get("\(Self.collection)/\(name)")
+            if let live, Self.leftovers(among: [live], beside: instances, in: cloud).isEmpty { continue }
+            try await kube.delete("\(Self.collection)/\(name)")
+            gone.append(name)
+        }
         let nodes = Set(listed.compactMap { $0["metadata"]?["name"]?.string }).subtracting(gone)
         for (node, id) in Self.unmarked(among: listed, beside: instances).filter({ nodes.contains($0.node) }).prefix(
             Self.limit
         ) {
             let patch: JSONValue = ["metadata": ["annotations": .object([Self.idAnnotation: .string(id)])]]
-            _ = try? await kube.merge(patch, into: "\(Self.nodes)/\(node)")
+            _ = try? await kube.merge(patch, into: "\(Self.collection)/\(node)")
         }
         try await retireControlPlanes(in: store, besides: instances.map(\.name))
         let machines = Self.machines(among: instances, nodes: nodes)
         try await record(machines, in: store)
-        // A node is not admitted again, or a pod on its host's network could have its keys.
-        try await admit(machines.filter { $0.role == .node && !nodes.contains($0.name) }, in: store, observer)
+        admission.expect(machines.filter { $0.role == .node && !nodes.contains($0.name) })
     }
 
     /// The nodes whose machines are gone, also if a new worker has the same name, which could not be admitted otherwise.
@@ -135,47 +139,5 @@ struct InstancesStep: Step {
             for key in try reports + [layout.admission(of: gone)] { try await store.remove(key, when: .always) }
         }
         try await list.record(addresses: addresses, groups: instances.reduce(into: [:]) { $0[$1.name] = $1.group })
-    }
-
-    private func admit(
-        _ instances: [CloudInstance],
-        in store: any StateStore,
-        _ observer: any StepObserver
-    ) async throws {
-        guard !instances.isEmpty else { return }
-        let written = Set(try await store.list(layout.admissions()))
-        var refused: [String] = []
-        for instance in try instances.filter({ written.contains(try layout.admission(of: $0.name)) }).shuffled().prefix(
-            Self.limit
-        ) {
-            await observer.progress("")
-            let admission = try Admission(of: instance.name, in: store, layout: layout)
-            guard let request = try await admission.request() else { continue }
-            let subject = admission.subject(for: request.recipient)
-            if try await cloud.verify(request.proof, of: subject, by: instance) {
-                try await admission.grant(keys(of: instance), to: request)
-            } else {
-                refused.append(instance.name)
-            }
-        }
-        guard !refused.isEmpty else { return }
-        throw Failure(
-            .waiting,
-            code: "admission-refused",
-            "the cloud does not confirm the requests for keys of \(refused.sorted().joined(separator: ", "))",
-            hint: "a machine asks again after ten minutes; if its clock is right, find out who else writes to the store"
-        )
-    }
-
-    private func keys(of instance: CloudInstance) async throws -> IssuedKeys {
-        guard let authority = try await nodeState.inputs().keysets[KeysetName.kubernetes] else {
-            throw Failure(.permanent, code: "keyset-missing", "this machine has no keyset \(KeysetName.kubernetes)")
-        }
-        var keys = try await cloud.roleKeys().keys(ofInstance: instance.name, as: .node)
-        keys.machine.joinCertificate = try CertificateIssuer(keyset: authority).joinCertificate(
-            of: instance.name,
-            now: now()
-        )
-        return keys
     }
 }

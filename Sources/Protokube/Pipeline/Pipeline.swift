@@ -61,11 +61,24 @@ struct Pipeline: Sendable {
 
     /// The first step that is due and not blocked by an earlier one.
     static func next(_ steps: [any Step], _ states: [StepState], now: Duration) -> Int? {
+        unblocked(steps, states).first { states[$0].due <= now }
+    }
+
+    /// The steps whose essential predecessors have all converged, apart from those of other lanes.
+    private static func unblocked(_ steps: [any Step], _ states: [StepState]) -> [Int] {
+        var (indices, waiting) = ([Int](), Set<String>())
         for (index, step) in steps.enumerated() {
-            if states[index].due <= now { return index }
-            if step.isEssential, !states[index].hasConverged { return nil }
+            guard let lane = step.lane else {
+                guard waiting.isEmpty else { break }
+                indices.append(index)
+                if step.isEssential, !states[index].hasConverged { break }
+                continue
+            }
+            guard !waiting.contains(lane) else { continue }
+            indices.append(index)
+            if step.isEssential, !states[index].hasConverged { waiting.insert(lane) }
         }
-        return nil
+        return indices
     }
 
     /// Makes the steps due that events since the last turn concern.
@@ -73,6 +86,8 @@ struct Pipeline: Sendable {
         if wakeSignal.takeAlarm() {
             for index in states.indices where states[index].hasConverged { states[index].due = now }
         }
+        let woken = wakeSignal.takeWoken()
+        for (index, step) in steps.enumerated() where woken.contains(step.name) { states[index].woken(at: now) }
         for event in wakeSignal.take() {
             for (index, step) in steps.enumerated() where step.concerns(event, hasConverged: states[index].hasConverged)
             {
@@ -113,10 +128,7 @@ struct Pipeline: Sendable {
     }
 
     private func pause(_ states: [StepState], now: Duration) -> Duration {
-        let runnable = steps.indices.prefix { index in
-            index == 0 || !steps[index - 1].isEssential || states[index - 1].hasConverged
-        }
-        let earliest = runnable.map { states[$0].due }.min() ?? now
+        let earliest = Self.unblocked(steps, states).map { states[$0].due }.min() ?? now
         return max(min(earliest - now, pace.idle), .milliseconds(1))
     }
 }

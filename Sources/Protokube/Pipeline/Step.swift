@@ -17,6 +17,8 @@ protocol Step: Sendable {
     /// Whether later steps need it. A step that is not essential is reported but blocks nothing.
     var isEssential: Bool { get }
 
+    /// The name of steps that need none of another lane, and thus run while those wait; `nil` needs all earlier steps.
+    var lane: String? { get }
     /// How long to wait before the next attempt after `failure`; `nil` for the default.
     func poll(after failure: Failure) -> Duration?
     /// Whether a device event is a reason to run the step now.
@@ -30,6 +32,7 @@ protocol Step: Sendable {
 
 extension Step {
     var isEssential: Bool { true }
+    var lane: String? { nil }
     func poll(after failure: Failure) -> Duration? { nil }
     func concerns(_ event: DeviceEvent, hasConverged: Bool) -> Bool { false }
 }

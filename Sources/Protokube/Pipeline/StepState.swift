@@ -19,6 +19,8 @@ struct StepState: Sendable, Equatable {
     var failure: Failure?
     /// Whether it ran out of patience or failed permanently.
     var hasFailed = false
+    /// When its last run began.
+    private var lastRun: Duration?
 
     static func == (left: Self, right: Self) -> Bool {
         left.hasConverged == right.hasConverged && left.hasEverConverged == right.hasEverConverged
@@ -29,6 +31,7 @@ struct StepState: Sendable, Equatable {
 
     mutating func began(at now: Duration) {
         since = since ?? now
+        lastRun = now
     }
 
     mutating func succeeded(at now: Duration, cadence: Duration) {
@@ -54,6 +57,11 @@ struct StepState: Sendable, Equatable {
     /// Makes a converged or waiting step due at once, but not a failed one: its own repairs may have caused the event.
     mutating func heard(at now: Duration) {
         if hasConverged || failure?.kind == .waiting { due = min(due, now) }
+    }
+
+    /// Makes it due because what it watches has changed, but at most twice a second, so that later steps get their turn.
+    mutating func woken(at now: Duration) {
+        heard(at: max(now, lastRun.map { $0 + .milliseconds(500) } ?? now))
     }
 
     /// How long it has not been converged.

@@ -8,6 +8,8 @@ final class WakeSignal: Sendable {
         var events: [DeviceEvent] = []
         /// Whether something that had converged may no longer be.
         var isAlarmed = false
+        /// The names of the steps for which something has changed.
+        var woken: Set<String> = []
         /// Ends the sleep under way.
         var pause: AsyncStream<Void>.Continuation?
     }
@@ -38,6 +40,22 @@ final class WakeSignal: Sendable {
         }
     }
 
+    /// Wakes the pipeline for one step.
+    func wake(_ step: String) {
+        state.withLock { state in
+            state.woken.insert(step)
+            state.pause?.finish()
+        }
+    }
+
+    /// The steps that were woken since the last call.
+    func takeWoken() -> Set<String> {
+        state.withLock { state in
+            defer { state.woken = [] }
+            return state.woken
+        }
+    }
+
     /// Whether there was an alarm since the last call.
     func takeAlarm() -> Bool {
         state.withLock { state in
@@ -61,7 +79,7 @@ final class WakeSignal: Sendable {
         let (rings, pause) = AsyncStream.makeStream(of: Void.self)
         let hasRung = state.withLock { state in
             state.pause = pause
-            return state.isAlarmed || !state.events.isEmpty
+            return state.isAlarmed || !state.events.isEmpty || !state.woken.isEmpty
         }
         defer { state.withLock { $0.pause = nil } }
         if hasRung { return }

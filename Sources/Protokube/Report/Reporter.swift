@@ -88,6 +88,10 @@ actor Reporter: PipelineReport {
 
     /// Notes the state of an etcd cluster's backups, on the machine that leads it.
     func summarises(_ etcdCluster: String, _ summary: BackupSummary?) {
+        let before = status.backups?.first { $0.etcdCluster == etcdCluster }
+        if let before, let proven = summary?.newestProven, proven != before.newestProven {
+            log.info("a new backup of etcd \(etcdCluster) is proven")
+        }
         var backups = (status.backups ?? []).filter { $0.etcdCluster != etcdCluster }
         if let summary {
             backups.append(
@@ -118,9 +122,9 @@ actor Reporter: PipelineReport {
     func began(_ index: Int, _ states: [StepState], _ steps: [any Step]) {
         let step = steps[index]
         if starts[step.name] == nil { starts[step.name] = now() }
-        // Repeated checks in the steady state are not worth a log line.
         guard !states[index].hasEverConverged, states[index].attempts == 0 else { return }
-        log.info("\(step.activity)", metadata: ["step": "\(step.name)"])
+        // A step of a lane may begin while an earlier one is what the machine waits for.
+        guard zip(steps, states).prefix(index).allSatisfy({ !$0.isEssential || $1.hasConverged }) else { return }
         if step.isEssential {
             status.phase = .converging
             status.activity = step.activity
@@ -145,7 +149,8 @@ actor Reporter: PipelineReport {
 
     func ended(_ step: any Step) {
         close(step.name)
-        log.info("converged", metadata: ["step": "\(step.name)"])
+        // The others find nothing to do at a start, or say themselves what they have done.
+        if step.isEssential { log.info("converged", metadata: ["step": "\(step.name)"]) }
     }
 
     func states(_ states: [StepState], _ steps: [any Step], now: Duration) {

@@ -16,15 +16,19 @@ actor LocalAPIServer: ControlPlaneAPI {
     private let nodeState: NodeState
     private let http: any HTTPClient
     private let timeouts: Timeouts
+    /// `nil` where the Nodes are hardly ever needed.
+    private let watchedNodes: WatchedObjects?
     private var kept: (key: [String], client: KubeClient)?
 
     init(
         nodeState: NodeState,
         http: any HTTPClient,
+        nodes: WatchedObjects? = nil,
         timeouts: Timeouts = Timeouts(connect: .seconds(2), total: .seconds(20), stall: .seconds(10))
     ) {
         self.nodeState = nodeState
         self.http = http
+        watchedNodes = nodes
         self.timeouts = timeouts
     }
 
@@ -67,6 +71,7 @@ actor LocalAPIServer: ControlPlaneAPI {
     }
 
     func nodes() async throws -> [JSONValue] {
+        if let watchedNodes { return try await asked { try await watchedNodes.all() } }
         let client = try await client()
         return try await asked { try await client.list("/api/v1/nodes") }
     }

@@ -42,6 +42,7 @@ struct ServingRequest: Sendable {
             "message": .string("protokube approves only the name \(machine) with the address \(address)"),
         ]
         var object = object
+        (object["apiVersion"], object["kind"]) = ("certificates.k8s.io/v1", "CertificateSigningRequest")
         object["status"] = ["conditions": [condition]]
         return object
     }

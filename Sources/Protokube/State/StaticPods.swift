@@ -33,6 +33,8 @@ struct StaticPods: Sendable {
         return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
     }
 
+    var log: @Sendable (String) -> Void = { _ in }
+
     /// How long kubelet may take to adopt the pods that ran before it started.
     private static let adoption: Duration = .seconds(10)
     /// The annotation that makes each handover a new pod.
@@ -97,6 +99,7 @@ struct StaticPods: Sendable {
             to: target.appending(name),
             attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0)
         )
+        log("handed \(name) to kubelet")
     }
 
     /// Withdraws a pod from kubelet if nodeup declares it.
@@ -105,6 +108,7 @@ struct StaticPods: Sendable {
             try await node.status(of: target.appending(name)) != nil
         else { return }
         try await node.remove(target.appending(name))
+        log("withdrew \(name) from kubelet")
     }
 
     /// A manifest; `nil` if there is none or it cannot be parsed, for example while it is being written.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import HTTP
+import KubeAPI
 import NodeBuilders
 
 /// Hands kubelet this machine's API server once etcd serves, and waits until it is ready.
@@ -9,6 +10,10 @@ struct APIServerStep: Step {
     let pods: StaticPods
     let restart: APIServerRestart
     let sandboxImage: SandboxImage
+    /// Whether the controller manager and the scheduler may start while the API server finishes its own start.
+    var overlaps: @Sendable () async throws -> Bool = { false }
+    /// They do so once, since they are withdrawn from an API server that never gets ready.
+    let hasOverlapped = SharedValue<Bool>()
 
     let name = "api-server"
     let activity = "waiting for the API server"
@@ -24,6 +29,11 @@ struct APIServerStep: Step {
             try await api.ready()
         } catch {
             restart.noteSilence()
+            // Any earlier, they would be refused their leases and wait for seconds before they ask again.
+            if (error as? Failure)?.cause is KubeError, hasOverlapped.value != true, try await overlaps() {
+                hasOverlapped.value = true
+                for name in try await pods.dependents(.absent) { try await pods.hand(name) }
+            }
             // An API server that is down has nothing to interrupt, so it need not wait for its turn.
             if case .outdated = podState, Self.isDown(error) { try await pods.hand(Self.manifest) }
             if Self.isDown(error), let absence = await sandboxImage.absence() { throw absence }
@@ -31,7 +41,7 @@ struct APIServerStep: Step {
         }
     }
 
-    private static func isDown(_ error: any Error) -> Bool {
+    static func isDown(_ error: any Error) -> Bool {
         ((error as? Failure)?.cause as? FetchError)?.code == "connection-refused"
     }
 }

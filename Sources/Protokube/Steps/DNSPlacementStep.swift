@@ -6,6 +6,9 @@ import KubeAPI
 /// Moves the replicas of the cluster's DNS off the control plane and apart, one at a time and while all are ready.
 struct DNSPlacementStep: Step {
     private let client: @Sendable () async throws -> KubeClient
+    /// The pods of the cluster's DNS, and all nodes.
+    private let pods: @Sendable () async throws -> [JSONValue]
+    private let nodes: @Sendable () async throws -> [JSONValue]
     /// Whether this machine is the one that moves them; several that do so choose the same pod.
     private let decides: @Sendable () -> Bool
     private let nodeCount = SharedValue<Int>()
@@ -14,14 +17,18 @@ struct DNSPlacementStep: Step {
     let activity = "spreading the DNS replicas over the workers"
     let patience: Duration = .seconds(120)
     let isEssential = false
-    /// Short where it is cheap to list the nodes, because `validate` waits for the moves.
+    /// Short where it is cheap to go through the nodes, because `validate` waits for the moves.
     var cadence: Duration { .seconds((nodeCount.value ?? 0) > 10 ? 20 : 3) }
 
     private static let deployments = "/apis/apps/v1/namespaces/kube-system/deployments/"
 
-    init(client: @escaping @Sendable () async throws -> KubeClient, decides: @escaping @Sendable () -> Bool) {
-        self.client = client
-        self.decides = decides
+    init(
+        client: @escaping @Sendable () async throws -> KubeClient,
+        pods: @escaping @Sendable () async throws -> [JSONValue],
+        nodes: @escaping @Sendable () async throws -> [JSONValue],
+        decides: @escaping @Sendable () -> Bool
+    ) {
+        (self.client, self.pods, self.nodes, self.decides) = (client, pods, nodes, decides)
     }
 
     func converge(_ observer: any StepObserver) async throws {
@@ -34,8 +41,7 @@ struct DNSPlacementStep: Step {
     }
 
     private func place(_ deployment: JSONValue, at path: String, with client: KubeClient) async throws {
-        let pods = try await client.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns")
-        let nodes = try await client.list("/api/v1/nodes")
+        let (pods, nodes) = (try await pods(), try await nodes())
         nodeCount.value = nodes.count
         let placement = DNSPlacement(deployment: deployment, pods: pods, nodes: nodes)
         let isInPlace = placement.isSettled && placement.misplaced?.objectName == nil

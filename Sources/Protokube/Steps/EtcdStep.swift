@@ -14,6 +14,7 @@ struct EtcdStep: Step {
 
     var name: String { EtcdSteps.name("etcd", of: etcdCluster) }
     var activity: String { "waiting for etcd" }
+    var lane: String? { etcdCluster }
     let patience: Duration = .seconds(300)
     /// Short enough for a leader to renew its lease, and shorter still while more steps are to follow.
     var cadence: Duration { member.isSettled ? .seconds(8) : .seconds(1) }

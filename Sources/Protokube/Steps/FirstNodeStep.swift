@@ -8,6 +8,7 @@ import NodeTasks
 /// Gives the first node of a cluster its pod network, so that it is ready by the time the controllers start.
 ///
 /// It runs before ``ManifestsStep``: while the only controller manager has not started, nobody else hands out pod CIDRs.
+/// Where ``APIServerStep`` has started the controllers already, they are as fast, and it does nothing.
 struct FirstNodeStep: Step {
     let nodeState: NodeState
     let api: any ControlPlaneAPI

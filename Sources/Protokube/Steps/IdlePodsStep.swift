@@ -9,6 +9,8 @@ struct IdlePodsStep: Step {
     let api: any ControlPlaneAPI
     let pods: StaticPods
     let etcdServes: @Sendable () async -> Bool
+    /// Whether the other etcd clusters serve, without which an API server does not start.
+    let othersServe: @Sendable () async -> Bool
     let now: @Sendable () -> Duration
     /// When the API server was first found not to be ready.
     private let silence = SharedValue<Duration>()
@@ -26,23 +28,30 @@ struct IdlePodsStep: Step {
         api: any ControlPlaneAPI,
         pods: StaticPods,
         etcdServes: @escaping @Sendable () async -> Bool,
+        othersServe: @escaping @Sendable () async -> Bool = { true },
         now: @escaping @Sendable () -> Duration
     ) {
         self.api = api
         self.pods = pods
         self.etcdServes = etcdServes
+        self.othersServe = othersServe
         self.now = now
     }
 
     func converge(_ observer: any StepObserver) async throws {
-        if (try? await api.ready()) != nil {
+        let isDown: Bool
+        do {
+            try await api.ready()
             silence.value = nil
             return
+        } catch {
+            isDown = APIServerStep.isDown(error)
         }
         let since = silence.value ?? now()
         silence.value = since
         guard now() - since >= Self.patience else { return }
         for name in try await pods.dependents() { try await pods.take(name) }
-        if await !etcdServes() { try await pods.take(NodePaths.apiServerManifest) }
+        let cannotStart = if isDown { await !othersServe() } else { false }
+        if await !etcdServes() || cannotStart { try await pods.take(NodePaths.apiServerManifest) }
     }
 }

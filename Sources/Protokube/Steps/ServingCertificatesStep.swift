@@ -5,13 +5,16 @@ import KubeAPI
 /// Approves kubelets' serving certificates for their machines' own names and addresses, and denies all others.
 struct ServingCertificatesStep: Step {
     let client: @Sendable () async throws -> KubeClient
+    /// The requests that may be pending.
+    let requests: @Sendable () async throws -> [JSONValue]
     let clusterName: String
     /// The addresses that operators have recorded, by machine.
     let addresses: @Sendable () async throws -> [String: String]
     /// Whether this machine is the one that decides.
     let decides: @Sendable () -> Bool
 
-    let name = "serving-certificates"
+    static let name = "serving-certificates"
+    var name: String { Self.name }
     let activity = "approving kubelets' serving certificates"
     let patience: Duration = .seconds(120)
     /// Short, because `kubectl logs` and `kubectl exec` do not work on a new node until then.
@@ -25,14 +28,9 @@ struct ServingCertificatesStep: Step {
 
     func converge(_ observer: any StepObserver) async throws {
         guard decides() else { return }
-        let client = try await client()
-        let requests = try await client.list(
-            "\(ServingRequest.collection)?fieldSelector=spec.signerName=\(ServingRequest.signer)",
-            pageSize: 40
-        )
-        let pending = Dictionary(grouping: requests.compactMap(ServingRequest.init), by: \.machine)
+        let pending = Dictionary(grouping: try await requests().compactMap(ServingRequest.init), by: \.machine)
         guard !pending.isEmpty else { return }
-        let addresses = try await addresses()
+        let (client, addresses) = (try await client(), try await addresses())
         for (machine, address) in addresses.filter({ pending[$0.key] != nil }).prefix(Self.limit) {
             for request in pending[machine, default: []].prefix(3) {
                 let decided = request.decided(for: address)

@@ -10,6 +10,7 @@ struct VolumeGrowthStep: Step {
 
     var name: String { EtcdSteps.name("volume", of: site.etcdCluster) + "-size" }
     var activity: String { "growing etcd's volume" }
+    var lane: String? { site.etcdCluster }
     let patience: Duration = .seconds(300)
     /// Short, because a full etcd may be waiting for it, and some containers receive no device events.
     let cadence: Duration = .seconds(30)

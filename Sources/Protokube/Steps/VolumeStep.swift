@@ -11,6 +11,7 @@ struct VolumeStep: Step {
 
     var name: String { EtcdSteps.name("volume", of: site.etcdCluster) }
     var activity: String { "waiting for etcd's volume" }
+    var lane: String? { site.etcdCluster }
     let patience: Duration = .seconds(300)
     let cadence: Duration = .seconds(60)
 

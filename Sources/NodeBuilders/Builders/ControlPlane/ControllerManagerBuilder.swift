@@ -63,6 +63,10 @@ struct ControllerManagerBuilder: NodeBuilder {
             "cluster-name": context.config.clusterName,
             "cluster-signing-cert-file": Self.path("signing-ca.crt").string,
             "cluster-signing-key-file": Self.path("signing-ca.key").string,
+            // At a start, all controllers fetch their tokens through one client, which the default burst of 30 holds up
+            // for seconds. The rate is that of Kubernetes' own scale tests.
+            "kube-api-burst": "300",
+            "kube-api-qps": "100",
             "kubeconfig": kubeconfig,
             "leader-elect": "true",
             "profiling": "false",

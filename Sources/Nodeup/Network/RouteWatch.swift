@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import KubeAPI
+import NodeBuilders
+
+/// Follows the table of routes that control planes publish, or the Nodes themselves while there is none.
+///
+/// There is none in the first seconds of a cluster, nor while its control planes run an earlier release.
+struct RouteWatch: Sendable {
+    private let published: Informer
+    private let nodes: Informer
+    private let pods: IPv4CIDR
+
+    private static let nodeFields: FieldMask = [
+        "metadata": ["creationTimestamp": .all], "spec": ["podCIDR": .all], "status": ["addresses": .all],
+    ]
+
+    init(pods: IPv4CIDR, client: @escaping @Sendable () async throws -> KubeClient) {
+        let path = "\(PodRouteTable.collection)?labelSelector=\(PodRouteTable.label)"
+        published = Informer(path, fields: ["data": .all], client: client)
+        nodes = Informer("/api/v1/nodes", fields: Self.nodeFields, client: client)
+        self.pods = pods
+    }
+
+    /// Whether the server has said that there is no published table, or none that this machine may read.
+    private var needsNodes: Bool {
+        if (published.failure as? KubeError)?.code == 403 { return true }
+        return published.last.map { $0.objects[PodRouteTable.marker] == nil } ?? false
+    }
+
+    /// The table as the server has it now; `nil` while that is not known.
+    var table: PodRouteTable? {
+        guard needsNodes else { return published.current.flatMap { PodRouteTable(published: $0.objects, in: pods) } }
+        return nodes.current.map { PodRouteTable(nodes: $0.objects.values, in: pods) }
+    }
+
+    /// Why the table is not known.
+    var failure: (any Error)? { needsNodes ? nodes.failure : published.failure }
+
+    /// Watches until the task is cancelled, and calls `changed` when the table or the failure may have changed.
+    func run(on clock: any Clock<Duration>, backoff: Backoff, changed: @escaping @Sendable () -> Void) async {
+        let (changes, change) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        async let _ = published.run(on: clock, backoff: backoff) { change.yield() }
+        var turns = changes.makeAsyncIterator()
+        while await turns.next() != nil {
+            changed()
+            guard needsNodes else { continue }
+            // Ends with this turn of the loop.
+            async let _ = nodes.run(on: clock, backoff: backoff, changed: changed)
+            while await turns.next() != nil, needsNodes {}
+            changed()
+        }
+    }
+}

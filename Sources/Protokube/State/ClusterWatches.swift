@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import KubeAPI
+import NodeBuilders
+
+/// All that protokube watches on its own API server.
+struct ClusterWatches: Sendable {
+    let nodes: WatchedObjects
+    /// The requests for kubelets' serving certificates that have not been decided.
+    let requests: WatchedObjects
+    let dnsPods: WatchedObjects
+    let routes: RoutePublisher
+
+    private static let conditions: FieldMask = ["type": .all, "status": .all]
+    private static let annotations = FieldMask(members: [
+        NodeMarking.annotation: .all, InstancesStep.idAnnotation: .all,
+    ])
+    private static let nodeFields: FieldMask = [
+        "metadata": ["creationTimestamp": .all, "labels": .all, "annotations": annotations],
+        "spec": ["podCIDR": .all, "providerID": .all, "taints": .all, "unschedulable": .all],
+        "status": ["addresses": .all, "conditions": conditions],
+    ]
+
+    init(client: @escaping @Sendable () async throws -> KubeClient) {
+        nodes = WatchedObjects(Informer("/api/v1/nodes", fields: Self.nodeFields, client: client))
+        requests = WatchedObjects(
+            Informer(
+                "\(ServingRequest.collection)?fieldSelector=spec.signerName=\(ServingRequest.signer)",
+                fields: [
+                    "metadata": ["labels": .all, "annotations": .all], "spec": .all,
+                    "status": ["conditions": Self.conditions],
+                ],
+                keeps: { ServingRequest($0) != nil },
+                client: client
+            )
+        )
+        dnsPods = WatchedObjects(
+            Informer(
+                "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns",
+                fields: .all,
+                client: client
+            )
+        )
+        routes = RoutePublisher(nodes: nodes, client: client)
+    }
+
+    /// Runs until the task is cancelled, and wakes whoever waits for a change.
+    func run(on clock: any Clock<Duration>, waking pipeline: WakeSignal) async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await nodes.run(on: clock) { routes.wake() } }
+            group.addTask { await requests.run(on: clock) { pipeline.wake(ServingCertificatesStep.name) } }
+            group.addTask { await dnsPods.run(on: clock) }
+            group.addTask { await routes.run(on: clock) }
+        }
+    }
+}

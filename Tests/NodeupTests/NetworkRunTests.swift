@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import HTTP
+import KubeAPI
+import NodeBuilders
+import NodeTesting
+import Synchronization
+import SystemPackage
+import Testing
+
+@testable import Nodeup
+
+@Suite("what the pod network watches") struct NetworkRunTests {
+    /// A server with two Nodes, whose published table has a third that tells the two sources apart.
+    private final class Server: HTTPClient {
+        let status: Int
+        let isComplete: Bool
+        let lists = Mutex<[String]>([])
+
+        init(status: Int, isComplete: Bool) { (self.status, self.isComplete) = (status, isComplete) }
+
+        func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+            if request.url.contains("watch=1") {
+                for await _ in AsyncStream<Void>(bufferingPolicy: .unbounded, { _ in }) {}
+                throw CancellationError()
+            }
+            let isOfNodes = request.url.contains("/nodes")
+            lists.withLock { $0.append(isOfNodes ? "nodes" : "routes") }
+            let nodes = (1...2).map { number -> JSONValue in
+                let address: JSONValue = ["type": "InternalIP", "address": "10.0.0.\(number)"]
+                return [
+                    "metadata": ["name": "nodes-\(number)"], "spec": ["podCIDR": "100.96.\(number).0/24"],
+                    "status": ["addresses": [address]],
+                ]
+            }
+            let text = "nodes-1 100.96.1.0/24 10.0.0.1\nnodes-3 100.96.3.0/24 10.0.0.3\n"
+            var shards: [JSONValue] = [["metadata": ["name": "routes-0"], "data": ["routes": .string(text)]]]
+            if isComplete { shards.append(["metadata": ["name": "complete"]]) }
+            let list: JSONValue = ["items": .array(isOfNodes ? nodes : shards)]
+            return HTTPResponse(status: isOfNodes ? 200 : status, body: try list.encoded())
+        }
+    }
+
+    @Test(
+        "the published table, and the Nodes only if that is forbidden or incomplete",
+        arguments: [(200, true, 3), (200, false, 2), (403, true, 2)]
+    )
+    func source(status: Int, isComplete: Bool, peer: Int) async throws {
+        let (server, node) = (Server(status: status, isComplete: isComplete), FakeNode())
+        await node.change { $0.putDirectory("/run") }
+        let programs = TestPrograms(batchesOn: node)
+        let (lines, line) = AsyncStream.makeStream(of: String.self)
+        let inputs = Fixture.inputs("nodes-1", "10.0.0.1")
+        let client = KubeClient(endpoint: "https://api", identity: TLSIdentity(authorities: ""), http: server)
+        async let _ = NetworkRun(inputs: inputs, node: node, runner: programs, clock: ContinuousClock()) {
+            line.yield($0)
+        }
+        .run { client }
+        #expect(await lines.first { @Sendable _ in true }?.contains("up to date") == true)
+        #expect(
+            programs.lines.filter { $0.contains(" via ") } == [
+                "ip route replace 100.96.\(peer).0/24 via 10.0.0.\(peer) proto 87"
+            ]
+        )
+        #expect(server.lists.withLock { $0.contains("nodes") } == (peer == 2))
+    }
+}
