@@ -178,6 +178,7 @@ bench: release assets test-build
 	@bench/addons
 	@bench/workers
 	@bench/boot
+	@bench/scale
 	@bench/rolling
 
 fmt:
