@@ -13,6 +13,5 @@ BOOT_CONFIG
 cat > /etc/systemd/system/nodeup.service <<'UNIT'
 {{NODEUP_UNIT}}
 UNIT
-systemctl daemon-reload
 systemctl enable nodeup.service
 systemctl start --no-block nodeup.service

@@ -67,7 +67,9 @@ struct NodeRun {
         let reporter = StatusReporter(boot: boot, node: node, now: { Date() }, publish: { publisher.publish($0) })
         let report: ConvergeReport = try await publisher.accompany(on: ContinuousClock()) {
             do {
-                return try await converge(boot, store, node, reporter) { run in
+                // Whoever has seen a plan gets just its tasks.
+                let isUnplanned = !isAttended && request.expected == nil
+                return try await converge(boot, store, node, reporter, mayAddTasks: isUnplanned) { run in
                     try await run.converge(request, pid: getpid(), options: options, observer: reporter)
                 }
             } catch {
@@ -86,6 +88,7 @@ struct NodeRun {
         _ store: any StateStore,
         _ node: LiveNode,
         _ reporter: StatusReporter,
+        mayAddTasks: Bool,
         _ converge: (ListRun) async throws -> ConvergeReport
     ) async throws -> ConvergeReport {
         await reporter.recall()
@@ -128,15 +131,24 @@ struct NodeRun {
 
         let config = outcome.inputs.config
         await reporter.enter(.downloading, "\(config.assets.count) assets", inputs: outcome.inputs)
-        try await Downloads(http: CurlClient()).fetch(for: outcome.inputs, besides: baked, from: store, to: node)
+        let fetch: @Sendable () async throws -> Void = { [inputs = outcome.inputs, baked] in
+            try await Downloads(http: CurlClient()).fetch(for: inputs, besides: baked, from: store, to: node)
+        }
+        var downloads: [any NodeTask] = []
+        if sealed == nil, inputLoader.stage == .new, mayAddTasks {
+            downloads = [DownloadTask(of: config.assets, fetch: fetch)]
+        } else {
+            try await fetch()
+        }
 
         let tasks = try NodeGraph.tasks(for: outcome.inputs)
         var undo = try await UndoRecord.read(on: node)
         try await undo.note(config.operatorTasks(among: tasks), on: node)
-        let run = try await run(tasks, of: boot, undoing: undo, on: node)
+        let run = try await run(downloads + tasks, of: boot, undoing: undo, on: node)
         await reporter.enter(.converging, "planning", inputs: outcome.inputs)
         let began = Date()
-        let report = try await Baseline.keep(during: run.tasks, on: node) { try await converge(run) }
+        let lasting = run.tasks.filter { !($0 is DownloadTask) }
+        let report = try await Baseline.keep(during: lasting, on: node) { try await converge(run) }
         if let root = report.rootFailures.first {
             await reporter.end(.failed, root.id.name, failure: config.attributing(root.failure, to: root.id))
         } else {

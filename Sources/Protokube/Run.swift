@@ -73,7 +73,9 @@ struct Run: Sendable {
             let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
             var steps: [any Step] = [inputs] + address + [discovery]
             steps += carrierSteps(blueprint.carriers, clusterState, reporter) + [server.idle]
-            steps += cloud.volumes + etcd.prefix(1).flatMap(\.member) + [server.early]
+            let main = etcd.first?.member ?? []
+            steps += cloud.volumes + main.dropLast()
+            steps += [server.early] + main.suffix(1)
             steps += etcd.dropFirst().flatMap(\.member) + etcd.flatMap(\.upkeep)
             steps +=
                 server.run + cloud.machines

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Convergence
 import Core
 import NodeOS
@@ -8,6 +9,7 @@ import SystemPackage
 import Testing
 
 @testable import NodeBuilders
+@testable import Nodeup
 
 @Suite("first boot") struct FirstBootTests {
     private static let units = [
@@ -28,6 +30,20 @@ import Testing
         #expect(reloads.count == 1, "\(reloads)")
         await node.reboot()
         for name in Self.units { #expect(try await node.unit(named: name).active == "active", "\(name)") }
+    }
+
+    @Test("the packages do not wait for the downloads, and what needs a download does", arguments: [true, false])
+    func downloads(succeed: Bool) async throws {
+        let (node, inputs) = (FakeNode(Fixture.machine), Fixture.inputs("nodes-1", "10.0.0.20"))
+        let download = DownloadTask(of: inputs.config.assets) {
+            if !succeed { throw Failure(.transient, code: "timeout", "no answer") }
+        }
+        let report = try await NodeTaskGraph([download] + NodeGraph.tasks(for: inputs)).converge(on: node, reader: node)
+        #expect(report.rootFailures.map(\.failure?.code) == (succeed ? [] : ["timeout"]))
+        #expect(try await node.unit(named: "containerd.service").active == "active")
+        for path in [NodePaths.binaries.appending("kubelet"), NodePaths.cniBinaries] {
+            #expect(try await (node.status(of: path) != nil) == succeed)
+        }
     }
 
     @Test("wherever a run is killed, the next one leaves a new unit running and enabled")

@@ -16,12 +16,14 @@ import Testing
     private final class Server: HTTPClient {
         let status: Int
         let isComplete: Bool
+        let forbidsWatches = Mutex(false)
         let lists = Mutex<[String]>([])
 
         init(status: Int, isComplete: Bool) { (self.status, self.isComplete) = (status, isComplete) }
 
         func send(_ request: HTTPRequest) async throws -> HTTPResponse {
             if request.url.contains("watch=1") {
+                if forbidsWatches.withLock({ $0 }) { return HTTPResponse(status: 403, body: []) }
                 for await _ in AsyncStream<Void>(bufferingPolicy: .unbounded, { _ in }) {}
                 throw CancellationError()
             }
@@ -40,6 +42,19 @@ import Testing
             let list: JSONValue = ["items": .array(isOfNodes ? nodes : shards)]
             return HTTPResponse(status: isOfNodes ? 200 : status, body: try list.encoded())
         }
+    }
+
+    @Test("a table that is forbidden for a moment is no reason to list the Nodes")
+    func briefRefusal() async throws {
+        let server = Server(status: 200, isComplete: true)
+        server.forbidsWatches.withLock { $0 = true }
+        let client = KubeClient(endpoint: "https://api", identity: TLSIdentity(authorities: ""), http: server)
+        let watch = RouteWatch(pods: try #require(IPv4CIDR("100.96.0.0/11"))) { client }
+        let (changes, change) = AsyncStream.makeStream(of: Void.self)
+        let backoff = Backoff(first: .seconds(1), longest: .seconds(1))
+        async let _ = watch.run(on: ContinuousClock(), backoff: backoff) { change.yield() }
+        for await _ in changes where watch.failure != nil { break }
+        #expect(server.lists.withLock { $0 } == ["routes"])
     }
 
     @Test(

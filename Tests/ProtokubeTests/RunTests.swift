@@ -126,7 +126,7 @@ import Testing
         #expect(status.generation == 1)
         #expect(
             status.spans.map(\.name) == [
-                "inputs", "discovery", "idle-pods", "volume", "volume-size", "etcd", "api-server-early", "space",
+                "inputs", "discovery", "idle-pods", "volume", "volume-size", "api-server-early", "etcd", "space",
                 "etcd-program",
                 "backup-main",
                 "backup-request-main",

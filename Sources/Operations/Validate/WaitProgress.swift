@@ -10,22 +10,24 @@ struct WaitProgress {
 
     private var since: [String: Duration] = [:]
     private var said = ""
-    private var advised: Set<String> = []
+    /// The code of the failure that was last said about each subject; empty for a problem without one.
+    private var advised: [String: Substring] = [:]
 
     /// The lines that have not been said yet.
     mutating func lines(about problems: [ValidationReport.Problem], at now: Duration) -> [String] {
         let subjects = Set(problems.map(\.subject)).sorted()
         since = subjects.reduce(into: [:]) { $0[$1] = since[$1] ?? now }
-        advised.formIntersection(subjects)
+        advised = advised.filter { since[$0.key] != nil }
         var lines: [String] = []
         let progress = "waiting for " + Self.listing(subjects)
         if progress != said { lines.append(progress) }
         said = progress
         // One at a time, since the first is usually the cause of the others.
-        if let late = problems.first(where: { now - (since[$0.subject] ?? now) >= Self.lateness }),
-            advised.insert(late.subject).inserted
-        {
-            lines.append("\(late.subject) is late: \(late.message)")
+        if let late = problems.first(where: { now - (since[$0.subject] ?? now) >= Self.lateness }) {
+            let code = late.message.firstMatch(of: /\[[a-z-]+\]/)?.output ?? ""
+            if advised.updateValue(code, forKey: late.subject) != code {
+                lines.append("\(late.subject) is late: \(late.message)")
+            }
         }
         return lines
     }

@@ -2,7 +2,7 @@
 import ClusterAPI
 import NodeBuilders
 
-/// Hands kubelet the API server as soon as the main etcd serves, so that it starts while the one for events does.
+/// Hands kubelet the API server as soon as the main etcd has its volume, so that it starts during etcd's election.
 ///
 /// That is only for a lone control plane: members of a larger cluster may wait for each other for longer than an API
 /// server waits for them.

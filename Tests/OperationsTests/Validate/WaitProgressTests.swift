@@ -23,5 +23,7 @@ import Testing
             progress.lines(about: problems(1..<2), at: .seconds(280)).map { $0.hasSuffix("restart kubelet") } == [true]
         )
         #expect(progress.lines(about: problems(1..<2), at: .seconds(290)).isEmpty)
+        let cause = ValidationReport.Problem(kind: "Node", name: "control-plane-us-east-1a-1", message: "[disk-full] a")
+        #expect(progress.lines(about: [cause], at: .seconds(300)).count == 1)
     }
 }
