@@ -176,7 +176,6 @@ bench: release assets test-build
 	@bench/gce
 	@bench/gossip
 	@bench/addons
-	@bench/workers
 	@bench/boot
 	@bench/scale
 	@bench/rolling

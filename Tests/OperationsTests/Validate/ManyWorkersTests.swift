@@ -7,10 +7,10 @@ import Testing
 
 @testable import CommandTesting
 
-/// A simulated cluster of many workers; `bench/workers` sets their number with `TEST_WORKERS`.
+/// A simulated cluster of many workers in several groups.
 struct ManyWorkersTests {
     @Test func everyWorkerIsSeen() async throws {
-        let count = ProcessInfo.processInfo.environment["TEST_WORKERS"].flatMap { Int($0) } ?? 10
+        let count = 10
         var bench = try await Bench.withCluster(
             "--zones local-a --node-count 0 --network-cidr 10.64.0.0/16 --file-repository \(RepositoryHTTP.url)"
         )
@@ -43,17 +43,9 @@ struct ManyWorkersTests {
             try await bench.report(report)
         }
         for command in ["validate cluster", "get instances"] {
-            let start = ContinuousClock.now
             let output = try await bench.succeed("\(command) demo.example.com")
-            let time = start.duration(to: .now)
             #expect(
                 Set(output.split(whereSeparator: \.isWhitespace).map(String.init)).isSuperset(of: machines.map(\.name))
-            )
-            let peak =
-                try String(contentsOfFile: "/proc/self/status", encoding: .utf8).firstMatch(of: /VmHWM:\s*(\d+)/)
-                .flatMap { Int($0.1) } ?? 0
-            print(
-                "measured: \(command) of \(count) workers: \(Int(time / .milliseconds(1))) ms, the whole simulation \(peak / 1000) MB"
             )
         }
     }
