@@ -118,7 +118,7 @@ final class AgentScene: MemberHost {
         return try await agent.tick(Self.spec(release, members))
     }
 
-    func agent(etcd: ScriptedMembers = ScriptedMembers()) -> EtcdAgent {
+    func agent(etcd: ScriptedMembers = ScriptedMembers(), backups: (any BackupVault)? = nil) -> EtcdAgent {
         EtcdAgent(
             place: EtcdAgent.Place(machine: "m", member: "a", address: "10.0.0.1", clientURL: "https://10.0.0.1:2379"),
             holder: "m-1",
@@ -126,7 +126,7 @@ final class AgentScene: MemberHost {
                 registers: registers,
                 host: self,
                 etcd: etcd,
-                backups: NoBackups(),
+                backups: backups ?? NoBackups(),
                 now: { .zero },
                 randomID: { "0123" }
             )

@@ -153,6 +153,19 @@ import Testing
         )
     }
 
+    @Test("status shows a restore from its command until the leader begins it")
+    func pending() async throws {
+        let (bench, place, names) = try await begun()
+        try await report(bench, place, ["a": 10, "b": 10, "c": 10])
+        try await bench.obey("etcd restore demo.example.com --yes")
+        #expect(await bench.run("etcd status demo.example.com").output.contains("restore of \(names[2]) is pending"))
+        let command = try #require(try await place.registers.read(.command)?.value)
+        _ = try await place.registers.change(.record) {
+            $0 = $0.flatMap { LeaderStep.beginRestore(command).record(after: $0, token: 1) }
+        }
+        #expect(await !bench.run("etcd status demo.example.com").output.contains("is pending"))
+    }
+
     @Test("after a refused restore, status says what the next backup lacks, and its command keeps --lost")
     func emptyAlternative() async throws {
         let (bench, place) = try await Machines.begun()

@@ -31,6 +31,7 @@ extension EtcdAgent {
 
     private mutating func decide(_ round: Round) async throws -> LeaderResult {
         lastView = nil
+        let earlier = restoreFailure.take()
         guard let token = leadership.token(at: dependencies.now()) else { return LeaderResult() }
         let view = await view(of: round)
         lastView = view
@@ -55,7 +56,27 @@ extension EtcdAgent {
             }
             return result
         }
-        try await perform(step, view, round)
+        do {
+            try await perform(step, view, round)
+        } catch {
+            guard case .beginRestore(let restore) = step, !(error is RegisterError) else { throw error }
+            let failure =
+                error as? Failure
+                ?? Failure(
+                    .transient,
+                    code: "etcd-restore-delayed",
+                    "the backup to restore cannot be tested",
+                    hint: "this is retried automatically, and no member stops before the test has passed",
+                    cause: error
+                )
+            if failure.code != PendingBackup.underWay {
+                restoreFailure = (restore.id, AgentFailure(of: failure))
+            } else if earlier?.command == restore.id {
+                // It stays visible during the next attempt.
+                restoreFailure = earlier
+            }
+            throw error
+        }
         return LeaderResult(step: step.text, silent: silent)
     }
 

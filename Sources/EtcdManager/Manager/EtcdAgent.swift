@@ -83,6 +83,8 @@ public struct EtcdAgent: Sendable {
     public internal(set) var lastView: MembershipView?
     /// A problem that needs an operator although this machine's member is serving; `nil` if there is none.
     public private(set) var warning: AgentFailure?
+    /// Why this leader could not begin the restore that an operator has commanded; it keeps trying.
+    var restoreFailure: (command: String, failure: AgentFailure)?
     /// The member that is being defragmented and cannot do anything else.
     public var paused: String?
 
@@ -153,7 +155,7 @@ public struct EtcdAgent: Sendable {
         let report = try local.get()
         try requireData(report, round)
         try requireRelease(report, round)
-        warning = report.isSilent ? nil : report.trouble
+        warning = report.isSilent ? nil : report.trouble ?? restoreFailure?.failure
         try requireAnswer(report, round)
         lastRound = round
         return await outlook(report, round, lead)

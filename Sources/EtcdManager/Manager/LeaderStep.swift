@@ -67,7 +67,8 @@ public enum LeaderStep: Sendable, Equatable {
         }
     }
 
-    private static func next(_ command: OperatorCommand, _ record: ClusterRecord) -> LeaderStep? {
+    /// What a command still asks for; `nil` if it is begun, done, refused or outdated.
+    package static func next(_ command: OperatorCommand, _ record: ClusterRecord) -> LeaderStep? {
         guard command.id != record.lastCommand, command.id != record.refusal?.command else { return nil }
         if let number = command.number, let last = record.commandNumber, number < last { return nil }
         if case .restore(let restore)? = record.operation {

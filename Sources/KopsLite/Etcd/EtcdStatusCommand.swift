@@ -31,10 +31,18 @@ struct EtcdStatusCommand: ContextCommand {
             if let trouble = status.trouble { context.console.line("member \(status.name): \(trouble)") }
         }
         context.console.line("cluster \(record.id), epoch \(record.epoch)")
-        if let leader = try await place.registers.readReplaceable(.lease).value {
-            context.console.line(leader.text(try await place.agent(on: leader.machine), now: context.world.now))
+        var leader: AgentStatus?
+        if let lease = try await place.registers.readReplaceable(.lease).value {
+            leader = try await place.agent(on: lease.machine)
+            context.console.line(lease.text(leader, now: context.world.now))
         }
         context.console.line("under way: \(record.operation?.text ?? "nothing")")
+        if let command = try await place.registers.readReplaceable(.command).value, let backup = command.restore,
+            LeaderStep.next(command, record) != nil
+        {
+            let trouble = leader?.failure.map { "; the leader reports: [\($0.code)] \($0.message)" } ?? ""
+            context.console.line("the restore of \(backup) is pending until the leader has tested it\(trouble)")
+        }
         let backups = try await place.backups.listCheckingChunks()
         for line in try await restores(record, statuses, backups, place, context.world) { context.console.line(line) }
         let health = BackupHealth(of: backups, begun: record.begun, now: context.world.now)
