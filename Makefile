@@ -86,6 +86,7 @@ test-scripts: test-build test-servers assets
 	@Tests/packaging/soak
 	@Tests/packaging/official-site
 	@Tests/packaging/demo-release .build/debug/kopslite
+	@Tests/packaging/alerts .build/debug/kopslite
 	@Tests/releases/commands .build/debug
 	@Tests/releases/open-fixture e8c1977 .build/debug
 	@Tests/releases/open-fixture 40a3f054 .build/debug
@@ -94,6 +95,7 @@ test-scripts: test-build test-servers assets
 test-servers: prerequisites
 	@packaging/test-servers > /dev/null
 	@packaging/test-helm
+	@packaging/test-prometheus > /dev/null
 	@packaging/test-vcsim > /dev/null
 
 unit: test-servers test-build

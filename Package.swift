@@ -41,7 +41,8 @@ let catalogue = [
     "amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver", "aws-iam-authenticator", "aws-load-balancer-controller",
     "calico",
     "cert-manager", "cilium", "cluster-autoscaler", "external-dns", "flannel", "gce-cloud-controller",
-    "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-local-dns", "node-problem-detector",
+    "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-exporter", "node-local-dns",
+    "node-problem-detector",
     "pod-identity-webhook", "snapshot-controller",
     "digitalocean-cloud-controller", "digitalocean-csi-driver", "openstack-cinder-csi-driver",
     "openstack-cloud-controller", "vsphere-cloud-controller", "vsphere-csi-driver",
@@ -117,7 +118,7 @@ let commands: [Target.Dependency] =
     [
         "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core",
         "Discovery",
-        "EtcdManager", "HTTP",
+        "EtcdManager", "HTTP", "Monitoring",
         "KopsLite", "KubeAPI", "NodeBuilders", "NodeOS", "Nodeup", "ObjectStores", "Operations", "PKI", "Platform",
         "Protokube",
         "StateStore", argumentParser, subprocess, system,
@@ -125,6 +126,181 @@ let commands: [Target.Dependency] =
 
 // The targets are listed in the order in which a cluster goes from a file to a running node. Each imports only
 // targets above it; `make check` holds that.
+let sourceTargets: [Target] = [
+    .systemLibrary(name: "CCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+    // pkg-config would add the shared library beside the static one, and machines would then need it.
+    .systemLibrary(name: "CLibYAML"),
+    .systemLibrary(name: "CLinux"),
+    .systemLibrary(name: "CMalloc"),
+    .systemLibrary(name: "CSystemd", pkgConfig: "libsystemd", providers: [.apt(["libsystemd-dev"])]),
+    .target(name: "CCommit", cSettings: [.define("KOPSLITE_COMMIT", to: commit)]),
+    library("Core", [crypto]),
+    library("HTTP", ["CCurl", "Core", crypto, system]),
+    library("ClusterAPI", ["Core"]),
+    library("PKI", [asn1, crypto, x509]),
+    library("StateStore", ["ClusterAPI", "Core", crypto, system]),
+    library("CloudClients", ["Core", "HTTP"]),
+    library(
+        "ObjectStores",
+        ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras, subprocess, system]
+    ),
+
+    library("Convergence", ["Core", collections]),
+    library("CloudObjects", ["Convergence", "Core"]),
+    library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
+    library("Monitoring", ["Core", "NodeOS", system]),
+    library("Platform", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
+    library("Discovery", ["ClusterAPI", "Core", "HTTP", "NodeOS", "Platform", "StateStore", system]),
+    library(
+        "Clouds",
+        [
+            "Platform", "CloudClients", "HTTP",
+            "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "ObjectStores", "StateStore", crypto,
+            subprocess,
+            system,
+        ],
+        path: "Sources/Clouds/Shared"
+    ),
+    library("KnownPlatforms", ["ClusterAPI", "NodeOS", "Platform", system] + machines),
+    library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
+    library(
+        "NodeBuilders",
+        ["ClusterAPI", "Convergence", "Core", "Discovery", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
+        resources: [
+            .embedInCode("Builders/nodeup-discovery.service"), .embedInCode("Builders/nodeup-gossip.service"),
+            .embedInCode("Builders/ControlPlane/protokube.service"), .embedInCode("Builders/nodeup.service"),
+            .embedInCode("Builders/nodeup-network.service"), .embedInCode("Builders/nodeup-monitor.service"),
+            .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
+            .embedInCode("Builders/nodeup-follow.service"), .embedInCode("Builders/nodeup-follow.timer"),
+            .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
+        ]
+    ),
+    library("Assets", ["ClusterAPI", "Core", "HTTP", "NodeBuilders"]),
+    library("KubeAPI", ["ClusterAPI", "Core", "HTTP", "NodeOS", system]),
+    library("Eviction", ["Core", "KubeAPI"]),
+    library("Addons", ["ClusterAPI", "Core", "HTTP", "KubeAPI", "PKI"]),
+    library("AddonManager", ["Addons", "KubeAPI"]),
+    library(
+        "Catalogue",
+        ["Addons", "ClusterAPI", "Core", "KubeAPI", "NodeBuilders", "NodeOS", system],
+        resources: ["bootstrap", "kube-dns", "kube-proxy", "pod-network"].map { .embedInCode("BuiltIn/\($0).yaml") }
+            + catalogue.map { .embedInCode("Entries/\($0).yaml") }
+    ),
+    library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
+    library(
+        "Operations",
+        [
+            "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence",
+            "Core", "Discovery",
+            "EtcdManager",
+            "Eviction", "HTTP", "KubeAPI", "Monitoring", "NodeBuilders", "NodeOS", "ObjectStores", "PKI",
+            "Platform",
+            "StateStore", system, yams,
+        ] + providers,
+        resources: [
+            .embedInCode("Machines/UserData/user-data.sh"), .embedInCode("Machines/UserData/install-nodeup.sh"),
+            .embedInCode("Machines/UserData/launch.sh"), .embedInCode("Machines/UserData/read-nodeup.py"),
+            .embedInCode("Enroll/join.sh"),
+            .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
+            .embedInCode("Validate/Traffic/probe.sh"), .embedInCode("Alerts/alerts.yaml"),
+        ]
+    ),
+    program(
+        "Nodeup",
+        [
+            "Assets", "ClusterAPI", "Convergence", "Core", "Discovery", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
+            "Monitoring", "NodeTasks",
+            "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore", argumentParser, system,
+        ]
+    ),
+    program(
+        "Protokube",
+        [
+            "Addons", "CLibYAML", "CMalloc", "ClusterAPI", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP",
+            "KubeAPI", "Monitoring",
+            "NodeBuilders",
+            "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore",
+            argumentParser,
+            log, system,
+        ]
+    ),
+    program(
+        "KopsLite",
+        [
+            "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "ObjectStores", "Operations",
+            "PKI", "StateStore", argumentParser, subprocess, system, yams,
+        ]
+    ),
+]
+
+let testTargets: [Target] = [
+    library(
+        "NodeTesting",
+        ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system],
+        path: "Tests/NodeTesting"
+    ),
+    library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"], path: "Tests/EtcdSimulation"),
+    program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser], path: "Tests/SimulateEtcd"),
+    .testTarget(
+        name: "CommandTesting",
+        dependencies: commands + ["NodeTesting"],
+        swiftSettings: strict + testingSearchPath
+    ),
+    tests("ClusterAPI", ["Core", "Operations"], resources: [.copy("Golden")]),
+    tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
+    tests("PKI", [subprocess, system]),
+    tests("StateStore", ["ClusterAPI", "Core", subprocess, system]),
+    tests("ObjectStores", ["ClusterAPI", "Core", "EtcdManager", "HTTP", "StateStore", crypto, subprocess, system]),
+    tests("NodeOS", ["CSystemd", "Core", subprocess, system]),
+    tests(
+        "NodeTasks",
+        ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system],
+        resources: [.copy("Golden")]
+    ),
+    tests(
+        "NodeBuilders",
+        ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
+        resources: [.copy("Golden")]
+    ),
+    tests(
+        "Nodeup",
+        [
+            "ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore",
+            argumentParser, system,
+        ]
+    ),
+    tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
+    tests("Discovery", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
+    tests("Addons", ["ClusterAPI", "Core", "KubeAPI", "PKI"]),
+    tests(
+        "EtcdManager",
+        [
+            "ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess,
+            system,
+        ],
+        resources: [.copy("Golden")]
+    ),
+    tests("CloudObjects", ["Convergence", "Core"]),
+    tests("KnownPlatforms", ["ClusterAPI", "Core", "Platform", system] + machines),
+    tests(
+        "Clouds",
+        commands + ["CommandTesting"],
+        exclude: (["GCE"] + ticketClouds).flatMap { ["\($0)/server", "\($0)/other-clients"] }
+    ),
+    tests("Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
+    tests("Operations", commands + ["CommandTesting"]),
+    tests(
+        "Protokube",
+        [
+            "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
+            "NodeOS", "ObjectStores", "Platform", "StateStore", argumentParser, asn1, crypto, log, system, x509,
+        ]
+    ),
+    tests("KopsLite", commands + ["CommandTesting"], resources: [.copy("Golden")]),
+]
+
+let cloudTargets: [Target] = clouds.flatMap { halves(of: $0.key, embedding: $0.value) } + ticketClouds.map(provider)
+
 let package = Package(
     name: "kopslite",
     products: [
@@ -152,172 +328,6 @@ let package = Package(
         // Its default trait adds Foundation, which the nodes' programs do not link.
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
-    targets: [
-        .systemLibrary(name: "CCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
-        // pkg-config would add the shared library beside the static one, and machines would then need it.
-        .systemLibrary(name: "CLibYAML"),
-        .systemLibrary(name: "CLinux"),
-        .systemLibrary(name: "CMalloc"),
-        .systemLibrary(name: "CSystemd", pkgConfig: "libsystemd", providers: [.apt(["libsystemd-dev"])]),
-        .target(name: "CCommit", cSettings: [.define("KOPSLITE_COMMIT", to: commit)]),
-        library("Core", [crypto]),
-        library("HTTP", ["CCurl", "Core", crypto, system]),
-        library("ClusterAPI", ["Core"]),
-        library("PKI", [asn1, crypto, x509]),
-        library("StateStore", ["ClusterAPI", "Core", crypto, system]),
-        library("CloudClients", ["Core", "HTTP"]),
-        library(
-            "ObjectStores",
-            ["ClusterAPI", "Core", "HTTP", "StateStore", crypto, cryptoExtras, subprocess, system]
-        ),
-
-        library("Convergence", ["Core", collections]),
-        library("CloudObjects", ["Convergence", "Core"]),
-        library("NodeOS", ["CLinux", "CSystemd", "Core", crypto, subprocess, system]),
-        library("Platform", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
-        library("Discovery", ["ClusterAPI", "Core", "HTTP", "NodeOS", "Platform", "StateStore", system]),
-        library(
-            "Clouds",
-            [
-                "Platform", "CloudClients", "HTTP",
-                "CloudObjects", "ClusterAPI", "Convergence", "Core", "NodeOS", "ObjectStores", "StateStore", crypto,
-                subprocess,
-                system,
-            ],
-            path: "Sources/Clouds/Shared"
-        ),
-        library("KnownPlatforms", ["ClusterAPI", "NodeOS", "Platform", system] + machines),
-        library("NodeTasks", ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system]),
-        library(
-            "NodeBuilders",
-            ["ClusterAPI", "Convergence", "Core", "Discovery", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
-            resources: [
-                .embedInCode("Builders/nodeup-discovery.service"), .embedInCode("Builders/nodeup-gossip.service"),
-                .embedInCode("Builders/ControlPlane/protokube.service"), .embedInCode("Builders/nodeup.service"),
-                .embedInCode("Builders/nodeup-network.service"),
-                .embedInCode("Builders/nodeup-drift.service"), .embedInCode("Builders/nodeup-drift.timer"),
-                .embedInCode("Builders/nodeup-follow.service"), .embedInCode("Builders/nodeup-follow.timer"),
-                .embedInCode("Builders/nodeup-renew.service"), .embedInCode("Builders/nodeup-renew.timer"),
-            ]
-        ),
-        library("Assets", ["ClusterAPI", "Core", "HTTP", "NodeBuilders"]),
-        library("KubeAPI", ["ClusterAPI", "Core", "HTTP", "NodeOS", system]),
-        library("Eviction", ["Core", "KubeAPI"]),
-        library("Addons", ["ClusterAPI", "Core", "HTTP", "KubeAPI", "PKI"]),
-        library("AddonManager", ["Addons", "KubeAPI"]),
-        library(
-            "Catalogue",
-            ["Addons", "ClusterAPI", "Core", "KubeAPI", "NodeBuilders", "NodeOS", system],
-            resources: ["bootstrap", "kube-dns", "kube-proxy", "pod-network"].map { .embedInCode("BuiltIn/\($0).yaml") }
-                + catalogue.map { .embedInCode("Entries/\($0).yaml") }
-        ),
-        library("EtcdManager", ["ClusterAPI", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", crypto, system]),
-        library(
-            "Operations",
-            [
-                "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence",
-                "Core", "Discovery",
-                "EtcdManager",
-                "Eviction", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS", "ObjectStores", "PKI", "Platform",
-                "StateStore", system, yams,
-            ] + providers,
-            resources: [
-                .embedInCode("Machines/UserData/user-data.sh"), .embedInCode("Machines/UserData/install-nodeup.sh"),
-                .embedInCode("Machines/UserData/launch.sh"), .embedInCode("Machines/UserData/read-nodeup.py"),
-                .embedInCode("Enroll/join.sh"),
-                .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
-                .embedInCode("Validate/Traffic/probe.sh"),
-            ]
-        ),
-        program(
-            "Nodeup",
-            [
-                "Assets", "ClusterAPI", "Convergence", "Core", "Discovery", "HTTP", "KubeAPI", "NodeBuilders", "NodeOS",
-                "NodeTasks",
-                "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore", argumentParser, system,
-            ]
-        ),
-        program(
-            "Protokube",
-            [
-                "Addons", "CLibYAML", "CMalloc", "ClusterAPI", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP",
-                "KubeAPI",
-                "NodeBuilders",
-                "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform", "KnownPlatforms", "StateStore",
-                argumentParser,
-                log, system,
-            ]
-        ),
-        program(
-            "KopsLite",
-            [
-                "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Core", "EtcdManager", "ObjectStores", "Operations",
-                "PKI", "StateStore", argumentParser, subprocess, system, yams,
-            ]
-        ),
-        library(
-            "NodeTesting",
-            ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system],
-            path: "Tests/NodeTesting"
-        ),
-        library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"], path: "Tests/EtcdSimulation"),
-        program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser], path: "Tests/SimulateEtcd"),
-        .testTarget(
-            name: "CommandTesting",
-            dependencies: commands + ["NodeTesting"],
-            swiftSettings: strict + testingSearchPath
-        ),
-        tests("ClusterAPI", ["Core", "Operations"], resources: [.copy("Golden")]),
-        tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
-        tests("PKI", [subprocess, system]),
-        tests("StateStore", ["ClusterAPI", "Core", subprocess, system]),
-        tests("ObjectStores", ["ClusterAPI", "Core", "EtcdManager", "HTTP", "StateStore", crypto, subprocess, system]),
-        tests("NodeOS", ["CSystemd", "Core", subprocess, system]),
-        tests(
-            "NodeTasks",
-            ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system],
-            resources: [.copy("Golden")]
-        ),
-        tests(
-            "NodeBuilders",
-            ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
-            resources: [.copy("Golden")]
-        ),
-        tests(
-            "Nodeup",
-            [
-                "ClusterAPI", "Convergence", "Core", "HTTP", "NodeBuilders", "NodeOS", "NodeTasks", "PKI", "StateStore",
-                argumentParser, system,
-            ]
-        ),
-        tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
-        tests("Discovery", ["ClusterAPI", "Core", "NodeOS", "StateStore", system]),
-        tests("Addons", ["ClusterAPI", "Core", "KubeAPI", "PKI"]),
-        tests(
-            "EtcdManager",
-            [
-                "ClusterAPI", "Core", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore", subprocess,
-                system,
-            ],
-            resources: [.copy("Golden")]
-        ),
-        tests("CloudObjects", ["Convergence", "Core"]),
-        tests("KnownPlatforms", ["ClusterAPI", "Core", "Platform", system] + machines),
-        tests(
-            "Clouds",
-            commands + ["CommandTesting"],
-            exclude: (["GCE"] + ticketClouds).flatMap { ["\($0)/server", "\($0)/other-clients"] }
-        ),
-        tests("Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
-        tests("Operations", commands + ["CommandTesting"]),
-        tests(
-            "Protokube",
-            [
-                "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "HTTP", "KubeAPI", "NodeBuilders",
-                "NodeOS", "ObjectStores", "Platform", "StateStore", argumentParser, asn1, crypto, log, system, x509,
-            ]
-        ),
-        tests("KopsLite", commands + ["CommandTesting"], resources: [.copy("Golden")]),
-    ] + clouds.flatMap { halves(of: $0.key, embedding: $0.value) } + ticketClouds.map(provider),
+    targets: sourceTargets + testTargets + cloudTargets,
     swiftLanguageModes: [.v6]
 )

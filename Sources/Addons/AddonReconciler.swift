@@ -13,6 +13,7 @@ package struct AddonReconciler: Sendable {
         package var failure: AddonError?
         /// Whether it has failed only because it waits for one of its Deployments to start.
         package var isWaiting = false
+        package var health = AddonHealth.unavailable
 
         package var name: String { Addon.Origin.split(key).name }
     }
@@ -111,6 +112,7 @@ package struct AddonReconciler: Sendable {
             await prune(record?.references ?? [], rules: addon.pruneRules, with: pruner, after: writer, into: &outcome)
         }
         outcome.isWaiting = await writer.hasWaited
+        if outcome.failure == nil { outcome.health = await writer.health }
         return outcome
     }
 

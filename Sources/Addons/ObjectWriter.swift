@@ -13,6 +13,8 @@ actor ObjectWriter: AddonTarget {
     private(set) var changes: [ObjectChange] = []
     /// Whether anything has been put off for a Deployment that is starting.
     private(set) var hasWaited = false
+    /// That of the worst object so far.
+    private(set) var health = AddonHealth.healthy
     /// The CustomResourceDefinitions that have been applied, but are not served yet.
     private var definitions: [ObjectReference] = []
 
@@ -50,6 +52,7 @@ actor ObjectWriter: AddonTarget {
         if reference.kind == "CustomResourceDefinition", ObjectHealth.problem(of: result) != nil {
             definitions.append(reference)
         }
+        if ObjectHealth.path(of: reference) != nil { health = min(health, AddonHealth(of: result)) }
         if !yielded.isEmpty { changes.append(ObjectChange(action: .yield, object: reference, fields: yielded)) }
         guard var before else {
             changes.append(ObjectChange(action: .create, object: reference))

@@ -83,6 +83,7 @@ extension Catalogue {
         ]
         // A parameter that is not set is null, so that it can be told from one that is misspelt.
         let optional: [String: String?] = [
+            "settingsDigest": kubeProxy.digest,
 
             "server": config.network.apiAddress.map { "https://\($0):\(config.network.apiPort)" },
             "hosts": config.facts.apiAddress == .perMachine ? NodePaths.hostsCopy.string : nil,

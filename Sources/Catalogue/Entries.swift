@@ -19,6 +19,7 @@ extension Catalogue {
         PackageResources.kindnet_yaml,
         PackageResources.kube_router_yaml,
         PackageResources.metrics_server_yaml,
+        PackageResources.node_exporter_yaml,
         PackageResources.node_local_dns_yaml,
         PackageResources.node_problem_detector_yaml,
         PackageResources.pod_identity_webhook_yaml,

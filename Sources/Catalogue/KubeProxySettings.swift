@@ -33,6 +33,12 @@ struct KubeProxySettings {
         return document
     }
 
+    /// Changes with the operator's settings, since kube-proxy reads them only when it starts; `nil` if there are none.
+    var digest: String? {
+        let lines = (config.flags["kube-proxy"] ?? [:]).map { "\($0)=\($1)\n" }.sorted()
+        return lines.isEmpty ? nil : lines.joined().utf8.sha256
+    }
+
     /// The flags for logging, which alone still count beside `--config`.
     var arguments: [String] {
         (config.flags["kube-proxy"] ?? [:]).sorted(by: <).filter {

@@ -110,6 +110,12 @@ public struct KubeClient: Sendable {
         return try Self.document(response, "PATCH", path)
     }
 
+    /// Changes fields of an object, and merges lists such as its conditions by their keys.
+    package func mergeStrategically(_ patch: JSONValue, into path: String) async throws {
+        let type = "application/strategic-merge-patch+json"
+        try Self.check(await send("PATCH", path, patch.encoded(pretty: false), type: type), "PATCH", path)
+    }
+
     /// Deletes an object and, in the background, the objects it owns.
     ///
     /// - Returns: Whether it existed.

@@ -13,7 +13,7 @@ public enum NodeGraph {
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), PackagesBuilder(), DriftBuilder(),
         FollowBuilder(), RenewBuilder(), OperatorTasksBuilder(), RegistryBuilder(), ShutdownBuilder(), TimeBuilder(),
         UpdatesBuilder(),
-        TokenWebhookBuilder(),
+        TokenWebhookBuilder(), MonitorBuilder(),
     ]
 
     /// The tasks for a machine, which depend only on its inputs.

@@ -70,6 +70,9 @@ public enum NodePaths {
         return role == .controlPlane ? [issued.certificate, issued.key] : [KubeletCertificateTask.path]
     }
 
+    /// The certificates that kubelet requests and renews by itself.
+    package static let requestedCertificates = [KubeletCertificateTask.path, KubeletCertificateTask.servingPath]
+
     static let apiServer: FilePath = "/etc/kubernetes/pki/kube-apiserver"
     static let controllerManager: FilePath = "/etc/kubernetes/pki/kube-controller-manager"
     static let scheduler: FilePath = "/etc/kubernetes/pki/kube-scheduler"

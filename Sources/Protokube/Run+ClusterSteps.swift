@@ -13,6 +13,13 @@ extension Run {
         let nodeState = NodeState(node: node)
         let api = LocalAPIServer(nodeState: nodeState, http: http, nodes: watches.nodes)
         let addons = AddonSource(nodeState: nodeState, clusterState: clusterState)
+        func addonsStep(isEssential: Bool) -> AddonsStep {
+            var step = AddonsStep(isEssential: isEssential, source: addons, cluster: api, clock: clock) {
+                await reporter.follows(generation: $0, despite: $1)
+            }
+            step.surveys = { await reporter.surveys($0, among: $1) }
+            return step
+        }
         return [
             RoutesStep(nodeState: nodeState, publisher: watches.routes),
             ServingCertificatesStep(
@@ -28,14 +35,7 @@ extension Run {
                 decides: decides,
                 membership: { try await clusterState.groups(nodeState) }
             ),
-            AddonsStep(
-                isEssential: true,
-                source: addons,
-                cluster: api,
-                clock: clock,
-                follows: { await reporter.follows(generation: $0, despite: $1) }
-            ),
-            AddonsStep(isEssential: false, source: addons, cluster: api, clock: clock),
+            addonsStep(isEssential: true), addonsStep(isEssential: false),
             DNSPlacementStep(
                 client: { try await api.client() },
                 pods: { try await watches.dnsPods.all() },

@@ -5,6 +5,7 @@ import FoundationEssentials
 import HTTP
 import KnownPlatforms
 import Logging
+import Monitoring
 import NodeBuilders
 import NodeOS
 import Platform
@@ -25,6 +26,8 @@ struct Run: Sendable {
     /// Manages a second address next to the machine's own.
     var link: @Sendable (String, String) throws -> any AddressLink = { try InterfaceAddress($0, besides: $1) }
     var open: @Sendable (String) throws -> any StateStore = { try StoreConnection.shared($0) }
+    /// Is given the writer of the metrics, to run it until protokube ends.
+    var monitor: @Sendable (MetricsWriter) async -> Void = { _ in }
 
     /// Runs until the surrounding task is cancelled, or until nodeup's inputs need other steps and the service manager
     /// has to restart protokube.
@@ -51,6 +54,8 @@ struct Run: Sendable {
         // Ends with this function and releases the address.
         async let _ = Self.keep(keepers)
         async let _ = polls.run()
+        let monitoring = BackgroundQueue()
+        async let _ = monitoring.run()
         let reported = ReportedRun(node: node, clusterState: clusterState, clock: clock, log: log, devices: devices)
         let watched = LocalAPIServer(nodeState: nodeState, http: http)
         let watches = ClusterWatches { try await watched.client() }
@@ -64,6 +69,14 @@ struct Run: Sendable {
             let recess = AddressSuspension()
             let places = etcdPlaces(clusterState, blueprint.etcdClusters, reported.backgroundQueue, recess)
             let etcd = places.map { etcdSteps($0, store, reporter) }
+            let metrics = MetricsWriter(
+                machine: boot.instance,
+                nodeState: nodeState,
+                reporter: reporter,
+                members: zip(places, etcd).map { ($0.etcdCluster, $1.runner) },
+                file: MetricsFile(of: "protokube", on: node) { log.warning("\($0)") }
+            )
+            monitoring.add { await monitor(metrics) }
             let keeper = SharedValue<AddressKeeper>()
             let address = blueprint.apiAddress == nil ? [] : [addressStep(found, keeper, recess, places)]
             // The machine that holds the API address decides; without such an address, every machine does.

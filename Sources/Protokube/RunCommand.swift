@@ -32,7 +32,8 @@ struct RunCommand: AsyncParsableCommand {
         try await Signals.until(log) { [configFile, once] in
             let node = LiveNode()
             let boot = try await BootConfig(from: FilePath(configFile), on: node)
-            let run = Run(node: node, boot: boot, http: CurlClient(), clock: ContinuousClock(), log: log)
+            var run = Run(node: node, boot: boot, http: CurlClient(), clock: ContinuousClock(), log: log)
+            if !once { run.monitor = { await $0.run(on: ContinuousClock()) } }
             return try await run.run(once: once)
         }
     }

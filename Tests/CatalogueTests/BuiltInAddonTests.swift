@@ -82,6 +82,13 @@ struct BuiltInAddonTests {
         #expect(mounts?.array?.contains { $0["mountPath"] == "/etc/hosts" } == (cloud == "aws"))
     }
 
+    @Test func kubeProxyRestartsWithItsSettings() throws {
+        let pods = try ["", "metricsBindAddress: 0.0.0.0", "proxyMode: ipvs"].map {
+            try object("DaemonSet", of: "kube-proxy", "kubeProxy: {\($0)}").member(at: "spec.template")
+        }
+        #expect(pods[0] != pods[1] && pods[1] != pods[2])
+    }
+
     @Test func kubeProxysFlagsBecomeFields() throws {
         let fields = """
             kubeProxy: {proxyMode: ipvs, ipvsScheduler: rr, ipvsExcludeCidrs: [10.0.0.0/8, 10.1.0.0/16], \

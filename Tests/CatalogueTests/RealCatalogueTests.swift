@@ -76,6 +76,7 @@ struct RealCatalogueTests {
         ("cluster-autoscaler", "gce", "clusterAutoscaler: {enabled: true}"),
         ("external-dns", "aws", "externalDns: {provider: external-dns}, dnsZone: example.com"),
         ("node-local-dns", "local", "kubeDNS: {nodeLocalDNS: {enabled: true}}, kubeProxy: {proxyMode: ipvs}"),
+        ("node-exporter", "local", "nodeExporter: {enabled: true}"),
         ("node-problem-detector", "local", "nodeProblemDetector: {enabled: true}"),
     ]
 

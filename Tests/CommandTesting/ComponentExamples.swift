@@ -35,7 +35,8 @@ enum ComponentExamples {
         "imageMaximumGCAge": "168h0m0s", "cpuCFSQuotaPeriod": "100ms", "minResyncPeriod": "7h0m0s",
         "taints": ["a=b:NoSchedule"], "cidrAllocatorType": "RangeAllocator", "podCIDR": "100.112.0.0/12",
         "leaderElection.leaderElectResourceLock": "leases", "detect-local-mode": "NodeCIDR",
-        "healthz-bind-address": "0.0.0.0:10256", "kube-api-content-type": "application/json", "logging-format": "text",
+        "bind-address": "0.0.0.0", "healthz-bind-address": "0.0.0.0:10256", "kube-api-content-type": "application/json",
+        "logging-format": "text",
         "nodeport-addresses": ["10.0.0.0/8"], "pod-bridge-interface": "cni0", "pod-interface-name-prefix": "veth",
         "show-hidden-metrics-for-version": "", "vmodule": "a=1",
     ]

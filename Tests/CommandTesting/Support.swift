@@ -408,6 +408,7 @@ extension AgentStatus {
             updated: time.addingTimeInterval(-age)
         )
         status.takesTasks = true
+        status.hasMetrics = true
         return status
     }
 }

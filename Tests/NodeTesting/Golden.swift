@@ -16,7 +16,7 @@ public enum Golden {
     ///
     /// - Throws: ``Mismatch`` if they differ.
     public static func check(_ text: String, _ name: String, testFile: String = #filePath) throws {
-        let url = URL(filePath: testFile).deletingLastPathComponent().appending(path: "Golden/\(name)")
+        let url = URL(filePath: testFile).deletingLastPathComponent().appending(path: "Golden/\(name)").standardized
         let wanted = (try? Data(contentsOf: url)).map { String(decoding: $0, as: UTF8.self) }
         guard wanted != text else { return }
         guard ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1" else {

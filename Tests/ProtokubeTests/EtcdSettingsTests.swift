@@ -27,6 +27,7 @@ import Testing
         var config = Fixture.config()
         config.controlPlane?.etcdClusters[0].milliCPU = 200
         config.controlPlane?.etcdClusters[0].memoryBytes = 1 << 20
+        config.controlPlane?.etcdClusters[0].metricsURLs = ["http://0.0.0.0:8081"]
         try await scene.fixture.seal(config)
         let volume = MemberVolume(
             node: scene.fixture.node,
@@ -38,5 +39,6 @@ import Testing
         let supervisor = try await scene.site.supervisor(on: volume, of: place) as? AddressReleasingEtcd
         let unit = (supervisor?.etcd as? EtcdService)?.unit
         #expect(unit?.requests == ResourceRequests(milliCPU: 200, memoryBytes: 1 << 20))
+        #expect(try unit?.arguments().last == "--listen-metrics-urls=http://0.0.0.0:8081")
     }
 }

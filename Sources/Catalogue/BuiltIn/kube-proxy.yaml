@@ -25,7 +25,9 @@ spec:
   # A container without a probe is ready for a moment even if it exits at once; the next node must not follow.
   minReadySeconds: 10
   template:
-    metadata: {labels: {k8s-app: kube-proxy}}
+    metadata:
+      labels: {k8s-app: kube-proxy}
+      annotations: {kopslite.io/settings: "${proxy.settingsDigest}"}
     spec:
       hostNetwork: true
       nodeSelector: {kubernetes.io/os: linux}

@@ -13,6 +13,7 @@ extension EtcdClusterSpec {
         // The leader looks once a minute, and `validate` expects a tested backup of the last two days.
         config.backupInterval = Self.whole(manager?.backupInterval.flatMap(GoText.seconds), in: 60...43_200)
         config.backupRetentionDays = Self.whole(manager?.backupRetentionDays.map { Double($0) }, in: 1...3650)
+        config.metricsURLs = manager?.listenMetricsURLs.isEmpty == false ? manager?.listenMetricsURLs : nil
         return config
     }
 

@@ -44,10 +44,17 @@ package struct FlagRule: Sendable {
         guard setting.takesEffect, setting.kind != .map else { return nil }
         let standard: FlagRule? =
             setting.kind == .bool ? truth : setting.kind == .int ? number(from: Int(Int32.min)) : nil
-        let rule = setting.field.flatMap { Self.rule(of: $0, in: type) } ?? standard
+        let rule = setting.field.flatMap { Self.rule(of: $0, in: type) } ?? byFlag[setting.flag ?? ""] ?? standard
         return (setting.isList ? setting.elements(of: text) : [text]).flatMap { rule?.problems(of: $0, at: path) ?? [] }
             .first
     }
+
+    /// For flags without a field.
+    private static let byFlag = [
+        "bind-address": FlagRule("0.0.0.0, :: or 127.0.0.1, since kubelet probes the pod at 127.0.0.1") {
+            ["0.0.0.0", "::", "127.0.0.1"].contains($0)
+        }
+    ]
 
     private static func rule(of name: String, in type: String) -> FlagRule? {
         let own = byName["\(type).\(name)"] ?? byName[name] ?? ofTexts["\(type).\(name)"] ?? ofTexts[name]

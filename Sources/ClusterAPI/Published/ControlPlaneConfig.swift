@@ -103,6 +103,8 @@ public struct EtcdClusterConfig: Codable, Sendable, Equatable {
     public var milliCPU: Int?
     /// Each member's request for memory.
     public var memoryBytes: Int?
+    /// The URLs at which each member serves its metrics and its health; `nil` for none.
+    package var metricsURLs: [String]?
 
     /// Creates an etcd cluster from its parts; the label and the ports are derived from the name.
     public init(name: String, version: String, members: [String]) {

@@ -39,6 +39,8 @@ public struct AgentStatus: Codable, Sendable, Equatable {
 
     /// Whether nodeup applies the operator's tasks and the other settings of their release; `nil` means no.
     package var takesTasks: Bool?
+    /// Whether nodeup offers metrics and passes on the addresses for etcd's; `nil` means no.
+    package var hasMetrics: Bool?
     /// The revisions of the keysets on this machine that have been changed, by name; `nil` if it has none.
     public var keysetRevisions: [String: Int]?
 

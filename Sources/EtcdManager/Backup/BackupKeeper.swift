@@ -13,6 +13,9 @@ public struct BackupPolicy: Codable, Sendable, Equatable {
     /// A backup every 15 minutes, as in kops, and a test restore every day.
     public static let standard = BackupPolicy(interval: 900, proofInterval: 86_400, retention: .standard)
 
+    /// The age in seconds from which the last proven backup is too old.
+    package var longestUnproven: Double { 2 * proofInterval }
+
     /// Creates a policy.
     public init(interval: Double, proofInterval: Double, retention: Retention) {
         self.interval = interval

@@ -79,6 +79,8 @@ public struct EtcdAgent: Sendable {
     var watch = MemberWatch()
     /// What the last pass found in the store; `nil` if it did not get to its end.
     var lastRound: Round?
+    /// What was last found in the store, however that pass ended; only monitoring uses it.
+    var lastKnownRound: Round?
     /// The cluster as this machine last saw it as its leader; `nil` if it does not lead.
     public internal(set) var lastView: MembershipView?
     /// A problem that needs an operator although this machine's member is serving; `nil` if there is none.
@@ -145,6 +147,7 @@ public struct EtcdAgent: Sendable {
         } catch {
             local = .failure(await told(error, round))
         }
+        lastKnownRound = round
         if case .failure(let error) = local, error is OutdatedRecord {
             return try await recall(spec, replacing: version)
                 ?? Outlook(

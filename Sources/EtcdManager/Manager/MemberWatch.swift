@@ -47,7 +47,7 @@ struct MemberWatch: Sendable {
     private func shortage(_ room: VolumeSpace, _ used: Int64, _ trouble: MemberProblem) -> Failure? {
         let wanted = room.needed(for: used)
         if room.free < (told?.code == MemberProblem.low ? wanted + wanted / 4 : wanted) { return trouble.low(room) }
-        let tenths: Int64 = told?.code == MemberProblem.crowded ? 7 : 8
+        let tenths = VolumeSpace.crowdedTenths - (told?.code == MemberProblem.crowded ? 1 : 0)
         return used > room.quota / 10 * tenths ? trouble.crowded(room, holding: used) : nil
     }
 }

@@ -69,6 +69,8 @@ public struct EtcdUnit: Sendable, Equatable {
     public var quota: Int64
     /// The member's share of the machine.
     public var requests = ResourceRequests()
+    /// The URLs that serve only `/metrics` and `/health`.
+    package var metricsURLs: [String] = []
 
     /// The user that etcd runs as.
     public static let user = "etcd"
@@ -115,20 +117,26 @@ public struct EtcdUnit: Sendable, Equatable {
     ///
     /// - Throws: ``Failure`` `etcd-version-unsupported` (permanent).
     public func arguments() throws -> [String] {
-        let release = try EtcdRelease(version)
-        return [
+        var flags = try EtcdRelease(version).flags
+        if !metricsURLs.isEmpty { flags.append("--listen-metrics-urls=\(metricsURLs.joined(separator: ","))") }
+        var words: [String] = [
             "--name=\(member)",
             "--data-dir=\(dataDirectory)",
             "--listen-client-urls=\(addresses.clientListen.joined(separator: ","))",
             "--advertise-client-urls=\(addresses.clientURL)",
-        ] + (certificates?.clientFlags ?? []) + [
+        ]
+        words += certificates?.clientFlags ?? []
+        words += [
             "--listen-peer-urls=\(addresses.peerListen)",
             "--initial-advertise-peer-urls=\(addresses.peerURL)",
-        ] + (certificates?.peerFlags ?? []) + [
+        ]
+        words += certificates?.peerFlags ?? []
+        words += [
             "--quota-backend-bytes=\(quota)",
             "--auto-compaction-mode=periodic",
             "--auto-compaction-retention=1h",
-        ] + release.flags
+        ]
+        return words + flags
     }
 
     /// The environment variables that etcd uses while it has no data, sorted by name.

@@ -8,11 +8,11 @@ import StateStore
 struct ToolboxCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "toolbox",
-        abstract: "Work with single machines and their access to the state store, or dump a cluster.",
+        abstract: "Work with single machines and their access to the state store, dump a cluster, or monitor it.",
         subcommands: [
             ToolboxStop.self, ToolboxStart.self, ToolboxExec.self, ToolboxConsole.self, ToolboxPolicy.self,
             ToolboxReaderKey.self, ToolboxMachineKey.self, ToolboxBootConfig.self, ToolboxMoveKeyring.self,
-            ToolboxEnroll.self, ToolboxDump.self, ToolboxStore.self,
+            ToolboxEnroll.self, ToolboxDump.self, ToolboxStore.self, ToolboxMonitoring.self,
         ]
     )
 }

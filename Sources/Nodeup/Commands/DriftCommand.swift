@@ -30,6 +30,7 @@ struct DriftCommand: AsyncParsableCommand {
             )
         case .compared(let plan, let report, let inputs):
             Console.print(plan.text + "drift \(report.digest)")
+            await DriftNote.write(report, on: LiveNode())
             let store = AuthenticatedStore(try inputs.boot.writableStore(), keys: MachineKeyFile(on: run.node))
             try await DriftRun.publish(report, of: inputs.boot.clusterName, to: store)
             if !report.isAsDeclared { throw ExitCode(2) }

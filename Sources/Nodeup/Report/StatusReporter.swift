@@ -17,6 +17,10 @@ import SystemPackage
 actor StatusReporter: ConvergeObserver {
     /// The machine's own copy of the last report.
     static let journal = NodePaths.nodeupStatus
+    /// Has the report for `nodeup monitor` while the journal cannot be written, as on a full disk.
+    private static let overflow: FilePath = "/run/kopslite/monitor/status.json"
+    /// Ends the activity for as long as a task is being retried.
+    static let waitingSuffix = ": waiting"
 
     private let node: any NodeWriter
     private let publish: @Sendable ([UInt8]) -> Void
@@ -58,6 +62,7 @@ actor StatusReporter: ConvergeObserver {
         )
         status.looksForGenerations = true
         status.takesTasks = true
+        status.hasMetrics = true
     }
 
     func enter(_ phase: AgentPhase, _ activity: String, inputs: NodeInputs? = nil) async {
@@ -113,6 +118,7 @@ actor StatusReporter: ConvergeObserver {
         if let failure = record.failure, root == nil { root = AgentFailure(failure) }
         if waited || record.failure != nil {
             showFailure()
+            showActivity()
             await write()
         } else {
             await progress()
@@ -123,7 +129,7 @@ actor StatusReporter: ConvergeObserver {
         waits[id] = AgentFailure(failure)
         latest = waits[id]
         showFailure()
-        status.activity = "\(id): waiting"
+        showActivity()
         await write()
     }
 
@@ -151,8 +157,14 @@ actor StatusReporter: ConvergeObserver {
         status.generation = last.generation
     }
 
+    /// A task that is being retried takes precedence over those that run.
+    private func showActivity() {
+        let waiting = waits.keys.min().map { $0.name + Self.waitingSuffix }
+        status.activity = waiting ?? running.first?.name ?? status.activity.replacing(Self.waitingSuffix, with: "")
+    }
+
     private func progress() async {
-        status.activity = running.first?.name ?? status.activity
+        showActivity()
         if now().timeIntervalSince(lastWrite) >= 0.5 { await write() }
     }
 
@@ -174,8 +186,18 @@ actor StatusReporter: ConvergeObserver {
     static func note(_ status: AgentStatus, on node: any NodeWriter) async -> [UInt8]? {
         guard let bytes = try? status.encoded() else { return nil }
         try? await node.makeDirectory(journal.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
-        try? await node.write(bytes, to: journal, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))
+        do {
+            try await node.write(bytes, to: journal, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))
+        } catch {
+            try? await node.write(bytes, to: overflow, attributes: FileAttributes(mode: 0o600))
+        }
         return bytes
+    }
+
+    /// The last report on this machine.
+    static func newest(on node: any NodeReader) async -> AgentStatus? {
+        let files = [try? await node.read(journal), try? await node.read(overflow)]
+        return files.compactMap { try? $0.map(AgentStatus.init(parsing:)) }.max { $0.updated < $1.updated }
     }
 }
 

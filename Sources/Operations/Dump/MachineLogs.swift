@@ -14,7 +14,15 @@ struct MachineLogs: Sendable {
         ("cloud-init.log", ["tail", "-n", "2000", "/var/log/cloud-init-output.log"]),
         (
             "nodeup.log",
-            journal("nodeup", "nodeup-discovery", "nodeup-follow", "nodeup-gossip", "nodeup-network", "nodeup-renew")
+            journal(
+                "nodeup",
+                "nodeup-discovery",
+                "nodeup-follow",
+                "nodeup-gossip",
+                "nodeup-monitor",
+                "nodeup-network",
+                "nodeup-renew"
+            )
         ),
         ("protokube.log", journal("protokube", "etcd-main", "etcd-events")),
         ("journal.log", journal()),

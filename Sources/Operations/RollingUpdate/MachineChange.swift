@@ -55,6 +55,11 @@ extension MachineChange {
         }
         let servers = [old, new].map { $0.controlPlane?.etcdClusters.map(\.name) }
         if old.network != new.network || servers[0] != servers[1] { return "the API servers change" }
+        let etcd = zip(old.controlPlane?.etcdClusters ?? [], new.controlPlane?.etcdClusters ?? [])
+        for (was, will) in etcd
+        where (was.metricsURLs, was.milliCPU, was.memoryBytes) != (will.metricsURLs, will.milliCPU, will.memoryBytes) {
+            return "the settings of etcd \(will.name) change"
+        }
         return rereading(from: old, to: new)
     }
 

@@ -11,19 +11,34 @@ struct OlderMachineCheck {
 
     /// Checks the objects of the next generation.
     func run(publishing objects: [String: [UInt8]], over inForce: CurrentConfiguration?) throws {
+        try check(Self.newerSettings, known: \.takesTasks, in: objects, over: inForce)
+        try check(Self.metricsSettings, known: \.hasMetrics, in: objects, over: inForce)
+    }
+
+    private func check(
+        _ settings: (NodeConfig) -> [String: String],
+        known: (AgentStatus) -> Bool?,
+        in objects: [String: [UInt8]],
+        over inForce: CurrentConfiguration?
+    ) throws {
         let older = cluster.machines.filter { machine in
-            board.report(of: "nodeup", on: machine.name).map { $0.takesTasks == nil } == true
+            board.report(of: "nodeup", on: machine.name).map { known($0) == nil } == true
         }
         for (group, machines) in Dictionary(grouping: older, by: \.group).sorted(by: { $0.key < $1.key }) {
             guard let old = inForce?.nodes[group], let bytes = objects["nodes/\(group).json"] else { continue }
-            let before = Self.newerSettings(of: old)
-            let after = Self.newerSettings(of: try JSONDecoder().decode(NodeConfig.self, from: Data(bytes)))
+            let before = settings(old)
+            let after = settings(try JSONDecoder().decode(NodeConfig.self, from: Data(bytes)))
             guard let setting = after.filter({ before[$0] != $1 }).keys.min() else { continue }
             try MachineReplacement(of: machines.map(\.name), in: cluster.name)?
                 .refuse(
                     "have a nodeup that is too old for the change of \(setting), so leave that out until they are replaced"
                 )
         }
+    }
+
+    private static func metricsSettings(of config: NodeConfig) -> [String: String] {
+        let urls = config.controlPlane?.etcdClusters.flatMap { $0.metricsURLs ?? [] } ?? []
+        return urls.isEmpty ? [:] : ["listenMetricsURLs": "\(urls)"]
     }
 
     /// By their names in messages.

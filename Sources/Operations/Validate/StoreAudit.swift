@@ -58,13 +58,16 @@ package struct StoreAudit {
         guard let history = try? await repository.generations(of: cluster.name).history(limit: depth),
             let current = history.first, current.manifest.objects[AssetLock.objectName] != nil
         else { return ([], []) }
+        let expiring = await ExpiryWarning(cluster: cluster.name, now: observation.taken).all(of: current, in: store)
         guard let keyring = try await repository.keyringPlace(of: cluster.name).available() else {
-            return ([], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"])
+            return (
+                [], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"] + expiring
+            )
         }
         var warnings =
             try await weaknesses() + missing() + certificates() + trust(current)
             + EndpointAudit(cluster: cluster.name, repository: repository).findings(beside: observation)
-        warnings += try await etcd() + drift(observation)
+        warnings += try await etcd() + drift(observation) + expiring
         if cluster.facts.keys == .admission {
             warnings += try await AdmissionAudit(store: store, keyring: keyring)
                 .findings(beside: observation, isWhole: isWhole)

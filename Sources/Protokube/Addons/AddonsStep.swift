@@ -19,6 +19,8 @@ struct AddonsStep: Step {
     private let schedule = SharedValue<AddonSchedule>()
     /// The keys of the add-ons that are tried again before the next pass is due.
     private let failed = SharedValue<[String]>()
+    /// Receives the outcomes of a pass, and the keys of all add-ons.
+    var surveys: @Sendable ([AddonReconciler.Outcome], [String]) async -> Void = { _, _ in }
 
     var name: String { isEssential ? "addons" : "custom-addons" }
     var activity: String { isEssential ? "applying add-ons" : "applying custom add-ons" }
@@ -57,6 +59,7 @@ struct AddonsStep: Step {
         } observe: {
             await tell(observer, of: $0)
         }
+        await surveys(outcomes, set.addons.map(\.key))
         failed.value = outcomes.filter { $0.failure != nil }.map(\.key)
         // A pass that could not be recorded is repeated whole.
         if isDue, failed.value?.contains(AddonInventory.reference.name) != true {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import ClusterAPI
 import Core
 import EtcdManager
@@ -21,6 +22,8 @@ actor Reporter: PipelineReport {
     private let now: @Sendable () -> Date
     private let log: Logger
     private var status: AgentStatus
+    /// For the metrics.
+    private(set) var health = ControlPlaneHealth()
     private var published: AgentStatus?
     private var starts: [String: Date] = [:]
     private var storeFailure: Failure?
@@ -88,6 +91,7 @@ actor Reporter: PipelineReport {
 
     /// Notes the state of an etcd cluster's backups, on the machine that leads it.
     func summarises(_ etcdCluster: String, _ summary: BackupSummary?) {
+        health.backups[etcdCluster] = summary
         let before = status.backups?.first { $0.etcdCluster == etcdCluster }
         if let before, let proven = summary?.newestProven, proven != before.newestProven {
             log.info("a new backup of etcd \(etcdCluster) is proven")
@@ -104,6 +108,12 @@ actor Reporter: PipelineReport {
             )
         }
         status.backups = backups.isEmpty ? nil : backups.sorted { $0.etcdCluster < $1.etcdCluster }
+    }
+
+    /// Notes the health of the add-ons that a pass has applied, and forgets those that are gone.
+    func surveys(_ outcomes: [AddonReconciler.Outcome], among keys: [String]) {
+        for outcome in outcomes { health.addons[outcome.key] = outcome.health }
+        health.addons = health.addons.filter { keys.contains($0.key) }
     }
 
     /// Notes the addresses that gossip has brought to this machine.
@@ -163,6 +173,7 @@ actor Reporter: PipelineReport {
         status.activity = summary.activity
         status.failure = failure
         status.tasksDone = summary.done
+        health.steps = Dictionary(zip(steps.map(\.name), states)) { $1 }
         emit()
     }
 
@@ -181,6 +192,7 @@ actor Reporter: PipelineReport {
     /// Publishes changes at once, and an unchanged status at every heartbeat.
     private func emit() {
         status.updated = now()
+        health.updated = status.updated
         if var last = published, status.updated.timeIntervalSince(last.updated) < AgentStatus.heartbeat {
             last.updated = status.updated
             // The message of a wait counts seconds; that change alone can wait for the next heartbeat.

@@ -108,6 +108,7 @@ struct EtcdPlace: EtcdSite {
             quota: try await volume.room().quota
         )
         unit.requests = ResourceRequests(milliCPU: etcd.milliCPU, memoryBytes: etcd.memoryBytes)
+        unit.metricsURLs = etcd.metricsURLs ?? []
         let service = EtcdService(
             node: node,
             unit: unit,

@@ -40,6 +40,8 @@ actor EtcdMemberRunner {
     /// A problem of this machine's member that needs a person, although the member serves.
     var warning: AgentFailure? { agent?.warning }
 
+    func health() async -> EtcdHealth? { await agent?.health() }
+
     func look() async throws -> EtcdAgent.Outlook {
         var agent: EtcdAgent
         if let kept = self.agent { agent = kept } else { agent = try await make() }

@@ -10,6 +10,7 @@ struct EtcdSteps {
     let member: [any Step]
     /// Steps that nothing waits for: free space, the release of the program, and scheduled and requested backups.
     let upkeep: [any Step]
+    let runner: EtcdMemberRunner
 
     /// The name of a step: just the word for the main etcd cluster, with the cluster's name for the others.
     static func name(_ word: String, of etcdCluster: String) -> String {
@@ -28,7 +29,7 @@ struct EtcdSteps {
         idleStore: IdleStore? = nil,
         summarises: @escaping @Sendable (String, BackupSummary?) async -> Void
     ) {
-        let runner = EtcdMemberRunner(
+        runner = EtcdMemberRunner(
             make: { try await site.agent() },
             spec: { try await site.spec() },
             idling: idleStore.map { ($0, site.now) }

@@ -69,6 +69,23 @@ struct PodNetworkFirewallTests {
         #expect(accepted.contains("kube-router") == cloud.has(.anyProtocol))
     }
 
+    @Test(arguments: KnownClouds.supported.all.filter { $0.has(.firewall) }.map(\.name), ["0.0.0.0", "127.0.0.1"])
+    func workersReachEtcdsMetricsAndNothingElseOfIt(cloud name: String, host: String) throws {
+        let cloud = try #require(KnownClouds.supported.named(name))
+        let members: JSONValue = [["name": "a", "instanceGroup": "cp"]]
+        let manager: JSONValue = ["listenMetricsURLs": [.string("http://\(host):2381")]]
+        let main: JSONValue = ["name": "main", "etcdMembers": members, "manager": manager]
+        let fields: [String: JSONValue] = ["etcdClusters": [main, ["name": "events", "etcdMembers": members]]]
+        let cluster = CloudSurface.setting(fields, in: CloudSurface.cluster(in: cloud))
+        let output = try ClusterOutput(cluster, CloudSurface.groups(in: cloud))
+        let openings = try openings(of: .controlPlane, in: output)
+        func isOpen(_ port: Int) -> Bool { openings.contains { $0.admits("tcp/\(port)") } }
+        let own = output.resolved.etcdClusters.flatMap { [$0.clientPort, $0.peerPort] }
+        #expect(!own.contains(where: isOpen))
+        #expect([9100, 10249, 10257, 10259].allSatisfy(isOpen))
+        #expect(isOpen(2381) == (host == "0.0.0.0"))
+    }
+
     private func openings(of role: InstanceRole, in output: ClusterOutput) throws -> [Opening] {
         let cluster = output.resolved
         switch cluster.rules.name {

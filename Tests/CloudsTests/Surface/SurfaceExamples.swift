@@ -59,6 +59,7 @@ struct SurfaceExamples {
         switch field.name {
         case "cloudProvider": return [.string(cloud.name == "metal" ? "local" : "metal")]
         case "image": return [.string(cloud.name == "aws" ? "ami-0123456789abcdef0" : "bookworm")]
+        case "etcdClusters.[].manager.listenMetricsURLs": return [["http://0.0.0.0:2381"]]
         case "subnets.[].zone": return [otherZone]
         case "zones": return [.array([otherZone])]
         default: break

@@ -132,6 +132,7 @@ package struct LaunchModel {
         let last = etcd.max() ?? 2
         let api = cluster.network.apiPort
         rules += spec.kubernetesApiAccess.map { FirewallRule("tcp", api...api, from: $0) }
+        rules += cluster.etcdMetricsPorts(within: first...last).map { FirewallRule("tcp", $0...$0, from: network) }
         return rules + [
             FirewallRule("tcp", 1...first - 1, from: network), FirewallRule("tcp", first...last, from: nil),
             FirewallRule("tcp", last + 1...65535, from: network),

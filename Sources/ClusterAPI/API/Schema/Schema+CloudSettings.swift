@@ -17,7 +17,7 @@ extension Schema {
     package static let addonSettings = [
         "authentication", "awsLoadBalancerController", "certManager", "cloudControllerManager", "clusterAutoscaler",
         "externalDns",
-        "metricsServer", "nodeProblemDetector", "podIdentityWebhook", "snapshotController",
+        "metricsServer", "nodeExporter", "nodeProblemDetector", "podIdentityWebhook", "snapshotController",
     ]
     static let dnsSettings = ["nodeLocalDNS"]
     static let podNetworks = ["amazonvpc", "calico", "cilium", "flannel", "kindnet", "kuberouter"]

@@ -106,6 +106,9 @@ extension Schema {
         metricsServer
             bool enabled insecure
             text image
+        nodeExporter
+            bool enabled
+            text image
         nodeProblemDetector
             quantity cpuLimit cpuRequest memoryLimit memoryRequest
             bool enabled

@@ -17,7 +17,7 @@ extension Schema {
                 externalDns: gossipConfig: iam: karpenter:
                 kubeAPIServer: kubeControllerManager: kubeDNS:
                 kubeProxy: kubeScheduler: kubelet: masterKubelet:kubelet
-                metricsServer: networking: nodeAuthorization:
+                metricsServer: networking: nodeAuthorization: nodeExporter:
                 nodeProblemDetector: nodeTerminationHandler: ntp:
                 podIdentityWebhook: rollingUpdate:
                 serviceAccountIssuerDiscovery:

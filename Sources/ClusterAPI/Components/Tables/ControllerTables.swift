@@ -25,6 +25,7 @@ extension FlagTable {
         leaderElection.leaderElectRetryPeriod --leader-elect-retry-period
         logFormat --logging-format
         master --master ours=https://127.0.0.1|https://127.0.0.1:443 # remove it, each uses its machine's API server
+        - --bind-address
         tlsCertFile --tls-cert-file file
         tlsPrivateKeyFile --tls-private-key-file file
         - --emulated-version ours= # remove it, an upgrade sets it

@@ -25,7 +25,7 @@ public struct BackupHealth: Sendable, Equatable {
     ///   - now: The time.
     public init(of backups: [StoredBackup], begun: String?, policy: BackupPolicy = .standard, now: Date) {
         summary = BackupSummary(of: backups)
-        let limit = 2 * policy.proofInterval
+        let limit = policy.longestUnproven
         func age(_ date: Date?) -> Double? {
             date.map(now.timeIntervalSince).flatMap { $0 >= -Self.slack ? max(0, $0) : nil }
         }

@@ -30,6 +30,12 @@ public struct BackupSummary: Codable, Sendable, Equatable {
         newestProven.flatMap { try? Date($0, strategy: .iso8601) }.map { max(0, now.timeIntervalSince($0)) }
     }
 
+    /// The number of damaged backups that are newer than the newest proven one.
+    package var damagedSinceProven: Int {
+        let names = damaged.compactMap { line in BackupName(String(line.prefix { $0 != " " })) }
+        return names.count { $0.taken.formatted(.iso8601) > newestProven ?? "" }
+    }
+
     /// A one-line summary for people.
     public func text(now: Date) -> String {
         let proven = provenAge(now: now).map { "the last proven one is \(Age.text($0)) old" } ?? "none proven"

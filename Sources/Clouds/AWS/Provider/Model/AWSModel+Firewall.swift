@@ -60,9 +60,10 @@ extension AWSModel {
             ? spec.kubernetesApiAccess.map { .network($0) }
             : [.group(BalancedService.api.securityGroup(of: cluster.name))]
         let etcd = EtcdClusterConfig.portRange
-        let ranges: [(String, Int, Int)] = [
+        var ranges: [(String, Int, Int)] = [
             ("tcp", 1, etcd.lowerBound - 1), ("tcp", etcd.upperBound + 1, 65535), ("udp", 1, 65535),
         ]
+        ranges += cluster.etcdMetricsPorts(within: etcd).map { ("tcp", $0, $0) }
         return commonRules + clients.map { .tcp(cluster.network.apiPort, from: $0) }
             + ranges.map { Rule(transport: $0, from: $1, to: $2, source: workers) }
             + cluster.neededProtocols.map { Rule(transport: "\($0)", source: workers) }

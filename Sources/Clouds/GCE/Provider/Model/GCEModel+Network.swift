@@ -57,9 +57,10 @@ extension GCEModel {
         let api = ["tcp": ["\(cluster.network.apiPort)"]]
         // Workers may reach all but etcd, since pods on either may serve pods on the other.
         let ports = cluster.etcdClusters.flatMap { [$0.clientPort, $0.peerPort] }
-        let withoutEtcd = everything.merging([
-            "tcp": ["1-\((ports.min() ?? 0) - 1)", "\((ports.max() ?? 0) + 1)-65535"]
-        ]) { $1 }
+        let (first, last) = (ports.min() ?? 0, ports.max() ?? 0)
+        let metrics: [String] = cluster.etcdMetricsPorts(within: first...last).map { "\($0)" }
+        let open: [String] = ["1-\(first - 1)"] + metrics + ["\(last + 1)-65535"]
+        let withoutEtcd = everything.merging(["tcp": open]) { $1 }
         let hasBalancer = spec.api?.loadBalancer != nil
         var rules = [
             firewall("master-to-master", everything, from: .controlPlane, to: .controlPlane),

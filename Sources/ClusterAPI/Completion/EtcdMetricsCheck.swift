@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Refuses the addresses for etcd's metrics on which a member could not listen, since it would not start at all.
+enum EtcdMetricsCheck {
+    /// Those of etcd, gossip, Kubernetes' components and add-ons.
+    private static let reserved: Set<Int> = [
+        2379, 2380, 2382, 2383, 3999, 4000, 9100, 10248, 10249, 10250, 10256, 10257, 10258, 10259, 21362,
+    ]
+
+    static func problems(of clusters: [EtcdClusterSpec], at path: SpecPath) -> [SpecProblem] {
+        var taken = reserved
+        func problem(_ text: String, at path: SpecPath) -> SpecProblem? {
+            guard let url = EtcdURL(text) else {
+                return SpecProblem(
+                    path,
+                    "must have a scheme and end with a port up to 65535",
+                    remedy: "use a URL such as http://0.0.0.0:2381"
+                )
+            }
+            guard url.isLoopback || ["0.0.0.0", "[::]"].contains(url.host) else {
+                return SpecProblem(path, "is not an address of every member", remedy: "use 0.0.0.0 or 127.0.0.1")
+            }
+            guard url.port >= 1024 else {
+                return SpecProblem(path, "has a port that only root can use", remedy: "choose one from 1024 on")
+            }
+            guard !taken.insert(url.port).inserted else { return nil }
+            return SpecProblem(
+                path,
+                "has the port \(url.port), which is already in use on control planes",
+                remedy: "give each URL a port of its own, such as 2381 for main and 2384 for events"
+            )
+        }
+        return clusters.enumerated().flatMap { number, etcd in
+            let list = path.index(number).key("manager").key("listenMetricsURLs")
+            return (etcd.manager?.listenMetricsURLs ?? []).enumerated().compactMap { problem($1, at: list.index($0)) }
+        }
+    }
+}
+
+extension ResolvedCluster {
+    /// The ports of etcd's metrics that other machines may reach, although they lie in a range that is closed to them.
+    package func etcdMetricsPorts(within closed: ClosedRange<Int>) -> [Int] {
+        let urls = etcdClusters.flatMap { $0.metricsURLs ?? [] }.compactMap { EtcdURL($0) }
+        return urls.filter { !$0.isLoopback && closed.contains($0.port) }.map(\.port)
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import FoundationEssentials
+import KubeAPI
+
+/// Keeps the conditions of this machine's Node, and records each change as an event.
+struct ConditionWriter: Sendable {
+    /// How often the Node is read while nothing changes: a restore or a new registration may have lost the conditions.
+    private static let recheck = Duration.seconds(600)
+    private static let backoff = Backoff(first: .seconds(10), longest: .seconds(40))
+
+    private let name: String
+    private var wanted: [NodeCondition] = []
+    private var due = Duration.zero
+    private(set) var failures = 0
+
+    init(of name: String) { self.name = name }
+
+    /// Makes no request unless the conditions have changed or another attempt is due.
+    mutating func keep(
+        _ conditions: [NodeCondition],
+        at date: Date,
+        elapsed: Duration,
+        with client: () async throws -> KubeClient
+    ) async throws {
+        guard conditions != wanted || elapsed >= due else { return }
+        wanted = conditions
+        do {
+            try await write(with: client(), at: .string(date.formatted(.iso8601)))
+            (failures, due) = (0, elapsed + Self.recheck)
+        } catch {
+            var random = SystemRandomNumberGenerator()
+            failures += 1
+            due = elapsed + Self.backoff.wait(after: failures, using: &random)
+            throw error
+        }
+    }
+
+    private func write(with client: KubeClient, at time: JSONValue) async throws {
+        let path = "/api/v1/nodes/\(name)"
+        let present = try await client.get(path)?["status"]?["conditions"]?.array ?? []
+        var (changes, events) = ([JSONValue](), [JSONValue]())
+        for condition in wanted {
+            let old = present.first { $0["type"]?.string == condition.type }
+            let status = condition.isTrue ? "True" : "False"
+            let isSame = old?["status"]?.string == status
+            guard !isSame || old?["message"]?.string != condition.message else { continue }
+            changes.append([
+                "type": .string(condition.type), "status": .string(status), "reason": .string(condition.reason),
+                "message": .string(condition.message), "lastHeartbeatTime": time,
+                "lastTransitionTime": isSame ? old?["lastTransitionTime"] ?? time : time,
+            ])
+            if condition.isTrue || old?["status"]?.string == "True" { events.append(event(of: condition, at: time)) }
+        }
+        guard !changes.isEmpty else { return }
+        try await client.mergeStrategically(["status": ["conditions": .array(changes)]], into: path + "/status")
+        for event in events { try await client.create(event, in: "/api/v1/namespaces/default/events") }
+    }
+
+    /// `kubectl describe node` looks for events whose UID is the node's name, as kubelet writes them.
+    private func event(of condition: NodeCondition, at time: JSONValue) -> JSONValue {
+        [
+            "apiVersion": "v1", "kind": "Event", "metadata": ["generateName": "nodeup-"],
+            "involvedObject": ["apiVersion": "v1", "kind": "Node", "name": .string(name), "uid": .string(name)],
+            "source": ["component": "nodeup", "host": .string(name)],
+            "type": condition.isTrue ? "Warning" : "Normal", "reason": .string(condition.reason),
+            "message": .string(condition.message), "count": 1, "firstTimestamp": time, "lastTimestamp": time,
+        ]
+    }
+}

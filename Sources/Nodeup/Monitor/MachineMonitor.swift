@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import FoundationEssentials
+import KubeAPI
+import Monitoring
+import NodeBuilders
+import NodeOS
+import SystemPackage
+
+/// Turns the files that nodeup's runs leave on the machine into metrics and conditions.
+///
+/// It runs in a process of its own, so that no run ever waits for the API server, and it never opens the store.
+struct MachineMonitor {
+    static let interval = Duration.seconds(10)
+
+    private let node: any NodeWriter
+    private let client: (NodeInputs) async throws -> KubeClient
+    private let log: @Sendable (String) -> Void
+    private var file: MetricsFile
+    private var writer: ConditionWriter?
+    private var health = MachineHealth()
+    private var inputs: NodeInputs?
+    private var nextReading = Duration.zero
+
+    init(
+        node: any NodeWriter,
+        log: @escaping @Sendable (String) -> Void,
+        client: @escaping (NodeInputs) async throws -> KubeClient
+    ) {
+        (self.node, self.log, self.client) = (node, log, client)
+        file = MetricsFile(of: "nodeup", on: node, log: log)
+    }
+
+    /// Looks at the machine once; `elapsed` is a monotonic time.
+    mutating func pass(at now: Date, elapsed: Duration) async {
+        let before = health.lastRun?.started
+        if let status = await StatusReporter.newest(on: node) { health.note(status, at: now) }
+        health.lastCheck = await DriftNote.read(on: node)
+        if elapsed >= nextReading || health.lastRun?.started != before {
+            nextReading = elapsed + .seconds(60)
+            inputs = (try? await SealedInputs.read(from: node)) ?? inputs
+            health.certificates = await CertificateAge.read(inputs.map(CertificateAge.paths) ?? [], on: node)
+        }
+        guard let inputs else { return }
+        await file.write(health.samples(of: inputs, at: now))
+        // Nothing is known yet that would be better than what the Node says.
+        guard health.lastRun != nil || health.problem != nil else { return }
+        var writer = writer ?? ConditionWriter(of: inputs.boot.instance)
+        do {
+            let conditions = NodeCondition.all(for: health, of: inputs, at: now)
+            try await writer.keep(conditions, at: now, elapsed: elapsed) { try await client(inputs) }
+        } catch {
+            // The first attempts fail on every machine that is still joining.
+            if writer.failures == 5 { log("the Node's conditions are not renewed: \(error)") }
+        }
+        self.writer = writer
+    }
+}
