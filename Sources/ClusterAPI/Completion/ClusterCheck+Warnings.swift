@@ -9,10 +9,13 @@ extension ClusterCheck {
             "makes every user, node and pod an administrator",
             remedy: "use rbac: {}"
         )
-        return placeWarnings() + managerWarnings() + (cluster.spec.authorization?.alwaysAllow == nil ? [] : [open])
-            + componentChecks.flatMap(\.warnings) + fileWarnings() + cluster.written.warnings + dnsWarnings()
-            + (cluster.spec.containerd?.warnings(in: cluster.spec) ?? []) + roomWarnings() + rules.warnings(in: self)
-            + clouds.addons.warnings(in: self)
+        let all: [[SpecProblem]] = [
+            placeWarnings(), managerWarnings(), cluster.spec.authorization?.alwaysAllow == nil ? [] : [open],
+            componentChecks.flatMap(\.warnings), fileWarnings(), cluster.written.warnings, dnsWarnings(),
+            cluster.spec.containerd?.warnings(in: cluster.spec) ?? [], roomWarnings(), rules.warnings(in: self),
+            clouds.addons.warnings(in: self),
+        ]
+        return all.flatMap { $0 }
     }
 
     /// The same for one of its groups.

@@ -41,6 +41,8 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var takesTasks: Bool?
     /// Whether nodeup offers metrics and passes on the addresses for etcd's; `nil` means no.
     package var hasMetrics: Bool?
+    /// The machine's architecture, as nodeup reports it; `nil` means amd64.
+    package var architecture: Architecture?
     /// The revisions of the keysets on this machine that have been changed, by name; `nil` if it has none.
     public var keysetRevisions: [String: Int]?
 

@@ -12,7 +12,7 @@ extension TaskGraph.Runner {
                 group.addTask {
                     var reports: [(place: Int, report: TaskRecord?)] = []
                     for place in places[first...].prefix(size) {
-                        reports.append((place, await check(graph.tasks[place])))
+                        reports.append((place, await check(at: place)))
                     }
                     return reports
                 }
@@ -21,6 +21,11 @@ extension TaskGraph.Runner {
             for await part in group { parts.append(part) }
             return parts.sorted { $0[0].place < $1[0].place }.flatMap(\.self)
         }
+    }
+
+    private func check(at place: Int) async -> TaskRecord? {
+        let task = graph.tasks[place]
+        return await check(task)
     }
 
     private func check<Kind: ConvergentTask<Reader, Writer>>(_ task: Kind) async -> TaskRecord? {

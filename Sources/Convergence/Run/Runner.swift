@@ -40,7 +40,8 @@ extension TaskGraph {
             var retrying = retrying(place, policy)
             var failure: Failure?
             do throws(Failure) {
-                try await retrying.run { try await attempt(graph.tasks[place], at: place, record) }
+                let task = graph.tasks[place]
+                try await retrying.run { try await attempt(task, at: place, record) }
             } catch {
                 failure = error
             }
@@ -52,7 +53,8 @@ extension TaskGraph {
             var retrying = retrying(places[0], options.retry)
             var failure: Failure?
             do throws(Failure) {
-                try await retrying.run { try await attemptTogether(graph.tasks[places[0]], places, records) }
+                let first = graph.tasks[places[0]]
+                try await retrying.run { try await attemptTogether(first, places, records) }
             } catch {
                 failure = error
             }
@@ -175,7 +177,8 @@ extension TaskGraph.Runner {
         await record.add(changes)
         try await journal?.intend(id, changes, creates: creates)
         for follower in graph.followers[place] {
-            try await note(id, graph.tasks[follower])
+            let task = graph.tasks[follower]
+            try await note(id, task)
         }
     }
 

@@ -26,7 +26,7 @@ enum KopsSpelling {
                 kept.append(word)
             }
         }
-        return kept + moved + arguments[own.endIndex...]
+        return kept + moved + Array(arguments[own.endIndex...])
     }
 
     private static func words(for word: String) -> [String] {

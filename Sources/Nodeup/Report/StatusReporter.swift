@@ -63,6 +63,7 @@ actor StatusReporter: ConvergeObserver {
         status.looksForGenerations = true
         status.takesTasks = true
         status.hasMetrics = true
+        status.architecture = Architecture.current == .amd64 ? nil : .current
     }
 
     func enter(_ phase: AgentPhase, _ activity: String, inputs: NodeInputs? = nil) async {

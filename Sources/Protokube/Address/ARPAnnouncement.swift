@@ -29,9 +29,10 @@ struct ARPAnnouncement: Equatable {
         guard descriptor >= 0 else { throw Failure.network(attempt) }
         defer { close(descriptor) }
         // sockaddr_ll: family, protocol, interface, fields that only matter on receipt, the target's hardware address.
-        let target =
-            UInt16(AF_PACKET).native + Self.protocolNumber.bigEndian.native + interface.native + [0, 0, 0, 6]
-            + Self.everybody + [0, 0]
-        try RawDatagram(frame, to: target).send(on: descriptor, attempt)
+        let target: [[UInt8]] = [
+            UInt16(AF_PACKET).native, Self.protocolNumber.bigEndian.native, interface.native, [0, 0, 0, 6],
+            Self.everybody, [0, 0],
+        ]
+        try RawDatagram(frame, to: Array(target.joined())).send(on: descriptor, attempt)
     }
 }

@@ -63,7 +63,8 @@ struct RouteMessage: Equatable {
         // ifaddrmsg: family, prefix length 32, flags, scope global, interface.
         var body = [UInt8(AF_INET), 32, 0, 0] + interface.native
         // IFA_ADDRESS and IFA_LOCAL, which are equal without a peer. All values are multiples of four bytes long.
-        for attribute in [(type: UInt16(1), value: address.bytes), (2, address.bytes)] + more {
+        let addresses: [(type: UInt16, value: [UInt8])] = [(1, address.bytes), (2, address.bytes)]
+        for attribute in addresses + more {
             body += UInt16(4 + attribute.value.count).native + attribute.type.native + attribute.value
         }
         // nlmsghdr: length, type, flags, sequence number, port.

@@ -35,7 +35,7 @@ public struct ObjectAuthenticator: Sendable {
             original = Self.order + Array("\"\(generation?.description ?? "")@\(stamp)\",".utf8) + original.dropFirst()
         }
         let code = HMAC<SHA256>.authenticationCode(for: Self.message(original, place), using: key)
-        return Self.opening + Array(Data(code).base64EncodedData()) + Self.closing + original.dropFirst()
+        return Self.opening + Array(Data(code).base64EncodedData()) + Self.closing + Array(original.dropFirst())
     }
 
     /// Whether the object has the right code for its place.

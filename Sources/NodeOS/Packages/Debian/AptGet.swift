@@ -34,14 +34,12 @@ enum AptGet {
     /// given that are held; it still leaves other held packages alone. `repairing` installs dependencies that an
     /// interrupted run left out.
     static func install(_ packages: [PackageRequest], changingHeld: Bool = false, repairing: Bool = false) -> Command {
-        let pinned = packages.contains { $0.version != nil }
-        return command(
-            "apt-get",
-            ["install", "-y", "--no-install-recommends", "--no-remove", "-q"] + (pinned ? ["--allow-downgrades"] : [])
-                + (changingHeld ? ["--allow-change-held-packages"] : [])
-                + (repairing ? ["--fix-broken"] : []) + options + ["--"]
-                + packages.map { $0.name + ($0.version.map { "=\($0)" } ?? "") }
-        )
+        var words = ["install", "-y", "--no-install-recommends", "--no-remove", "-q"]
+        if packages.contains(where: { $0.version != nil }) { words.append("--allow-downgrades") }
+        if changingHeld { words.append("--allow-change-held-packages") }
+        if repairing { words.append("--fix-broken") }
+        let names: [String] = packages.map { $0.name + ($0.version.map { "=\($0)" } ?? "") }
+        return command("apt-get", words + options + ["--"] + names)
     }
 
     /// Reinstalls packages in the recorded version; apt considers half-installed ones installed.
