@@ -28,6 +28,20 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -znow -Xlinker -s
 PREFIX ?= /usr/local
+# With ARCH=arm64 on the command line, `release`, `install`, `deb` and `apt-repo` cross-compile on amd64.
+HOST_ARCH := $(if $(filter aarch64,$(shell uname -m)),arm64,amd64)
+ARCH := $(HOST_ARCH)
+ifeq ($(ARCH),$(HOST_ARCH))
+OPTIMISED := .build/release
+COMPILE_OPTIMISED := packaging/compile "kopslite, nodeup and protokube, optimised" $(RELEASE)
+else ifeq ($(ARCH),arm64)
+OPTIMISED := .build/arm64/release
+# Another compiler has other warnings.
+COMPILE_OPTIMISED := SWIFT_BUILD=packaging/cross/swift-build packaging/compile "kopslite, nodeup and protokube for arm64" \
+	$(subst -Xswiftc -warnings-as-errors,,$(RELEASE))
+else
+$(error ARCH=$(ARCH) cannot be built on $(HOST_ARCH); use ARCH=arm64, or leave it out for this host)
+endif
 COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
 SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
@@ -40,19 +54,21 @@ build: prerequisites
 	@packaging/compile "kopslite, nodeup and protokube" $(DEBUG)
 
 release: prerequisites
-	@packaging/compile "kopslite, nodeup and protokube, optimised" $(RELEASE)
-	@packaging/publish .build/release $(KOPSLITE_CACHE)/assets
+	@$(COMPILE_OPTIMISED)
+	@packaging/publish $(OPTIMISED) $(KOPSLITE_CACHE)/assets
 
 # It publishes nothing to the cache, so that a prefix of one's own needs no root.
 install: prerequisites
-	@packaging/compile "kopslite, nodeup and protokube, optimised" $(RELEASE)
-	@packaging/install .build/release "$(DESTDIR)$(PREFIX)"
+	@$(COMPILE_OPTIMISED)
+	@packaging/install $(OPTIMISED) "$(DESTDIR)$(PREFIX)"
 
+# The packages for the other architecture stay, so that one repository can have both.
 deb: release
-	@rm -rf .build/dist
-	@packaging/deb/build .build/release .build/dist
-	@packaging/tarball .build/release .build/dist
-	@packaging/sbom Package.resolved .build/dist/*
+	@mkdir -p .build/dist && find .build/dist -type f ! -name '*$(filter-out $(ARCH),amd64 arm64)*' -delete
+	@packaging/deb/build $(OPTIMISED) .build/dist
+	@packaging/tarball $(OPTIMISED) .build/dist
+	@packaging/agents $(OPTIMISED) .build/dist
+	@SWIFT_BUILD_DIR=$(OPTIMISED) packaging/sbom Package.resolved .build/dist/*$(ARCH)*
 
 apt-repo: deb
 	@packaging/apt-repo .build/dist

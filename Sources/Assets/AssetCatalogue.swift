@@ -9,6 +9,7 @@ package struct AssetCatalogue {
     /// The release of the control plane's images, which is newer while it emulates the other.
     let controlPlane: KubernetesRelease
     let etcdVersion: String
+    package var architecture = Architecture.current
     package var bootstrapper = Bootstrapper.nodeup
     /// Whether the components' images come from a registry instead of archives.
     package var pullsImages = false
@@ -19,8 +20,6 @@ package struct AssetCatalogue {
     package static let releaseSite = "https://dl.k8s.io/release"
     /// The release of the CNI plugins.
     static let cniVersion = "1.1.1"
-    /// The directory of this project's own programs in a file repository.
-    static let agents = "kopslite/linux/amd64"
 
     /// Images that a repository may contain in addition to those of the release site; otherwise they are pulled from a
     /// registry.
@@ -47,8 +46,13 @@ package struct AssetCatalogue {
     /// The file of containerd or of runc for a release that a spec names.
     ///
     /// Groups may have different ones, so the name tells them apart.
-    package static func request(for program: String, _ release: ProgramRelease) -> AssetResolver.Request {
-        if let url = release.packages?.urlAmd64, let sha256 = release.packages?.hashAmd64?.lowercased() {
+    package static func request(
+        for program: String,
+        _ release: ProgramRelease,
+        on architecture: Architecture
+    ) -> AssetResolver.Request {
+        if let url = release.packages?.url(for: architecture), let sha256 = release.packages?.sha256(for: architecture)
+        {
             let path = "binaries/\(program)/\(sha256)/\(program)" + (program == "runc" ? "" : ".tar.gz")
             return AssetResolver.Request(
                 name: "\(program)-\(sha256.prefix(12))",
@@ -60,7 +64,7 @@ package struct AssetCatalogue {
         let isRunc = program == "runc"
         let folder =
             "https://github.com/\(isRunc ? "opencontainers" : "containerd")/\(program)/releases/download/v\(version)"
-        let file = isRunc ? "runc.amd64" : "containerd-\(version)-linux-amd64.tar.gz"
+        let file = isRunc ? "runc.\(architecture)" : "containerd-\(version)-linux-\(architecture).tar.gz"
         return AssetResolver.Request(
             name: "\(program)-\(version)",
             path: "binaries/\(program)/v\(version)/\(file)",
@@ -69,10 +73,10 @@ package struct AssetCatalogue {
     }
 
     package func agent(_ name: String) -> AssetResolver.Request {
-        AssetResolver.Request(name: name, path: "\(Self.agents)/\(name)", origin: .installation)
+        AssetResolver.Request(name: name, path: "kopslite/linux/\(architecture)/\(name)", origin: .installation)
     }
 
-    private func folder(of release: KubernetesRelease) -> String { "v\(release.version)/bin/linux/amd64" }
+    private func folder(of release: KubernetesRelease) -> String { "v\(release.version)/bin/linux/\(architecture)" }
 
     private func binary(_ name: String) -> AssetResolver.Request {
         AssetResolver.Request(name: name, path: "\(folder(of: release))/\(name)")
@@ -82,12 +86,12 @@ package struct AssetCatalogue {
         AssetResolver.Request(
             name: name,
             path: "\(folder(of: release))/\(name).tar",
-            image: release.archiveImage(of: name)
+            image: release.archiveImage(of: name, architecture: architecture.rawValue)
         )
     }
 
     private var cni: AssetResolver.Request {
-        let file = "v\(Self.cniVersion)/cni-plugins-linux-amd64-v\(Self.cniVersion).tgz"
+        let file = "v\(Self.cniVersion)/cni-plugins-linux-\(architecture)-v\(Self.cniVersion).tgz"
         let url = "https://github.com/containernetworking/plugins/releases/download/\(file)"
         return AssetResolver.Request(
             name: "cni-plugins",
@@ -97,7 +101,7 @@ package struct AssetCatalogue {
     }
 
     private var etcd: AssetResolver.Request {
-        let file = "etcd-v\(etcdVersion)-linux-amd64.tar.gz"
+        let file = "etcd-v\(etcdVersion)-linux-\(architecture).tar.gz"
         let release = "https://github.com/etcd-io/etcd/releases/download/v\(etcdVersion)"
         // Earlier official archives lack an etcdutl that can restore backups.
         let isComplete = EtcdVersion(etcdVersion).map { ($0.minor, $0.patch) >= (5, 10) } ?? false

@@ -41,7 +41,7 @@ extension AssetResolver {
                 .permanent,
                 code: "asset-unknown",
                 "\(FetchError.shown(base)) lacks these files, or their .sha256: \(missing.map(\.path).sorted().joined(separator: ", "))",
-                hint: Set(missing.map(\.remedy)).sorted().joined(separator: "; ")
+                hint: Set(missing.map { $0.remedy(on: architecture) }).sorted().joined(separator: "; ")
             )
         }
         return entries
@@ -73,12 +73,15 @@ extension AssetResolver.Request {
     /// The release of Kubernetes that the file is part of; `nil` for those of other projects.
     fileprivate var release: KubernetesVersion? { KubernetesVersion(String(path.prefix { $0 != "/" })) }
 
-    fileprivate var remedy: String {
+    fileprivate func remedy(on architecture: Architecture) -> String {
         switch origin {
         case .project(let url, _):
             "\(url) cannot be reached either, so copy it there"
                 + (name == "etcd" ? ", or name a release that it has in spec.etcdClusters[].version" : "")
         case .stated(let url, _): "the cluster is sealed, so copy \(url) there"
+        case .installation where architecture != .current:
+            "install the package or the tarball kopslite-agents-\(architecture)"
+                + (architecture == .arm64 ? ", or run make install ARCH=arm64 in the source" : "")
         case .installation: "install nodeup and protokube next to this program"
         case nil where name == "etcd": "choose etcd 3.5.10 or later, whose official archives will do"
         case nil:

@@ -14,6 +14,8 @@ package struct AssetResolver {
     /// The URLs of repositories with the same files.
     let mirrors: [String]
     let http: any HTTPClient
+    /// The architecture of the images that are looked for.
+    package var architecture = Architecture.current
     /// The repository's lock file; empty if it has none.
     private var locked: [LockEntry] = []
     /// Whether the server has answered with 403, as S3 also does for a file that it lacks.
@@ -59,10 +61,13 @@ package struct AssetResolver {
         var size: Int64?
         var kind: String
         var image: String?
+        /// The name of an ``Architecture``; `nil` means amd64.
+        var architecture: String?
 
         /// Describes a file of a generation's lock.
         package init(_ entry: AssetLock.Entry) {
-            (name, path, sha256, size, image) = (entry.name, entry.path, entry.sha256, entry.size, entry.image)
+            (name, path, sha256, size, image) = (entry.plainName, entry.path, entry.sha256, entry.size, entry.image)
+            architecture = entry.architecture == .amd64 ? nil : entry.architecture.rawValue
             kind = entry.image == nil ? "file" : "image"
         }
     }
@@ -78,7 +83,11 @@ package struct AssetResolver {
 
     /// Image archives that only a lock file lists, such as those of add-ons; missing ones are pulled from a registry.
     package func lockedImages(_ names: [String]) -> [AssetLock.Entry] {
-        locked.filter { $0.kind == "image" && names.contains($0.name) }.map(entry)
+        archives.filter { names.contains($0.name) }.map(entry)
+    }
+
+    private var archives: [LockEntry] {
+        locked.filter { $0.kind == "image" && Architecture(named: $0.architecture ?? "amd64") == architecture }
     }
 
     /// Finds image archives by their image references.
@@ -86,7 +95,7 @@ package struct AssetResolver {
     /// - Throws: ``Failure`` `image-not-in-repository` if there is no archive for a reference.
     package func images(carrying references: [String]) throws -> [AssetLock.Entry] {
         try references.map { reference in
-            guard let found = locked.first(where: { $0.kind == "image" && $0.image == reference }) else {
+            guard let found = archives.first(where: { $0.image == reference }) else {
                 throw Failure(
                     .permanent,
                     code: "image-not-in-repository",

@@ -16,7 +16,11 @@ extension Catalogue {
     /// - Throws: ``Failure`` if a patch does not fit.
     package func builtInAddons(of cluster: ResolvedCluster, controlPlane config: NodeConfig) throws -> [Addon] {
         let spec = cluster.cluster.spec
-        let interpolator = try Self.interpolator(of: cluster, config)
+        let interpolator = try Self.interpolator(of: cluster, config.ofNewMachines)
+        let proxies = KubeProxyArchitectures(
+            architectures: cluster.architectures,
+            release: try KubernetesRelease(config.kubernetesVersion)
+        )
         let texts: [[UInt8]?] = [
             PackageResources.bootstrap_yaml,
             spec.omitsKubeProxy ? nil : PackageResources.kube_proxy_yaml,
@@ -36,7 +40,7 @@ extension Catalogue {
             let patched = try spec.override(of: name)?.patching(objects, parse: parse) ?? objects
             var addon = Addon(
                 name: name,
-                objects: ManifestImages.rewriting(patched, by: ImageRewrite(spec))
+                objects: ManifestImages.rewriting(patched.flatMap(proxies.objects), by: ImageRewrite(spec))
             )
             addon.origin = .builtIn
             return addon

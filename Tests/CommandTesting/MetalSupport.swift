@@ -12,12 +12,14 @@ struct TestShell: RemoteShell {
     /// What `nodeup join` does with its input.
     var join: @Sendable ([UInt8]) async throws -> Execution = { _ in Execution(status: 0) }
     var architecture = "x86_64"
+    var bits = 64
 
     func execute(_ arguments: [String], at login: SSHLogin, input: [UInt8]) async throws -> Execution {
         let line = arguments.joined(separator: " ")
         commands.add("\(login.user ?? "")@\(login.address) \(line)")
         if line.hasPrefix("nodeup join") { return try await join(input) }
         if line == "uname -m" { return Execution(status: 0, standardOutput: Array("\(architecture)\n".utf8)) }
+        if line == "getconf LONG_BIT" { return Execution(status: 0, standardOutput: Array("\(bits)\n".utf8)) }
         let output = ["uname -n": "Rack7.example.com\n", "nodeup --version": Release.version + "\n"][line] ?? ""
         return Execution(status: 0, standardOutput: Array(output.utf8))
     }

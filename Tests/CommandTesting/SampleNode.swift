@@ -21,8 +21,9 @@ struct SampleNode {
     init(_ role: InstanceRole, of cluster: ResolvedCluster, isNew: Bool = false) throws {
         var cluster = cluster
         cluster.addonNeeds = Catalogue.standard.addons(of: cluster) { _ in true }.map(\.needs)
-        let requests = Dictionary(try AssetInventory(cluster: cluster, world: Bench()).requests().map { ($0.name, $0) })
-        { $1 }
+        let requests = Dictionary(
+            try AssetInventory(cluster: cluster, world: Bench()).requests(for: .amd64).map { ($0.name, $0) }
+        ) { $1 }
         let assets = requests.values.map { request in
             var entry = request.entry(sha256: request.path.utf8.sha256, at: "https://example.com/\(request.path)")
             entry.roles =

@@ -37,6 +37,12 @@ package protocol ZoneFinding: Cloud {
     func publicZone(containing clusterName: String) async throws -> String?
 }
 
+/// A cloud in which a machine's architecture follows from its image.
+package protocol ImageInspecting: Cloud {
+    /// By the images' names in the specs; one that the cloud lacks is left out, since running machines do not need it.
+    func imageArchitectures(of cluster: ResolvedCluster) async throws -> [String: Architecture]
+}
+
 /// A cloud in which no two networks of an account may overlap.
 package protocol NetworkListing: Cloud {
     func networks() async throws -> [IPv4CIDR]

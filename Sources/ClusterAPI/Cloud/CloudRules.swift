@@ -20,6 +20,8 @@ package protocol CloudRules: Sendable {
     func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec)
     /// Adds the cloud's own defaults to a group that has the common ones.
     func complete(_ spec: inout InstanceGroupSpec)
+    /// The architecture of the machines that a spec launches; `nil` if the spec does not tell.
+    func architecture(of spec: InstanceGroupSpec) -> Architecture?
 
     /// What the cloud does not allow in a cluster.
     func problems(in check: ClusterCheck) -> [SpecProblem]
@@ -56,6 +58,9 @@ extension CloudRules {
     package func region(ofZone zone: String) -> String? { nil }
     package func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec) {}
     package func complete(_ spec: inout InstanceGroupSpec) {}
+    package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
+        facts.launching == .byEnrollment ? nil : facts.launching == .onThisHost ? .current : .amd64
+    }
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] { [] }
     package func warnings(in check: ClusterCheck) -> [SpecProblem] { [] }
     package func problem(ofStore url: String) -> SpecProblem? { nil }

@@ -21,6 +21,7 @@ package struct GroupCheck {
             group.spec.fileAssets.enumerated().flatMap { $1.problems(at: spec.key("fileAssets").index($0)) },
             FlagRule.problems(of: group.spec.kubelet, in: "kubelet"), bastionProblems(),
             KubeletLayers(of: group, in: cluster).problems(ofGroup: true), group.imageKeyProblems,
+            group.architectureProblems(on: rules.facts),
             cluster.problems(ofKubelet: group.spec.kubelet),
             FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
             ContainerdCheck.problems(of: group.spec.containerd, in: cluster.spec),

@@ -30,6 +30,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     public var instances: [String: String] = [:]
     /// What the add-ons of the catalogue need, which only an update knows.
     package var addonNeeds: [AddonNeeds] = []
+    /// The architectures of each group, by its name, where more is known of them than the specs say.
+    package var foundArchitectures: [String: [Architecture]] = [:]
     /// The public key with which machines are launched.
     public var sshCredential: SSHCredential?
     private let cloud: ChosenCloud
@@ -165,6 +167,7 @@ public struct ResolvedCluster: Sendable, Equatable {
         }
         merged.configAdditions.merge(merged.nri?.additions ?? [:]) { stated, _ in stated }
         merged.nri = nil
+        if !architectures(of: group).contains(.arm64) { merged.removeArm64() }
         return merged
     }
 

@@ -7,7 +7,7 @@ public import Core
 public struct AssetLock: Codable, Sendable, Equatable {
     /// A locked file.
     public struct Entry: Codable, Sendable, Equatable {
-        /// The file's name, such as `kubelet`.
+        /// The file's name, such as `kubelet` for amd64 and `arm64/kubelet`.
         public var name: String
         /// The SHA-256 of the file as 64 lower-case hex digits.
         public var sha256: String
@@ -40,6 +40,10 @@ public struct AssetLock: Codable, Sendable, Equatable {
             self.image = image
             self.roles = roles
         }
+
+        package var architecture: Architecture { Architecture(qualifying: name) }
+        /// The name without the architecture.
+        package var plainName: String { architecture.plain(name) }
 
         /// The file in the form that machines are given.
         public var asset: Asset { Asset(sha256: sha256, size: size, sources: sources, image: image) }

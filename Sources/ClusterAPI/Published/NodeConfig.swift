@@ -54,8 +54,12 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     ///
     /// `nil` in generations of older releases, whose machines accept any object.
     public var secretDigests: [String: String]?
-    /// The files to download, by asset name, such as `kubelet`.
+    /// The files to download, by asset name, such as `kubelet`; in a generation, those for amd64.
     public var assets: [String: Asset]
+    /// The same for arm64; `nil` if the group has no such machines.
+    package var arm64Assets: [String: Asset]?
+    /// The architectures of the group's machines; `nil` means amd64 alone.
+    package var architectures: [Architecture]?
     /// Whether the machine refuses to download from any address that is not in the generation's lock file.
     public var assetsSealed: Bool
     /// Additional files; `nil` in generations of older releases.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import NodeOS
 public import SystemPackage
 
@@ -146,7 +147,7 @@ public struct EtcdUnit: Sendable, Equatable {
             ("ETCD_INITIAL_CLUSTER", peers.joined(separator: ",")),
             ("ETCD_INITIAL_CLUSTER_STATE", start.state.rawValue),
             ("ETCD_INITIAL_CLUSTER_TOKEN", start.token),
-        ]
+        ] + Architecture.current.etcdVariables.map { (name: $0, value: $1) }
     }
 
     /// The content of the environment file.

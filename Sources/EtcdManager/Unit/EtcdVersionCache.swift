@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 public import NodeOS
 public import SystemPackage
@@ -27,7 +28,10 @@ public actor EtcdVersionCache {
     private func ask(_ program: FilePath) async throws -> String {
         let said: String
         do {
-            said = try await runner.run(Command(program.string, ["--version"], timeout: .seconds(30)))
+            let variables = Architecture.current.etcdVariables
+            said = try await runner.run(
+                Command(program.string, ["--version"], environment: variables, timeout: .seconds(30))
+            )
         } catch let failure as Failure {
             throw unknown(program, cause: failure)
         }
@@ -35,9 +39,10 @@ public actor EtcdVersionCache {
         return release
     }
 
-    /// The first line is `etcd Version: 3.4.23`.
+    /// The line is `etcd Version: 3.4.23`; on arm64, a warning comes before it.
     private static func release(in text: String) -> String? {
-        let words = text.split(whereSeparator: \.isNewline).first?.split(separator: " ") ?? []
+        let words =
+            text.split(whereSeparator: \.isNewline).first { $0.hasPrefix("etcd Version") }?.split(separator: " ") ?? []
         return words.count == 3 && words[0] == "etcd" && words[1] == "Version:" ? String(words[2]) : nil
     }
 
@@ -50,6 +55,11 @@ public actor EtcdVersionCache {
             cause: cause
         )
     }
+}
+
+extension Architecture {
+    /// Without these, etcd 3.4 exits at once.
+    var etcdVariables: [String: String] { self == .amd64 ? [:] : ["ETCD_UNSUPPORTED_ARCH": rawValue] }
 }
 
 extension EtcdUnit {

@@ -99,7 +99,8 @@ struct RuntimeBuilder: NodeBuilder {
         guard let asset = context.config.assets["containerd"] else { return runc }
         let root = NodePaths.containerdRelease
         // The former bundles for Kubernetes are meant to be unpacked at the root.
-        let isBundle = context.config.containerd?.release?.packages?.urlAmd64?.contains("cri-containerd") == true
+        let isBundle =
+            context.config.containerd?.release?.packages?.url(for: .current)?.contains("cri-containerd") == true
         let programs = root.appending(isBundle ? "usr/local/bin" : "bin")
         // containerd looks for its shims on the PATH before it looks beside itself.
         let path = "Environment=PATH=\(programs):/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"

@@ -29,7 +29,16 @@ extension BootConfig {
                 hint: "run `kopslite update cluster \(clusterName) --yes` again"
             )
         }
-        return (generation, config)
+        guard config.publishedArchitectures.contains(.current) else {
+            throw Failure(
+                .permanent,
+                code: "architecture-not-published",
+                "generation \(generation.number) has no files of \(instanceGroup) for \(Architecture.current)",
+                hint:
+                    "name this architecture in the group's annotation kopslite.io/architectures and update the cluster, or replace the machine"
+            )
+        }
+        return (generation, config.narrowed(to: .current))
     }
 
     private func decode<Value: Decodable>(_ bytes: [UInt8]) throws -> Value {

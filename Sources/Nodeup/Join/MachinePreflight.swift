@@ -26,12 +26,12 @@ struct MachinePreflight {
     private func architecture() async -> Finding? {
         var words = await node.table("/proc/sys/kernel/arch")
         if words.isEmpty { words = await runner.output("uname", "-m")?.table ?? [] }
-        guard let name = words.first?.first, name != "x86_64" else { return nil }
+        guard let name = words.first?.first, name != Architecture.current.kernelName else { return nil }
         return Finding(
             .fatal,
             code: "architecture-unsupported",
-            "this machine is \(name == "aarch64" ? "arm64 (aarch64)" : name), and a cluster's programs are for amd64",
-            hint: "use an amd64 machine"
+            "this machine is \(name == "aarch64" ? "arm64 (aarch64)" : name), and this nodeup is for \(Architecture.current)",
+            hint: "use a 64-bit system for amd64 or arm64, with the nodeup that is built for it"
         )
     }
 

@@ -22,13 +22,33 @@ struct AssetInventory {
     /// - Throws: ``Failure``  `asset-unknown`, `image-not-in-repository`, `lock-damaged`.
     func lock() async throws -> AssetLock {
         let source = repository()
-        let catalogue = try self.catalogue()
-        let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)
+        var resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)
+        var all: [AssetLock.Entry] = []
+        for architecture in cluster.architectures {
+            resolver.architecture = architecture
+            do {
+                for var entry in try await entries(from: resolver) {
+                    entry.name = architecture.qualified(entry.name)
+                    all.append(entry)
+                }
+            } catch let failure as Failure where failure.kind == .permanent && cluster.architectures != [.amd64] {
+                let groups = cluster.groups(on: architecture).map(\.metadata.name).joined(separator: ", ")
+                let message =
+                    "spec.assets.fileRepository: for the \(architecture) machines of \(groups), \(failure.message)"
+                throw Failure(failure.kind, code: failure.code, message, hint: failure.hint)
+            }
+        }
+        return AssetLock(assets: all.sorted { $0.name < $1.name })
+    }
+
+    /// The files of the resolver's architecture, under their plain names.
+    private func entries(from resolver: AssetResolver) async throws -> [AssetLock.Entry] {
+        let architecture = resolver.architecture
+        let (catalogue, roles) = (try catalogue(for: architecture), roles(on: architecture))
         var entries = try await resolver.resolve(
-            requests(),
-            isSealed: cluster.cluster.spec.assets?.sealed == true,
-            installed: installed
-        )
+            requests(for: architecture),
+            isSealed: cluster.cluster.spec.assets?.sealed == true
+        ) { try installed($0, for: architecture) }
         for role in roles {
             let required = catalogue.requests(for: role)
             // If a name occurs twice, a required file takes precedence over an optional image.
@@ -39,44 +59,59 @@ struct AssetInventory {
             for name in Set(required.map(\.name) + images.map(\.name)) { entries[name]?.roles.append(role) }
         }
         let images = Set(entries.values.compactMap(\.image))
-        if let hidden = cluster.groups.flatMap({ preloaded(on: $0.spec.role.role) }).first(where: {
-            !images.contains($0)
-        }) {
+        if let hidden = roles.flatMap(preloaded).first(where: { !images.contains($0) }) {
             throw Failure(
                 .permanent,
                 code: "lock-damaged",
-                "\(source.base)/\(AssetLock.objectName) gives the image \(hidden) the name of another file",
+                "\(resolver.base)/\(AssetLock.objectName) gives the image \(hidden) the name of another file",
                 hint: "build the file repository again"
             )
         }
-        return AssetLock(assets: entries.values.sorted { $0.name < $1.name })
+        return Array(entries.values)
     }
 
     /// The files that the cluster requires; the others are images that the repository names.
-    func requests() throws -> [AssetResolver.Request] {
-        let catalogue = try self.catalogue()
-        return roles.flatMap(catalogue.requests) + [catalogue.agent(Self.agent)]
-            + cluster.groups.flatMap { cluster.runtimeFiles(of: $0).values }
+    func requests(for architecture: Architecture) throws -> [AssetResolver.Request] {
+        let catalogue = try self.catalogue(for: architecture)
+        let runtimes = try cluster.groups(on: architecture).flatMap {
+            try cluster.runtimeFiles(of: $0, on: architecture).values
+        }
+        return roles(on: architecture).flatMap(catalogue.requests) + [catalogue.agent(Self.agent)] + runtimes
     }
 
-    private var roles: [InstanceRole] { Set(cluster.groups.map(\.spec.role.role)).sorted { $0.rawValue < $1.rawValue } }
+    /// Whether a lock has all of these, and for every role that needs them.
+    func isComplete(_ lock: AssetLock, for architecture: Architecture) throws -> Bool {
+        try Set(requests(for: architecture).map(\.path)).isSubset(of: lock.assets.map(\.path))
+            && roles(on: architecture).allSatisfy { !lock.assets(of: $0, on: architecture).isEmpty }
+    }
 
-    private func catalogue() throws -> AssetCatalogue {
+    private func roles(on architecture: Architecture) -> [InstanceRole] {
+        Set(cluster.groups(on: architecture).map(\.spec.role.role)).sorted { $0.rawValue < $1.rawValue }
+    }
+
+    private func catalogue(for architecture: Architecture) throws -> AssetCatalogue {
         var catalogue = AssetCatalogue(
             release: try KubernetesRelease(cluster.servedVersion.description),
             controlPlane: try KubernetesRelease(cluster.kubernetesVersion.description),
             etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
         )
+        catalogue.architecture = architecture
         catalogue.bootstrapper = cluster.bootstrapper
         catalogue.pullsImages = ImageRewrite(cluster.cluster.spec) != nil
         return catalogue
     }
 
     /// An agent that came with the CLI, which `update` puts into the store.
-    private func installed(_ request: AssetResolver.Request) throws -> AssetLock.Entry? {
-        try world.agent(named: request.name).map {
-            request.entry(sha256: $0.sha256, size: Int64($0.count), at: StoredAgents.source)
+    private func installed(_ request: AssetResolver.Request, for architecture: Architecture) throws -> AssetLock.Entry?
+    {
+        guard let program = try world.agent(named: architecture.qualified(request.name)) else { return nil }
+        guard !architecture.cannotRun(program) else {
+            throw CommandFailure(
+                "the \(request.name) that is installed for \(architecture) is built for another architecture",
+                remedy: "replace it with the one from kopslite-agents-\(architecture)"
+            )
         }
+        return request.entry(sha256: program.sha256, size: Int64(program.count), at: StoredAgents.source)
     }
 
     /// The URLs of the file repository and its mirrors, without trailing slashes; a file from kops names none.
@@ -98,19 +133,69 @@ struct AssetInventory {
     }
 }
 
+extension Architecture {
+    /// Whether a program is machine code for another architecture; see `e_machine` in elf(5).
+    func cannotRun(_ program: [UInt8]) -> Bool {
+        program.starts(with: "\u{7F}ELF".utf8) && program.count > 18 && program[18] != (self == .amd64 ? 62 : 183)
+    }
+}
+
 extension AssetLock {
+    /// The images whose archive the repository has for one architecture, each with the other one, which has to pull it.
+    var missingArchives: [(image: String, architecture: Architecture)] {
+        let used = Set(assets.map(\.architecture))
+        return assets.filter { AssetCatalogue.optionalImages.contains($0.plainName) }.flatMap { found in
+            used.filter { entry(named: found.plainName, on: $0) == nil }.map { (found.image ?? "", $0) }
+        }
+    }
+
+    var imageWarnings: [String] {
+        missingArchives.map {
+            "spec.assets.fileRepository: has no archive of \($0.image) for \($0.architecture), so those machines need a registry"
+        }
+    }
+
     /// The files that machines of a role download, by name.
-    func assets(of role: InstanceRole) -> [String: Asset] {
-        let mine = assets.filter { $0.roles.contains(role) }
-        return Dictionary(uniqueKeysWithValues: mine.map { ($0.name, $0.asset) })
+    func assets(of role: InstanceRole, on architecture: Architecture) -> [String: Asset] {
+        let mine = assets.filter { $0.roles.contains(role) && $0.architecture == architecture }
+        return Dictionary(mine.map { ($0.plainName, $0.asset) }) { first, _ in first }
+    }
+
+    /// The same with the group's own runtime; `nil` if it has no machines of the architecture.
+    func assets(
+        of group: InstanceGroup,
+        in cluster: ResolvedCluster,
+        on architecture: Architecture
+    ) throws -> [String: Asset]? {
+        guard cluster.architectures(of: group).contains(architecture) else { return nil }
+        var files = assets(of: group.spec.role.role, on: architecture)
+        for (program, request) in try cluster.runtimeFiles(of: group, on: architecture) {
+            files[program] = entry(named: request.name, on: architecture)?.asset
+        }
+        return files
+    }
+
+    func entry(named name: String, on architecture: Architecture) -> Entry? {
+        assets.first { $0.name == architecture.qualified(name) }
     }
 }
 
 extension ResolvedCluster {
     /// The files of containerd and runc that a group's machines download, by the names of their programs.
-    func runtimeFiles(of group: InstanceGroup) -> [String: AssetResolver.Request] {
-        (containerd(for: group)?.downloads ?? [:]).reduce(into: [:]) {
-            $0[$1.key] = AssetCatalogue.request(for: $1.key, $1.value)
+    ///
+    /// - Throws: ``CommandFailure`` if the spec has no valid file for the architecture.
+    func runtimeFiles(of group: InstanceGroup, on architecture: Architecture) throws -> [String: AssetResolver.Request]
+    {
+        var containerd = containerd(for: group)
+        if architecture == .amd64 { containerd?.removeArm64() }
+        var files: [String: AssetResolver.Request] = [:]
+        for (program, release) in containerd?.downloads ?? [:] {
+            let path = program == "runc" ? SpecPath("spec", "containerd", "runc") : SpecPath("spec", "containerd")
+            if let problem = release.fileProblems(for: architecture, at: path).first {
+                throw CommandFailure("for the \(architecture) machines of \(group.metadata.name), \(problem)")
+            }
+            files[program] = AssetCatalogue.request(for: program, release, on: architecture)
         }
+        return files
     }
 }

@@ -45,16 +45,22 @@ struct DigestCheck {
             locks = try await self.locks(in: { try await reader.history(limit: 100) })
         }
         let published = locks.first ?? []
-        let earlier = locks.dropFirst().joined().filter { !AssetCatalogue.optionalImages.contains($0.name) }
+        let earlier = locks.dropFirst().joined().filter { !AssetCatalogue.optionalImages.contains($0.plainName) }
         // With a registry of its own, a cluster no longer looks for images among the files.
         let gone = (ImageRewrite(inventory.cluster.cluster.spec) == nil ? published : []).filter { old in
-            AssetCatalogue.optionalImages.contains(old.name) && !lock.assets.contains { $0.name == old.name }
+            AssetCatalogue.optionalImages.contains(old.plainName) && !lock.assets.contains { $0.name == old.name }
+                && lock.assets.contains { $0.architecture == old.architecture }
         }
         let used = published + earlier
         var reasons: [String] = []
         var new: [AssetLock.Entry] = []
         for entry in lock.assets {
-            if !locks.isEmpty, let reason = change(to: entry, since: used) {
+            // The optional images come with their architecture, like those of a new cluster.
+            let isExpected =
+                AssetCatalogue.optionalImages.contains(entry.plainName)
+                && !published.contains { $0.architecture == entry.architecture }
+            let peers = used.filter { $0.architecture == entry.architecture }
+            if !isExpected, let reason = change(to: entry, since: peers) {
                 reasons.append(reason)
             } else if !used.contains(where: { entry.isSameFile(as: $0) }) {
                 new.append(entry)
@@ -80,7 +86,7 @@ struct DigestCheck {
 
     private func change(to new: AssetLock.Entry, since published: [AssetLock.Entry]) -> String? {
         // The repository itself chooses the paths of images, and whether it has the optional ones.
-        let isOptional = AssetCatalogue.optionalImages.contains(new.name)
+        let isOptional = AssetCatalogue.optionalImages.contains(new.plainName)
         let old = published.first { old in
             isOptional ? old.name == new.name : old.path == new.path || new.image != nil && old.image == new.image
         }

@@ -26,13 +26,18 @@ struct MirrorCheck {
     func objections(to entries: [AssetLock.Entry]) async throws -> [String] {
         let base = inventory.repository().base
         guard !isTrusted(base) else { return [] }
-        let requests = try inventory.requests()
+        var requests: [String: AssetResolver.Request] = [:]
+        for architecture in inventory.cluster.architectures {
+            for request in try inventory.requests(for: architecture) {
+                requests[architecture.qualified(request.name)] = request
+            }
+        }
         let world = inventory.world
         // All at once, so that a machine without a way to the internet waits for a single time-out.
         return await withTaskGroup(of: String?.self, returning: [String].self) { group in
             // What the mirror lacks has its digest from the witness already.
             for entry in entries where entry.sources.first == "\(base)/\(entry.path)" {
-                let witness = Self.witness(for: requests.first { $0.name == entry.name })
+                let witness = Self.witness(for: requests[entry.name])
                 group.addTask { await Self.objection(to: entry, by: witness, in: world) }
             }
             var lines: [String] = []

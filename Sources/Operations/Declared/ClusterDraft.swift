@@ -178,8 +178,9 @@ package struct ClusterDraft {
         guard !written.isBastion else { return InstanceGroup(name: group, cluster: name, spec: spec) }
         // Adding a host should not take an edit of its group.
         if cloud.facts.launching == .byEnrollment, role == .node { spec.maxSize = 1000 }
-        spec.image = machines.images[role] ?? spec.image
         spec.machineType = machineTypes[role]
+        let architecture = cloud.architecture(of: spec) ?? .amd64
+        spec.image = machines.images[role] ?? image ?? cloud.defaults.imageOfNewGroups.map(architecture.counterpart)
         spec.rootVolumeSize = machines.rootVolumeSizes[role]
         spec.cloudSettings = machines.groups[role] ?? CloudSettings()
         spec.nodeLabels = ["kops.k8s.io/instancegroup": group]

@@ -10,13 +10,16 @@ extension Enrollment {
     /// Joins the machine over ssh, by default under its host name, and waits until nodeup has set it up.
     ///
     /// A machine without nodeup gets the one of the current generation. `ignored` are codes of preflight findings.
+    /// For the first machine of its architecture in a group, a generation with its files is published.
     public func join(ignoring ignored: [String] = [], progress: (String) -> Void) async throws {
-        let generation = try await generation()
-        try await requireAMD64()
+        // What the store alone refuses is refused without a login.
+        _ = try await generation()
+        let architecture = try await machineArchitecture()
         var named = self
         let hostName = try await run(["uname", "-n"]).prefix { $0 != "." }.lowercased()
         named.machine = machine ?? known?.name ?? hostName
-        try await provideNodeup(of: generation, progress: progress)
+        let generation = try await named.generation(for: architecture, progress: progress)
+        try await provideNodeup(of: generation, for: architecture, progress: progress)
         let (document, signed) = try await named.issue()
         progress(
             "waiting for nodeup on \(document.boot.instance); to see its progress: kopslite watch cluster \(cluster.name)"
@@ -38,25 +41,18 @@ extension Enrollment {
             .deleteMachine(document.boot.instance, of: cluster.name)
     }
 
-    private func requireAMD64() async throws {
-        // A login script may print something first.
-        guard let name = try await run(["uname", "-m"]).split(separator: "\n").last, name != "x86_64" else { return }
-        let shown = name == "aarch64" ? "arm64 (aarch64)" : String(name)
-        throw CommandFailure(
-            "\(login.address) is \(shown), and a cluster's programs are for amd64; nothing has been changed",
-            remedy: "enroll an amd64 machine"
-        )
-    }
-
-    private func provideNodeup(of generation: Generation, progress: (String) -> Void) async throws {
+    private func provideNodeup(
+        of generation: Generation,
+        for architecture: Architecture,
+        progress: (String) -> Void
+    ) async throws {
         if try await world.shell.execute(["sh", "-c", "command -v nodeup"], at: login, input: []).status != 0 {
             let path = "/usr/local/bin/nodeup"
-            let program = try await nodeup(of: generation)
-            // elf(5): e_machine follows 18 bytes, and is 62 for amd64.
-            if program.starts(with: "\u{7F}ELF".utf8), program.count > 18, program[18] != 62 {
+            let program = try await nodeup(of: generation, for: architecture)
+            if architecture.cannotRun(program) {
                 throw CommandFailure(
-                    "the nodeup of generation \(generation.number) is not built for amd64",
-                    remedy: "on an amd64 machine, run kopslite update cluster \(cluster.name) --yes"
+                    "the nodeup of generation \(generation.number) is not built for \(architecture)",
+                    remedy: "put the right one in its place, and run kopslite update cluster \(cluster.name) --yes"
                 )
             }
             progress("copying nodeup to \(login.address):\(path)")
@@ -71,12 +67,15 @@ extension Enrollment {
         }
     }
 
-    /// The nodeup that a generation's machines run.
-    func nodeupEntry(of generation: Generation) async throws -> AssetLock.Entry {
-        guard
-            let entry = try await PastGeneration(generation).lock.assets.first(where: {
-                $0.name == AssetInventory.agent
-            })
+    /// The nodeup for each architecture of the group.
+    func nodeups(of generation: Generation) async throws -> [AssetLock.Entry] {
+        let config = try await NodeConfig("nodes/\(group.metadata.name).json", in: generation)
+        let published = try await PastGeneration(generation)
+        return try config.publishedArchitectures.map { try nodeupEntry(of: published, for: $0) }
+    }
+
+    private func nodeupEntry(of generation: PastGeneration, for architecture: Architecture) throws -> AssetLock.Entry {
+        guard let entry = generation.lock.entry(named: AssetInventory.agent, on: architecture)
         else {
             throw CommandFailure(
                 "generation \(generation.number) has no nodeup",
@@ -86,8 +85,8 @@ extension Enrollment {
         return entry
     }
 
-    private func nodeup(of generation: Generation) async throws -> [UInt8] {
-        let entry = try await nodeupEntry(of: generation)
+    private func nodeup(of generation: Generation, for architecture: Architecture) async throws -> [UInt8] {
+        let entry = try await nodeupEntry(of: PastGeneration(generation), for: architecture)
         if entry.asset.isInStore {
             return try await StoredAgents(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
                 .read(entry.asset)
@@ -98,7 +97,7 @@ extension Enrollment {
     }
 
     @discardableResult
-    private func run(_ arguments: [String], input: [UInt8] = [], remedy: String? = nil) async throws -> String {
+    func run(_ arguments: [String], input: [UInt8] = [], remedy: String? = nil) async throws -> String {
         let end = try await world.shell.execute(arguments, at: login, input: input)
         let lines = String(decoding: end.standardOutput, as: UTF8.self).split(separator: "\n").map(String.init)
         guard end.status != 0 else { return lines.joined(separator: "\n") }

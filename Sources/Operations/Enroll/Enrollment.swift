@@ -21,7 +21,7 @@ public struct Enrollment: Sendable {
     let cluster: ResolvedCluster
     let repository: ClusterRepository
     let world: any World
-    private let group: InstanceGroup
+    let group: InstanceGroup
 
     /// Checks that a machine fits into a group, without changing anything.
     ///
@@ -79,13 +79,19 @@ public struct Enrollment: Sendable {
     /// The machine that is already enrolled at this address.
     var known: EnrolledHost? { cluster.hosts.first { $0.login.address == login.address } }
 
+    /// Refuses a machine for which the cluster has no place, without changing anything.
+    func requirePlace() async throws {
+        let host = try await host()
+        _ = try (volumes.all(), adding(host, to: cluster.hosts))
+        try await refuseRunningMember(besides: host)
+    }
+
+    private func host() async throws -> EnrolledHost {
+        EnrolledHost(name: try await name(), group: group.metadata.name, role: group.spec.role.role, login: login)
+    }
+
     func issue(withCredentials: Bool = true) async throws -> (document: JoinDocument, signed: [UInt8]) {
-        let host = EnrolledHost(
-            name: try await name(),
-            group: group.metadata.name,
-            role: group.spec.role.role,
-            login: login
-        )
+        let host = try await host()
         let machine = ResolvedMachine(name: host.name, group: host.group, role: host.role)
         let generation = try await generation()
         let keyring = try await repository.currentKeyring(of: cluster.name)

@@ -34,11 +34,11 @@ public struct JoinUserData: Sendable {
     /// - Throws: ``CommandFailure``.
     public init(for enrollment: Enrollment, apt: AptRepository?, credentialsFrom link: String?) async throws {
         try Self.check(link, for: enrollment)
-        var nodeup = try await enrollment.nodeupEntry(of: enrollment.generation()).asset
-        if nodeup.isInStore { nodeup.sources = [] }
+        var nodeups = try await enrollment.nodeups(of: enrollment.generation())
+        for index in nodeups.indices where nodeups[index].asset.isInStore { nodeups[index].sources = [] }
         let (document, signed) = try await enrollment.issue(withCredentials: false)
         let values = [
-            "CREDENTIALS_URL": (link ?? "").shellQuoted, "INSTALL_NODEUP": UserData.installing(nodeup),
+            "CREDENTIALS_URL": (link ?? "").shellQuoted, "INSTALL_NODEUP": UserData.installing(nodeups),
             "JOIN_DOCUMENT": String(decoding: signed, as: UTF8.self).trimmingCharacters(in: .newlines),
             "INSTANCE_ID": "kopslite-\(signed.sha256.prefix(16))", "MACHINE": document.boot.instance,
         ]
@@ -46,7 +46,7 @@ public struct JoinUserData: Sendable {
         let script = UserData.exporting(proxy, in: UserData.filling(PackageResources.join_sh, with: values))
         text = apt.map { UserData.proxying($0.cloudConfig(running: script), through: proxy, from: $0.url) } ?? script
         metaData = UserData.filling(PackageResources.meta_data_yaml, with: values)
-        if nodeup.sources.isEmpty, apt == nil {
+        if nodeups.contains(where: \.sources.isEmpty), apt == nil {
             warnings.append("no file repository has nodeup, so the machine's image must; or pass --apt-repository")
         }
         if link == nil, BucketLocation(url: document.boot.store) != nil || document.boot.store.hasPrefix("https:") {

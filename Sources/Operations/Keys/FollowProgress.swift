@@ -91,10 +91,11 @@ package struct FollowProgress: Sendable {
         var disruptions: [String: AgentFailure] = [:]
         for (machine, number) in running {
             let name = "nodes/\(machine.group).json"
+            let architecture = board.report(of: "nodeup", on: machine.name)?.architecture
             guard let generation = history.first(where: { $0.number == number }),
                 let old = try? await NodeConfig(name, in: generation),
                 let new = try? await NodeConfig(name, in: current),
-                let change = DisruptiveChange(from: old, to: new)
+                let change = DisruptiveChange(from: old.narrowed(to: architecture), to: new.narrowed(to: architecture))
             else { continue }
             let failure = change.failure(of: machine.name, in: cluster.name, generation: head, cloud: cluster.facts)
             disruptions[machine.name] = AgentFailure(

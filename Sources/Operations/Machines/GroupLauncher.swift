@@ -84,7 +84,7 @@ struct GroupLauncher: Launcher {
                 hasWarmPool: WarmPool(of: group.spec, in: cluster.cluster.spec) != nil
             )
             userData[group.metadata.name] = UserData.combining(
-                try fetchingNodeup(before: script, renderer),
+                try fetchingNodeup(before: script, of: group.metadata.name, renderer),
                 with: group.spec.additionalUserData,
                 compressing: group.spec.compressUserData
             )
@@ -96,8 +96,8 @@ struct GroupLauncher: Launcher {
     }
 
     /// If nodeup is in the store, the script first gets it from there, and then finds it in place.
-    private func fetchingNodeup(before script: String, _ renderer: MachineRenderer) throws -> String {
-        let nodeup = try renderer.requiredNodeup.asset
+    private func fetchingNodeup(before script: String, of group: String, _ renderer: MachineRenderer) throws -> String {
+        let nodeup = try renderer.requiredNodeup(of: group).asset
         let cluster = renderer.cluster.cluster
         guard nodeup.isInStore, let reader = cluster.provider?.nodeupReader(for: cluster) else { return script }
         let folder = try renderer.layout.agent(nodeup.sha256)

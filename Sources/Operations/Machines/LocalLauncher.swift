@@ -21,7 +21,9 @@ struct LocalLauncher: Launcher {
         in cloud: any Cloud,
         from renderer: MachineRenderer
     ) async throws -> DesiredCloud {
-        guard let asset = renderer.nodeup?.asset, asset.isInStore, !desired.machines.isEmpty else { return desired }
+        guard let group = desired.machines.first?.instanceGroup, let asset = renderer.nodeup(of: group)?.asset,
+            asset.isInStore
+        else { return desired }
         var desired = desired
         desired.nodeup = try await StoredAgents(store: renderer.repository.store, layout: renderer.layout).read(asset)
         return desired
@@ -52,7 +54,7 @@ struct LocalLauncher: Launcher {
         desired.launchDigest[.image] = group?.image ?? cluster.rules.defaults.image ?? ""
         desired.launchDigest[.chosenImage] = group?.image == nil ? nil : "yes"
         desired.launchDigest[.additionalUserData] = UserData.combining("", with: ownParts).utf8.sha256
-        desired.launchDigest[.nodeup] = try renderer.requiredNodeup.sha256
+        desired.launchDigest[.nodeup] = try renderer.requiredNodeup(of: machine.group).sha256
         desired.launchDigest[.readerKey] = try renderer.keyring?.key(of: SecretReader(machine.role)).id ?? ""
         desired.launchDigest[.zone] = machine.zone
         return desired

@@ -13,7 +13,7 @@ struct MachineRenderer {
     /// The keys for the machines' secrets; `nil` before they are created.
     let keyring: Keyring?
     let credentials: MachineCredentials
-    let nodeup: AssetLock.Entry?
+    private let lock: AssetLock
     /// The oldest generation that new machines may follow.
     var generation: Int?
     /// The keys of the machines that may be launched, by name.
@@ -31,7 +31,7 @@ struct MachineRenderer {
         self.repository = repository
         self.world = world
         credentials = MachineCredentials(environment: world.environment)
-        nodeup = lock.assets.first { $0.name == AssetInventory.agent }
+        self.lock = lock
     }
 
     /// The URL of the store, for the machines.
@@ -40,18 +40,17 @@ struct MachineRenderer {
 
     func group(_ name: String) -> InstanceGroup? { cluster.groups.first { $0.metadata.name == name } }
 
-    var requiredNodeup: AssetLock.Entry {
-        get throws {
-            guard let nodeup else {
-                throw Failure(
-                    .permanent,
-                    code: "asset-unknown",
-                    "the file repository has no nodeup",
-                    hint: "make release"
-                )
-            }
-            return nodeup
+    /// The nodeup of a group's new machines.
+    func nodeup(of group: String) -> AssetLock.Entry? {
+        let architecture = self.group(group).flatMap { cluster.architectures(of: $0).first }
+        return lock.entry(named: AssetInventory.agent, on: architecture ?? .amd64)
+    }
+
+    func requiredNodeup(of group: String) throws -> AssetLock.Entry {
+        guard let nodeup = nodeup(of: group) else {
+            throw Failure(.permanent, code: "asset-unknown", "the file repository has no nodeup", hint: "make release")
         }
+        return nodeup
     }
 
     /// The script that starts nodeup on any machine of a group, and that holds no secret.
@@ -62,7 +61,7 @@ struct MachineRenderer {
             instanceGroup: group,
             trust: keyring?.trust ?? [],
             minimumGeneration: generation,
-            nodeup: requiredNodeup.asset,
+            nodeup: requiredNodeup(of: group),
             platform: cluster.rules.name,
             keepsTrying: keepsTrying,
             hasWarmPool: hasWarmPool,
@@ -77,7 +76,7 @@ struct MachineRenderer {
             .additionalUserData: [:], .disk: [:], .machineType: [:],
             .setting: ["isPrivate": .bool(spec.subnets(of: group).contains { $0.type == .private })],
             .sshKey: ["key": .string(spec.cloudSettings.text("sshKeyName") ?? cluster.sshCredential?.line ?? "")],
-            .nodeup: ["sha256": .string(nodeup?.sha256 ?? "")],
+            .nodeup: ["sha256": .string(nodeup(of: group.metadata.name)?.sha256 ?? "")],
             .readerKey: ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
         ]
         for (field, value) in cluster.rules.launchSettings(of: spec) { parts[.setting]?[field] = value }

@@ -39,7 +39,6 @@ struct TicketWriter {
         let secrets = try await repository.secrets(of: cluster.name)
         let keyring = try await repository.currentKeyring(of: cluster.name)
         let issuer = try await MachineKeyIssuer(secrets, now: renderer.world.now)
-        let script = try script()
         return try machines.reduce(into: [:]) { tickets, machine in
             let credentials = try credentials(of: machine)
             var keys = try IssuedKeys(
@@ -54,7 +53,7 @@ struct TicketWriter {
                 joinCredentials: credentials.join,
                 keys: keys,
                 signing: keyring.signing,
-                script: script,
+                script: try script(for: machine.instanceGroup),
                 store: repository.store
             )
         }
@@ -75,10 +74,10 @@ struct TicketWriter {
         return boot
     }
 
-    private func script() throws -> PendingTicket.Script {
-        var nodeup = try renderer.requiredNodeup.asset
+    private func script(for group: String) throws -> PendingTicket.Script {
+        var nodeup = try renderer.requiredNodeup(of: group)
         var reading = ""
-        if nodeup.isInStore {
+        if nodeup.asset.isInStore {
             let folder = try renderer.layout.agent(nodeup.sha256)
             let program = String(decoding: PackageResources.read_nodeup_py, as: UTF8.self)
             reading =
@@ -88,7 +87,7 @@ struct TicketWriter {
         // It is split before anything is filled in, so that no value is taken for the document's place.
         let parts = String(decoding: PackageResources.launch_sh, as: UTF8.self)
             .components(separatedBy: "{{JOIN_DOCUMENT}}")
-        let installation = ["INSTALL_NODEUP": "\n\(reading)\n\(UserData.installing(nodeup))"]
+        let installation = ["INSTALL_NODEUP": "\n\(reading)\n\(UserData.installing([nodeup]))"]
         return (
             head: UserData.exporting(cluster.egressProxy, in: parts[0]),
             tail: UserData.filling(Array(parts[1].utf8), with: installation)

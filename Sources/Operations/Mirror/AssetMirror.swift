@@ -39,7 +39,9 @@ struct AssetMirror {
 
     /// The lock file in the format of a file repository.
     static func repositoryLock(_ lock: AssetLock) throws -> [UInt8] {
-        let entries = lock.assets.map(AssetResolver.LockEntry.init)
+        // A release that knows only amd64 takes the first archive of an image.
+        let ordered = Architecture.allCases.flatMap { kind in lock.assets.filter { $0.architecture == kind } }
+        let entries = ordered.map(AssetResolver.LockEntry.init)
         return try ClusterSecrets.encoded(["assets": entries])
     }
 }
@@ -74,7 +76,7 @@ extension AssetLock {
         of repository: ClusterRepository,
         in world: any World
     ) async throws -> AssetLock {
-        let inventory = AssetInventory(cluster: cluster, world: world)
+        let inventory = AssetInventory(cluster: await repository.withArchitectures(cluster), world: world)
         let lock = try await inventory.lock()
         let commands = UpdateCommands(clusterName: cluster.name, leavesMachines: true)
         _ = try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(in: repository)

@@ -147,7 +147,7 @@ package struct Preflight {
     }
 
     private func assetChecks() async -> [Check] {
-        let inventory = AssetInventory(cluster: cluster, world: world)
+        let inventory = AssetInventory(cluster: await repository.withArchitectures(cluster), world: world)
         let lock: AssetLock
         do { lock = try await inventory.lock() } catch {
             return [Check(subject: "file repository", failure: Self.reason(error))]

@@ -55,7 +55,7 @@ enum Exposure {
 
     private static func ofNodeConfig(_ names: [String]) -> Self {
         switch names.first {
-        case "assets": .ofAsset(names)
+        case "assets", "arm64Assets": .ofAsset(names)
         case "containerd": .ofSpec(names.dropFirst(), type: "containerd")
         case "files": names.last == "path" || names.last == "mode" ? .word : .nothing
         case "podMTU", "upstreamNameservers", "cloudRegistries", "timeServers", "updatePolicy": .everything
@@ -87,14 +87,14 @@ enum Exposure {
         """
         assetsSealed bootstrapper certificateAuthorities cloud clusterName containerRuntime controlPlane hasMachineKeys
         instanceGroup keysetRevisions kubeletSigner kubernetesVersion network nodeLabels packages readerKeys role
-        endpointKeys secretDigests secrets signingPairs taints trustedPairs usesGossip addonDigests mounts
+        endpointKeys secretDigests secrets signingPairs taints trustedPairs usesGossip addonDigests mounts architectures
         """
     )
 
     private static let urls = set(
         """
         backupStore channel configBase configStore containerProxy containerRegistry discoveryStore fileRepository
-        keyStore mirrors oidcIssuerURL registryMirrors secretStore
+        keyStore listenMetricsURLs mirrors oidcIssuerURL registryMirrors secretStore
         """
     )
 

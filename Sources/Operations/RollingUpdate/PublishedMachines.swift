@@ -34,15 +34,19 @@ struct PublishedMachines: Sendable {
         // Without groups, the whole inventory is read, since that refuses the cluster of another store.
         let launched = launcher.launchesSuccessors ? groups.machines : try await cloud.inventory(of: name).machines
         cluster = cluster.preferring(launched.map(\.name)).naming(launched)
+        let objects = try await generation.objects()
+        cluster.foundArchitectures = try RolloutTarget.configs(of: cluster, in: objects).mapValues(
+            \.publishedArchitectures
+        )
         // A launch also brings the firewalls up to date, which must not lose what the add-ons need.
         cluster.addonNeeds = AddonResolver(cluster: cluster, earlier: published.addons, world: world).unchanged.needs
         (self.cloud, self.repository, self.world, lock) = (cloud, repository, world, published.lock)
         let keyring = try await repository.secrets(of: name).keyring
         let renderer = MachineRenderer(cluster, published.lock, keyring, in: repository, world)
-        var target = try await RolloutTarget(
+        var target = try RolloutTarget(
             cluster: cluster,
             generation: generation.number,
-            objects: generation.objects(),
+            objects: objects,
             machines: launcher.machines(cluster.machines, from: renderer)
         )
         target.groupDigests = try launcher.digests(of: groups, from: renderer)
@@ -82,17 +86,33 @@ struct PublishedMachines: Sendable {
         let groups = plan.groups.filter { $0.cost == .replace }.map(\.name)
         let names = target.machines.filter { groups.contains($0.instanceGroup) }.map(\.name)
         guard let (planned, renderer) = try await resources(of: names) else { return }
+        try await refuseOtherArchitectures(in: groups)
         let desired = try await launcher.equipping(planned, for: [], in: cloud, from: renderer)
         for (group, directory) in try await cloud.prepare(desired).sorted(by: { $0.key < $1.key }) {
             guard let config = target.configs[group] else { continue }
             do {
-                _ = try await ImageCheck(node: LiveNode(root: FilePath(directory))).admit(to: config)
+                _ = try await ImageCheck(node: LiveNode(root: FilePath(directory))).admit(to: config.ofNewMachines)
             } catch let failure as Failure {
                 throw CommandFailure(
                     reasons: ["a new machine of instance group \(group) would refuse its image, \(directory)"],
                     details: CommandFailure.lines(of: failure)
                 )
             }
+        }
+    }
+
+    /// An update that leaves the cloud alone cannot know that a new image is for another architecture.
+    private func refuseOtherArchitectures(in groups: [String]) async throws {
+        let cluster = target.cluster
+        let images = try await (cloud as? any ImageInspecting)?.imageArchitectures(of: cluster) ?? [:]
+        for group in cluster.groups where groups.contains(group.metadata.name) && group.statedArchitectures == nil {
+            guard let found = images[group.spec.image ?? ""], found != cluster.architectures(of: group).first else {
+                continue
+            }
+            throw CommandFailure(
+                "InstanceGroup \(group.metadata.name): spec.image: is for \(found), but the published files are not",
+                remedy: "run kopslite update cluster \(name) --yes"
+            )
         }
     }
 

@@ -76,7 +76,9 @@ final class Rollout {
         _ = try await watch.asking { drain in
             let nodes = try await drain.nodes()
             for machine in machines {
-                let settings = isHeld(machine) ? published.target.configs[machine.group]?.kubeletSettings : nil
+                let architecture = nodes[machine.name]?.member(at: "status.nodeInfo.architecture")?.string ?? ""
+                let config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
+                let settings = isHeld(machine) ? config?.kubeletSettings : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
             }
             return nil

@@ -165,7 +165,8 @@ struct RolloutPlanner {
     private func change(of machine: CloudInventory.Machine, _ report: AgentStatus?) -> MachineChange {
         var change = MachineChange()
         if let old = running[machine.name], let new = target.configs[machine.instanceGroup] {
-            change = MachineChange(from: old, to: new)
+            let architecture = report?.architecture
+            change = MachineChange(from: old.narrowed(to: architecture), to: new.narrowed(to: architecture))
         } else if let number = report?.generation, number != target.generation {
             change = MachineChange(cost: .restart, reason: "the store no longer has its generation")
         }

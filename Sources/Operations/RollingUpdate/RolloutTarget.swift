@@ -20,13 +20,18 @@ struct RolloutTarget: Sendable {
     init(cluster: ResolvedCluster, generation: Int, objects: [String: [UInt8]], machines: [DesiredMachine]) throws {
         self.cluster = cluster
         self.generation = generation
-        configs = try cluster.groups.reduce(into: [:]) { configs, group in
+        configs = try Self.configs(of: cluster, in: objects)
+        self.machines = machines
+        machineDigests = Dictionary(machines.map { ($0.name, $0.launchDigest) }) { first, _ in first }
+    }
+
+    /// The configurations among a generation's objects, by instance group.
+    static func configs(of cluster: ResolvedCluster, in objects: [String: [UInt8]]) throws -> [String: NodeConfig] {
+        try cluster.groups.reduce(into: [:]) { configs, group in
             configs[group.metadata.name] = try objects["nodes/\(group.metadata.name).json"].map {
                 try JSONDecoder().decode(NodeConfig.self, from: Data($0))
             }
         }
-        self.machines = machines
-        machineDigests = Dictionary(machines.map { ($0.name, $0.launchDigest) }) { first, _ in first }
     }
 
     /// The places in a group: its machines, with a worker and its twin as one.

@@ -33,21 +33,28 @@ extension ClusterUpdate {
     /// Plans beside what the cloud has; `found` is `nil` if the request leaves the cloud alone.
     func plan(beside found: (any CloudSnapshot)?) async throws -> UpdatePlan {
         let stored = try await readStore()
-        let checked = try await checkSources(beside: stored)
+        let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
+        var survey = ArchitectureSurvey(cluster: cluster, inForce: inForce, board: stored.board)
+        if let found {
+            survey.launched = found.inventory.machines
+            survey.images = try await (cloud as? any ImageInspecting)?.imageArchitectures(of: cluster) ?? [:]
+        }
+        let update = knowing(survey.surveyed.foundArchitectures)
+        let checked = try await update.checkSources(beside: stored)
         let location = await found?.location()
         let addons = try await resolveAddons(over: stored.standing, account: location?.account, beside: found)
-        return try await including(addons).plan(checked, beside: stored, found, at: location)
+        return try await update.including(addons).plan(checked, over: inForce, beside: stored, found, at: location)
     }
 
     private func plan(
         _ checked: Checked,
+        over inForce: CurrentConfiguration?,
         beside stored: Stored,
         _ found: (any CloudSnapshot)?,
         at location: CloudLocation?
     ) async throws -> UpdatePlan {
         let launched = found?.inventory.machines ?? []
         let declared = request.past?.declared ?? request.edit?.declared ?? checked.specs?.mapValues(\.bytes) ?? [:]
-        let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
         var desired = try await desired(declared, checked.lock, stored.secrets, over: inForce)
         var changes = try await storeChanges(publishing: desired.objects, checked, beside: stored)
 
@@ -66,6 +73,7 @@ extension ClusterUpdate {
             addons: addons,
             missing: stored.missing,
             lock: checked.lock,
+            architectures: cluster.foundArchitectures,
             standing: stored.standing,
             board: stored.board,
             view: repository,
@@ -112,10 +120,15 @@ extension ClusterUpdate {
             allowsDowngrade: request.allowsDowngrade
         ).run()
         let assets = AssetInventory(cluster: cluster, world: world)
-        let lock = if let past = request.past { past.lock } else { try await assets.lock() }
+        let lock: AssetLock
         var accepted: [String] = []
         // The files of an earlier generation have passed before.
-        if request.past == nil {
+        if let past = request.past {
+            var current: AssetLock?
+            if let generation = stored.standing.generation { current = try? await PastGeneration(generation).lock }
+            lock = try past.lock.completed(from: current ?? past.lock, for: assets)
+        } else {
+            lock = try await assets.lock()
             accepted = try await DigestCheck(lock: lock, inventory: assets, commands: commands)
                 .run(in: repository, accepting: request.acceptsNewDigests, expecting: request.expectedDigests)
         }

@@ -45,7 +45,8 @@ public struct ClusterUpdate: Sendable {
     /// Makes the changes of a plan, reports each one, and returns the number of the generation that has them.
     @discardableResult
     public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
-        try await preferring(plan.launched).including(plan.addons).carryOut(plan, progress: progress)
+        try await preferring(plan.launched).including(plan.addons).knowing(plan.architectures)
+            .carryOut(plan, progress: progress)
     }
 
     private func preferring(_ launched: [CloudInventory.Machine]) -> ClusterUpdate {
@@ -65,6 +66,13 @@ public struct ClusterUpdate: Sendable {
         var update = self
         update.addons = addons
         update.request.cluster.addonNeeds = addons.needs
+        return update
+    }
+
+    /// This update with the architectures of each instance group.
+    func knowing(_ architectures: [String: [Architecture]]) -> ClusterUpdate {
+        var update = self
+        update.request.cluster.foundArchitectures = architectures
         return update
     }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
-import Assets
 import Catalogue
 import ClusterAPI
 import Core
@@ -62,7 +61,7 @@ struct GenerationRenderer {
             trustedPairs: role == .controlPlane ? keys.trustedPairs : nil,
             kubeletSigner: keys.kubeletSigner,
             secrets: keys.secrets[role] ?? [],
-            assets: lock.assets(of: role),
+            assets: try lock.assets(of: group, in: cluster, on: .amd64) ?? [:],
             assetsSealed: spec.assets?.sealed ?? false,
             packages: Array(Set(spec.packages + group.spec.packages)).sorted(),
             nodeLabels: labels(of: group),
@@ -70,6 +69,8 @@ struct GenerationRenderer {
             sysctls: sysctls(of: group),
             flags: cluster.flags(for: group)
         )
+        config.arm64Assets = try lock.assets(of: group, in: cluster, on: .arm64)
+        if config.arm64Assets != nil { config.architectures = cluster.architectures(of: group) }
         config.facts = cluster.facts
         let files = cluster.files(for: group)
         if !files.isEmpty { config.files = files }
@@ -103,9 +104,6 @@ struct GenerationRenderer {
         if !tasks.isEmpty { config.tasks = tasks }
         let images = try cluster.images(of: group)
         if !images.isEmpty { config.images = images }
-        for (program, request) in cluster.runtimeFiles(of: group) {
-            config.assets[program] = lock.assets.first { $0.name == request.name }?.asset
-        }
         let kubelet = try kubeletConfiguration(of: group)
         if kubelet != [:] { config.kubeletConfiguration = kubelet }
         if spec.allowsCloudRegistry, !cluster.rules.registries.isEmpty {

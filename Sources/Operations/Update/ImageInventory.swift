@@ -23,7 +23,7 @@ extension PulledImage {
         _ world: any World
     ) async throws -> [Self] {
         // The same cluster without its registry has the names from which the images have to be copied.
-        let plain = cluster.withoutImageRewrite
+        let plain = await repository.withArchitectures(cluster).withoutImageRewrite
         var renderer = GenerationRenderer(cluster: plain, declared: [:], keys: PublishedKeys(), lock: lock)
         renderer.addons = try await addons(of: cluster, in: repository, world)
         var images = Set(renderer.addons.index.addons.values.flatMap { $0.images ?? [] })
@@ -32,9 +32,10 @@ extension PulledImage {
         }
         for group in cluster.groups {
             let config = try renderer.config(of: group)
+            let archives = config.publishedArchitectures.map { config.narrowed(to: $0).assets }
             let own = try plain.originalImages(of: group).filter { name, _ in
                 !["kube-dns", Component.proxy.rawValue].contains(name)
-                    && (config.assets[name] == nil || config.images?[name] != nil)
+                    && (archives.contains { $0[name] == nil } || config.images?[name] != nil)
             }
             images.formUnion(own.values)
             images.formUnion((cluster.cluster.spec.hooks + group.spec.hooks).compactMap(\.execContainer?.image))
@@ -46,7 +47,8 @@ extension PulledImage {
             )
         }
         let rewrite = ImageRewrite(cluster.cluster.spec)
-        return images.subtracting(lock.assets.compactMap(\.image)).sorted().map {
+        let archived = Set(lock.assets.compactMap(\.image)).subtracting(lock.missingArchives.map(\.image))
+        return images.subtracting(archived).sorted().map {
             Self(source: ImageName($0).text, destination: ImageName(rewrite?.applied(to: $0) ?? $0).text)
         }
     }

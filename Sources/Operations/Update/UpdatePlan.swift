@@ -17,6 +17,8 @@ public struct UpdatePlan {
     let missing: [String]
     /// Every download.
     let lock: AssetLock
+    /// The architectures that they are for, by instance group.
+    let architectures: [String: [Architecture]]
     /// What the next generation replaces; if somebody else has replaced it since, nothing is published.
     let standing: GenerationHealth
     /// The machines' reports when the plan was made.

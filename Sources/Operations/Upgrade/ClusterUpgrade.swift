@@ -87,7 +87,7 @@ package struct ClusterUpgrade {
     func verified(_ versions: ClusterVersions) async throws -> ResolvedCluster {
         let cluster = try await declaration.cluster(with: versions, channel: location)
         do {
-            _ = try await AssetInventory(cluster: cluster, world: world).lock()
+            _ = try await AssetInventory(cluster: repository.withArchitectures(cluster), world: world).lock()
         } catch let failure as Failure where failure.code == "asset-unknown" {
             throw Failure(
                 .permanent,

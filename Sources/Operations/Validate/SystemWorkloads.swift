@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import ClusterAPI
 import Core
 import Eviction
 import KubeAPI
@@ -21,6 +22,8 @@ struct SystemWorkloads: Sendable {
     var builtIn: Set<Name>
     var objects: [Name: JSONValue] = [:]
     var pods: [JSONValue] = []
+    /// The architecture of each node; it is only read if a built-in workload is for one of them.
+    var architectures: [String: String] = [:]
 
     /// The Deployment of the cluster's DNS.
     var dns: Name { builtIn.first(where: \.isDNS) ?? Name(kind: "Deployment", name: DNSPlacement.names[0]) }
@@ -54,12 +57,21 @@ struct SystemWorkloads: Sendable {
             }
         }
         result.pods = try await api.get("/api/v1/namespaces/kube-system/pods")["items"]?.array ?? []
+        if builtIn.contains(where: { result.architecture(of: $0) != nil }) {
+            for node in try await api.get("/api/v1/nodes")["items"]?.array ?? [] {
+                result.architectures[node.objectName] = node["metadata"]?["labels"]?["kubernetes.io/arch"]?.string
+            }
+        }
         return result
+    }
+
+    private func architecture(of name: Name) -> String? {
+        objects[name]?.member(at: "spec.template.spec.nodeSelector")?["kubernetes.io/arch"]?.string
     }
 
     /// The built-in and the system-critical workloads that are missing or lack pods.
     ///
-    /// The built-in DaemonSets belong on each of `nodes`.
+    /// The built-in DaemonSets belong on each of `nodes` that has their architecture.
     func absences(on nodes: [String]) -> [ValidationReport.Problem] {
         let critical = objects.filter { PodHealth.isCritical($0.value["spec"]?["template"] ?? [:]) }.keys
         let names = builtIn.union(critical).sorted { ($0.kind, $0.name) < ($1.kind, $1.name) }
@@ -119,7 +131,8 @@ struct SystemWorkloads: Sendable {
             counted = status["replicas"]?.wholeNumber ?? 0
             if wanted == 0, isBuiltIn { return "is scaled to zero; \(restored)" }
         } else if isBuiltIn {
-            let bare = Set(nodes).subtracting(own.compactMap(\.podNode)).sorted()
+            let fitting = architecture(of: name).map { own in nodes.filter { architectures[$0] == own } } ?? nodes
+            let bare = Set(fitting).subtracting(own.compactMap(\.podNode)).sorted()
             guard let first = bare.first else { return nil }
             let others = bare.count > 1 ? " and \(Count.of(bare.count - 1, "other node"))" : ""
             return "has no pod on \(first)\(others)" + Self.explanation(of: name, status)

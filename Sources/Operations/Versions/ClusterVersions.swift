@@ -30,7 +30,7 @@ extension ClusterVersions {
     /// The published versions; `nil` if no configuration of the control plane is left.
     init?(_ published: CurrentConfiguration) {
         let configs = published.nodes.sorted { $0.key < $1.key }.map(\.value)
-        guard let config = configs.first(where: { $0.role == .controlPlane }),
+        guard let config = configs.first(where: { $0.role == .controlPlane })?.ofNewMachines,
             let served = KubernetesVersion(config.kubernetesVersion),
             let etcd = config.controlPlane?.etcdClusters.first
         else { return nil }

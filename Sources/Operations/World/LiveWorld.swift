@@ -44,10 +44,15 @@ public struct LiveWorld: World {
         return try openStore(url, context: credentialsFile.map(context.using(credentialsFile:)) ?? context)
     }
 
-    /// The file of that name next to this program.
+    /// The file next to this program, or for the other architecture in `ARCH` or `../lib/kopslite/ARCH` beside it.
     public func agent(named name: String) throws -> [UInt8]? {
         let program = FilePath(try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
-        return try PrivateFile(program.removingLastComponent().appending(name).string).read()
+        let architecture = Architecture(qualifying: name)
+        for folder in architecture == .current ? [""] : ["\(architecture)/", "../lib/kopslite/\(architecture)/"] {
+            let path = program.removingLastComponent().appending(folder + architecture.plain(name))
+            if let bytes = try PrivateFile(path.string).read() { return bytes }
+        }
+        return nil
     }
 
     /// Asks the C library, which tells a name without an address from one that does not exist.

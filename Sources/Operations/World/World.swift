@@ -27,6 +27,8 @@ public protocol World: Sendable {
     /// Opens the store at a URL with a machine's credentials file, or with the operator's credentials for `nil`.
     func store(at url: String, credentialsFile: String?) throws -> any StateStore
     /// nodeup or protokube as it was installed along with this program; `nil` if it was not.
+    ///
+    /// The plain names are those for amd64, and `arm64/nodeup` is the other nodeup.
     func agent(named name: String) throws -> [UInt8]?
     /// The embedded cloud, given its name; throws for any other.
     func cloud(named name: String) throws -> any Cloud

@@ -25,6 +25,14 @@ struct ClusterOutput {
         )
         addons = Catalogue.standard.addons(of: resolved) { _ in true }
         resolved.addonNeeds = addons.map(\.needs)
+        // The files for arm64 take effect only where such machines are.
+        for group in resolved.groups {
+            let containerd = group.spec.containerd ?? resolved.cluster.spec.containerd
+            guard containerd?.downloads.values.contains(where: { $0.packages?.urlArm64 != nil }) == true else {
+                continue
+            }
+            resolved.foundArchitectures[group.metadata.name] = Architecture.allCases
+        }
     }
 
     func lines() throws -> [String] {
@@ -33,7 +41,7 @@ struct ClusterOutput {
             declared: [:],
             keys: PublishedKeys(),
             lock: AssetLock(
-                assets: resolved.groups.flatMap { resolved.runtimeFiles(of: $0).values }.map {
+                assets: resolved.groups.flatMap { try resolved.runtimeFiles(of: $0, on: .amd64).values }.map {
                     $0.entry(sha256: "", at: "\($0)")
                 }
             )

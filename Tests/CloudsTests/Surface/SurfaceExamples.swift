@@ -133,9 +133,13 @@ struct SurfaceExamples {
         "volumes.[].throughput": 200,
         "containerd.version": "1.7.28", "containerd.runc.version": "1.3.0", "updatePolicy": "external",
         "containerd.packages.urlAmd64": "https://example.com/b",
+        "containerd.packages.urlArm64": "https://example.com/b",
         "containerd.runc.packages.urlAmd64": "https://example.com/b",
+        "containerd.runc.packages.urlArm64": "https://example.com/b",
         "containerd.packages.hashAmd64": .string(String(repeating: "b", count: 64)),
+        "containerd.packages.hashArm64": .string(String(repeating: "b", count: 64)),
         "containerd.runc.packages.hashAmd64": .string(String(repeating: "b", count: 64)),
+        "containerd.runc.packages.hashArm64": .string(String(repeating: "b", count: 64)),
         "tasks": [["directory": ["path": "/srv/a"]]], "hooks.[].roles": ["Master"],
         "hooks.[].manifest": "ExecStart=/bin/false",
         "volumeMounts.[].device": "/dev/xvde", "volumeMounts.[].filesystem": "xfs", "volumeMounts.[].path": "/srv/b",
@@ -146,6 +150,7 @@ struct SurfaceExamples {
 
     private static let archive: JSONValue = [
         "urlAmd64": "https://example.com/a", "hashAmd64": .string(String(repeating: "a", count: 64)),
+        "urlArm64": "https://example.com/a", "hashArm64": .string(String(repeating: "a", count: 64)),
     ]
 
     /// By the start of a field's name.

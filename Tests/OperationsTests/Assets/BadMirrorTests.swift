@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Assets
+import ClusterAPI
 import Core
 import HTTP
 import Testing
@@ -34,7 +35,7 @@ import Testing
     @Test(arguments: [(0, "connection refused"), (401, "status 401"), (403, "status 403"), (503, "status 503")])
     func theSourceAndTheCauseAreNamed(status: Int, cause: String) async throws {
         let cluster = try await Bench.withCluster().repository.resolved("demo.example.com")
-        let requests = try AssetInventory(cluster: cluster, world: Bench()).requests()
+        let requests = try AssetInventory(cluster: cluster, world: Bench()).requests(for: .amd64)
         let server = Server(status: status == 0 ? nil : status)
         do {
             let resolver = try await AssetResolver(base: "https://me:secret@example.com/k", mirrors: [], http: server)

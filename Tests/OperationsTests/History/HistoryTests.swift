@@ -29,7 +29,7 @@ import Testing
             NodeConfig.self,
             from: Data(generation.object(named: "nodes/nodes.json"))
         )
-        #expect(config.assets == lock.assets(of: .node))
+        #expect(config.assets == lock.assets(of: .node, on: .amd64))
         #expect(config.signingPairs.isEmpty, "workers do not need to know who signs")
     }
 

@@ -63,7 +63,14 @@ import Testing
                 clusterName: "a.example.com",
                 instanceGroup: "nodes",
                 trust: [],
-                nodeup: Asset(sha256: "0", sources: ["https://a.org/nodeup"], image: nil),
+                nodeup: .init(
+                    name: "nodeup",
+                    sha256: "0",
+                    size: nil,
+                    path: "",
+                    sources: ["https://a.org/nodeup"],
+                    roles: []
+                ),
                 platform: "local",
                 proxy: proxy
             )

@@ -68,6 +68,17 @@ import Testing
         #expect(messages.count == 1 && messages[0].hasPrefix("DaemonSet \"kube-proxy\" has no pod on nodes-1;"))
     }
 
+    @Test func aDaemonSetIsOnlyMissedOnNodesOfItsArchitecture() async throws {
+        let (names, proxy) = (["amd64", "arm64"], "kube-proxy-arm64")
+        var kube = TestKube(system: TestSystem(nodes: names))
+        kube.nodes = names.map { ["metadata": ["name": .string($0), "labels": ["kubernetes.io/arch": .string($0)]]] }
+        kube.system?.daemonSets[proxy] = TestSystem.workload(proxy, app: proxy)
+            .setting("spec.template.spec.nodeSelector", to: ["kubernetes.io/arch": "arm64"])
+        let workloads = try await SystemWorkloads.read(from: kube, builtIn: [.init(kind: "DaemonSet", name: proxy)])
+        #expect(workloads.absences(on: ["amd64"]).isEmpty)
+        #expect(workloads.absences(on: names).first?.message.contains("has no pod on arm64;") == true)
+    }
+
     @Test(arguments: [false, true])
     func aReplicaOnTheControlPlaneIsAwaitedIfProtokubeMovesIt(isTended: Bool) async throws {
         let result = try await validate { system in

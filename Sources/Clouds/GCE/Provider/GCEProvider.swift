@@ -78,9 +78,13 @@ package struct GCEProvider: CloudProvider {
     }
 
     package func complete(_ spec: inout InstanceGroupSpec) {
-        spec.image = spec.image ?? Self.image
+        spec.image = spec.image ?? MachineSeries(of: spec.machineType).architecture.counterpart(of: Self.image)
         spec.machineType = spec.machineType ?? "e2-medium"
         spec.rootVolumeSize = spec.rootVolumeSize ?? (spec.role.role == .controlPlane ? 64 : 128)
+    }
+
+    package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
+        MachineSeries(of: spec.machineType).architecture
     }
 
     package func problem(ofStore url: String) -> SpecProblem? {

@@ -9,6 +9,8 @@ struct Image {
     let path: String
     /// In GiB.
     let size: Int
+    /// It is `nil` if the image does not say.
+    var architecture: Architecture?
 
     /// Where the API has what a spec names: `NAME`, `PROJECT/NAME`, `PROJECT/family/FAMILY` or a URL; `nil` for anything else.
     static func path(of name: String, in project: String) -> String? {
@@ -39,13 +41,16 @@ struct Image {
                         hint: "see them with gcloud compute images list"
                     )
                 }
-                if found["architecture"] == "ARM64" {
-                    throw group.refusal(of: "image", "\(name) is for ARM", hint: "use an image for amd64")
-                }
                 images[name] = Image(
                     path: found.text("selfLink").resourcePath,
-                    size: Int(found.text("diskSizeGb")) ?? 0
+                    size: Int(found.text("diskSizeGb")) ?? 0,
+                    architecture: Architecture(named: found.text("architecture"))
                 )
+            }
+            let architecture = cluster.rules.declaredArchitecture(of: group)
+            if images[name]?.architecture ?? architecture != architecture {
+                let (reason, hint) = group.imageMismatch(with: architecture)
+                throw group.refusal(of: "machineType", reason, hint: hint)
             }
             if let size = images[name]?.size, size > group.spec.rootVolumeSize ?? 0 {
                 throw group.refusal(of: "rootVolumeSize", "is less than the image's \(size) GiB", hint: "raise it")

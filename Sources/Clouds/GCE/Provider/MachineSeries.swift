@@ -9,10 +9,13 @@ struct MachineSeries {
     let diskTypes: [String]
     /// Whether GCE can move a running machine to another host, which it cannot with a GPU or without a hypervisor.
     let canMigrate: Bool
+    /// A series with Arm processors ends in `a`, apart from the one with Grace.
+    let architecture: Architecture
 
     init(of machineType: String?) {
         let series = (machineType ?? "").prefix { $0 != "-" }
         let generation = Int(series.drop(while: \.isLetter).prefix(while: \.isNumber)) ?? 1
+        architecture = series.hasSuffix("a") || series == "a4x" ? .arm64 : .amd64
         canMigrate =
             !["a", "g", "h"].contains(series.prefix(1)) && !series.hasPrefix("ct")
             && machineType?.hasSuffix("-metal") != true

@@ -86,8 +86,12 @@ struct PlanCheck {
                         hint: "see them with gcloud compute machine-types list --zones \(zone)"
                     )
                 }
-                if offer["architecture"] == "ARM64" {
-                    throw group.refusal(of: "machineType", "\(type) has ARM processors", hint: "use a type for amd64")
+                if let offered = Architecture(named: offer.text("architecture")),
+                    offered != GCEProvider().declaredArchitecture(of: group)
+                {
+                    let hint =
+                        "say so in the group's annotation \(InstanceGroup.architecturesAnnotation), or use another type"
+                    throw group.refusal(of: "machineType", "\(type) is for \(offered)", hint: hint)
                 }
                 // Types with shared cores count for less than they show.
                 if case .int(let count)? = offer["guestCpus"] { cores[type] = offer["isSharedCpu"] == true ? 0 : count }

@@ -9,7 +9,7 @@ import Platform
 import StateStore
 
 /// The resources of clusters in a project of OpenStack.
-struct OpenStackCloud: TicketCloud, MachineConsole {
+struct OpenStackCloud: TicketCloud, MachineConsole, ImageInspecting {
     let name = OpenStackProvider().name
     let context: CloudContext
     /// Nova takes 65,535 bytes of Base64.
@@ -129,7 +129,21 @@ struct OpenStackCloud: TicketCloud, MachineConsole {
             "\(project.flavor(of: order).text("name")) with \(project.image(of: order).text("name")) in \(order.machine.zone)"
     }
 
-    /// Others' ports would stop the deletion at the network, when the machines are gone already.
+    /// Nova schedules by `hw_architecture`, and takes Glance's `architecture` for it; many images have neither.
+    func imageArchitectures(of cluster: ResolvedCluster) async throws -> [String: Architecture] {
+        let project = try await connect(to: cluster.name)
+        var architectures: [String: Architecture] = [:]
+        for name in Set(cluster.groups.compactMap(\.spec.image)).sorted() {
+            let found = try await project.images(called: name)
+            guard found.count == 1 else { continue }
+            let told = ["hw_architecture", "architecture", "name"].compactMap {
+                OpenStackProvider.architecture(inName: found[0].text($0))
+            }
+            architectures[name] = told.first ?? .amd64
+        }
+        return architectures
+    }
+
     func imageName(of order: MachineOrder, in project: OpenStackProject) async throws -> String? {
         try await project.image(of: order).text("name")
     }

@@ -54,16 +54,20 @@ struct OpenStackProject: TicketAccount {
         return flavor
     }
 
-    /// The image with an ID, or the only active one with a name; Glance allows namesakes.
-    func image(of order: MachineOrder) async throws -> JSONValue {
-        let stated = order.group.spec.image ?? ""
+    /// The image with an ID, or the active ones with a name; Glance allows namesakes.
+    func images(called stated: String) async throws -> [JSONValue] {
         let isID = stated.wholeMatch(of: /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/) != nil
-        let found =
-            isID
+        return isID
             ? [try await unlessAbsent { try await client.call(.image, "GET", "images/\(stated)") }].compactMap(\.self)
             : try await client.list("images", .image, "images", query: ["name": stated]).filter {
                 $0["status"] == "active"
             }
+    }
+
+    /// The only such image.
+    func image(of order: MachineOrder) async throws -> JSONValue {
+        let stated = order.group.spec.image ?? ""
+        let found = try await images(called: stated)
         guard found.count == 1 else {
             throw order.refusal(
                 of: "image",

@@ -116,6 +116,16 @@ package struct OpenStackProvider: TicketProvider {
             + check.subnetIDProblems(missing: "an existing network is never changed")
     }
 
+    /// Only a guess, until Glance has been asked.
+    package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
+        Self.architecture(inName: spec.image ?? "")
+    }
+
+    static func architecture(inName name: String) -> Architecture? {
+        let name = name.lowercased()
+        return Architecture.allCases.first { name.contains($0.rawValue) || name.contains($0.kernelName) }
+    }
+
     package func problems(in check: GroupCheck) -> [SpecProblem] {
         let annotations = check.group.metadata.annotations
         let path = SpecPath("metadata", "annotations")

@@ -36,7 +36,6 @@ package enum HarmlessFields {
         "nodeTerminationHandler.taintNode": "nodes are cordoned, which taints them",
         "nodeTerminationHandler.webhookTemplate": "no webhook is called",
         "nodeTerminationHandler.webhookURL": "no webhook is called",
-        "packages.hashArm64": "all machines are amd64", "packages.urlArm64": "all machines are amd64",
         "volumeMount.formatOptions": "a file system is made with its defaults, as in kops",
         "warmPool.additionalImages": "a warm machine loads only the cluster's own images",
     ]

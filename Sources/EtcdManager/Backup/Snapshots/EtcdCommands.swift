@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import FoundationEssentials
 import NodeOS
@@ -135,7 +136,7 @@ struct EtcdCommands {
     func command(_ program: FilePath, _ arguments: [String]) -> Command {
         // etcdctl exits by itself at the limit, with a reason.
         let timeout = limit + .seconds(10)
-        let direct = EgressProxy.bypass
+        let direct = EgressProxy.bypass.merging(Architecture.current.etcdVariables) { $1 }
         guard let directory else { return Command(program.string, arguments, environment: direct, timeout: timeout) }
         let words = ["--chdir=\(directory)", program.string] + arguments
         return Command("env", words, environment: direct, timeout: timeout)

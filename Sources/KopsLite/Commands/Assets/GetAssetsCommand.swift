@@ -137,7 +137,8 @@ struct BundleCommand: ContextCommand {
                 "warning: the files of spec.addons are not in the bundle; copy them, and change their URLs in cluster.yaml"
             )
         }
-        let objects = [.cluster(declared)] + (try await repository.groups(of: name)).map(APIObject.instanceGroup)
+        let groups = try await repository.groupsStatingArchitectures(of: cluster)
+        let objects = [.cluster(declared)] + groups.map(APIObject.instanceGroup)
         let text = try YamlText.documents(objects.map(\.document))
         try await context.world.store(at: "file://\(directory)")
             .write(Array(text.utf8), to: StoreKey("cluster.yaml"), when: .always)

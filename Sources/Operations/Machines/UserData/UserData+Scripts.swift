@@ -15,7 +15,7 @@ extension UserData {
         instanceGroup: String,
         trust: [TrustedKey],
         minimumGeneration: Int? = nil,
-        nodeup: Asset,
+        nodeup: AssetLock.Entry,
         platform: String,
         keepsTrying: Bool = false,
         hasWarmPool: Bool = false,
@@ -35,7 +35,7 @@ extension UserData {
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let values = [
             "BOOT_CONFIG": String(decoding: try encoder.encode(boot), as: UTF8.self),
-            "INSTALL_NODEUP": installing(nodeup),
+            "INSTALL_NODEUP": installing([nodeup]),
             "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
         ]
         var script = exporting(proxy, in: filling(PackageResources.user_data_sh, with: values))
@@ -43,8 +43,22 @@ extension UserData {
         return hasWarmPool ? resumable(script) : script
     }
 
-    /// The lines of a script that leave the path of a working nodeup in `$nodeup`.
-    static func installing(_ nodeup: Asset) -> String {
+    /// The lines of a script that leave the path of a working nodeup in `$nodeup`, given one for each architecture.
+    static func installing(_ nodeups: [AssetLock.Entry]) -> String {
+        if nodeups.map(\.architecture) == [.amd64] { return installation(of: nodeups[0]) }
+        // The template's first line refuses every machine but amd64.
+        let cases = nodeups.map { "\($0.architecture.kernelName))\(installation(of: $0).drop { $0 != "\n" })\n;;\n" }
+        let names = nodeups.map(\.architecture.rawValue).joined(separator: " and ")
+        return """
+            machine=$(uname -m)
+            [ "$(getconf LONG_BIT)" != 32 ] || machine="a 32-bit system on $machine"
+            case $machine in
+            \(cases.joined())*) echo "kopslite: this machine is $machine, and its group's programs are for \(names)" >&2; exit 1 ;;
+            esac
+            """
+    }
+
+    private static func installation(of nodeup: AssetLock.Entry) -> String {
         let sources = nodeup.sources.map(\.shellQuoted).joined(separator: " ")
         let values = ["NODEUP_SHA256": nodeup.sha256, "NODEUP_SOURCES": sources]
         return filling(PackageResources.install_nodeup_sh, with: values).trimmingCharacters(in: .newlines)

@@ -12,9 +12,10 @@ def reset():
     for key, name, cores, memory, disk in FLAVORS:
         add('flavors', {'id': key, 'name': name, 'vcpus': cores, 'ram': memory, 'disk': disk, 'swap': '', 'OS-FLV-EXT-DATA:ephemeral': 0, 'rxtx_factor': 1.0,
                         'OS-FLV-DISABLED:disabled': False, 'os-flavor-access:is_public': True, 'description': None, 'extra_specs': {}, 'links': []})
-    add('images', {'name': 'debian-12', 'status': 'active', 'visibility': 'public', 'disk_format': 'raw', 'container_format': 'bare', 'min_disk': 0,
-                   'min_ram': 0, 'size': 1048576, 'owner': OTHER_PROJECT, 'protected': False, 'os_hidden': False, 'tags': [], 'created_at': now(),
-                   'updated_at': now()})
+    for own in {'name': 'debian-12'}, {'name': 'debian-12-ampere', 'architecture': 'aarch64'}:
+        add('images', own | {'status': 'active', 'visibility': 'public', 'disk_format': 'raw', 'container_format': 'bare', 'min_disk': 0,
+                             'min_ram': 0, 'size': 1048576, 'owner': OTHER_PROJECT, 'protected': False, 'os_hidden': False, 'tags': [],
+                             'created_at': now(), 'updated_at': now()})
     public = neutron.make('networks', {'name': 'public', 'router:external': True, 'mtu': 1500}, OTHER_PROJECT)
     neutron.make('subnets', {'name': 'public', 'network_id': public['id'], 'cidr': '203.0.113.0/24', 'ip_version': 4, 'enable_dhcp': False}, OTHER_PROJECT)
     default = neutron.make('security-groups', {'name': 'default', 'description': 'Default security group'})

@@ -14,24 +14,32 @@ actor AWSOffers {
     private var images: [String: Image] = [:]
     private var hasCheckedTypes = false
 
-    /// The image of each group, by its name in the spec.
+    /// The image of each group, by its `imageKey`.
     ///
     /// - Throws: `Failure` `aws-not-offered` if AWS lacks an image.
     func images(of cluster: ResolvedCluster, _ client: AWSClient) async throws -> [String: Image] {
         for group in cluster.groups + cluster.bastions {
-            guard let name = group.spec.image, images[name] == nil else { continue }
+            guard let name = group.spec.image, images[group.imageKey] == nil else { continue }
             let parts = name.split(separator: "/", maxSplits: 1).map(String.init)
-            var query = JSONValue.ec2Filters([
-                parts.count == 2 ? "name" : "image-id": parts.suffix(1), "architecture": ["x86_64"],
-            ])
+            var query = JSONValue.ec2Filters([parts.count == 2 ? "name" : "image-id": parts.suffix(1)])
             // A deprecated image can still be launched, but is only listed on request.
             query["IncludeDeprecated"] = true
             if parts.count == 2 { query["Owner"] = [.string(parts[0])] }
             let found = try await client.list("imagesSet", .ec2, "DescribeImages", query)
-            guard let newest = found.max(by: { $0["creationDate"] < $1["creationDate"] }) else {
-                throw Self.refusal(group, "image", "\(client.region) has no image \(name) for x86_64")
+            let architecture = group.awsArchitecture
+            let fitting = found.filter { $0["architecture"] == architecture.ec2Name }
+            guard let newest = fitting.max(by: { $0["creationDate"] < $1["creationDate"] }) else {
+                guard found.isEmpty else {
+                    let (reason, hint) = group.imageMismatch(with: architecture)
+                    throw group.refusal("aws-not-offered", "machineType", reason, hint: hint)
+                }
+                throw Self.refusal(group, "image", "\(client.region) has no image \(name) for \(architecture.ec2Name)")
             }
-            images[name] = Image(id: newest["imageId"], rootDevice: newest["rootDeviceName"], name: newest["name"])
+            images[group.imageKey] = Image(
+                id: newest["imageId"],
+                rootDevice: newest["rootDeviceName"],
+                name: newest["name"]
+            )
         }
         return images
     }
@@ -73,8 +81,9 @@ actor AWSOffers {
 
     private static func check(_ type: AWSAnswer, in field: String, of group: InstanceGroup) throws {
         let (name, settings) = (type["instanceType"], group.spec.cloudSettings)
-        guard type.list("processorInfo", "supportedArchitectures").contains(where: { $0.text == "x86_64" }) else {
-            throw refusal(group, field, "\(name) is not for x86_64")
+        let architecture = group.awsArchitecture.ec2Name
+        guard type.list("processorInfo", "supportedArchitectures").contains(where: { $0.text == architecture }) else {
+            throw refusal(group, field, "\(name) is not for \(architecture)")
         }
         if group.spec.role.role == .controlPlane, type["ebsInfo", "nvmeSupport"] == "unsupported" {
             throw refusal(group, field, "\(name) lacks NVMe, by which etcd's volumes are found")

@@ -65,7 +65,7 @@ extension AWSModel {
         let sharedKey = spec.cloudSettings.text("sshKeyName") ?? ""
         return LaunchTemplate(
             name: name,
-            image: images[group.spec.image ?? ""]?.id ?? "",
+            image: images[group.imageKey]?.id ?? "",
             instanceType: group.spec.machineType ?? "",
             disks: try disks(of: group),
             profile: group.spec.instanceProfile.map { .shared(id: $0) } ?? ownProfile,
@@ -104,7 +104,7 @@ extension AWSModel {
     }
 
     private func disks(of group: InstanceGroup) throws -> [String: Options<LaunchTemplate.DiskOption>] {
-        let (settings, root) = (group.spec.cloudSettings, images[group.spec.image ?? ""]?.rootDevice ?? "")
+        let (settings, root) = (group.spec.cloudSettings, images[group.imageKey]?.rootDevice ?? "")
         var disks = [root: Options(EBSSettings(settings, .root), size: group.spec.rootVolumeSize)]
         for (number, volume) in settings.parts("volumes").enumerated() {
             guard let device = volume.text("device"), device != root else {

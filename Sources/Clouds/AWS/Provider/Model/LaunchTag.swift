@@ -34,7 +34,7 @@ extension GroupLaunch {
     /// A group's digest with the image that its spec stands for.
     func digest(of group: InstanceGroup, images: [String: AWSOffers.Image]) -> LaunchDigest {
         var digest = launchDigests[group.metadata.name] ?? LaunchDigest()
-        digest[.image] = images[group.spec.image ?? ""]?.id
+        digest[.image] = images[group.imageKey]?.id
         return digest
     }
 }

@@ -60,9 +60,15 @@ extension AWSProvider {
 
     package func complete(_ spec: inout InstanceGroupSpec) {
         let role = spec.role
-        spec.image = spec.image ?? defaults.image
-        spec.machineType = spec.machineType ?? (role.isBastion ? "t3.micro" : "t3.medium")
+        let architecture = architecture(of: spec) ?? .amd64
+        let family = architecture == .amd64 ? "t3" : "t4g"
+        spec.image = spec.image ?? defaults.image.map(architecture.counterpart)
+        spec.machineType = spec.machineType ?? (role.isBastion ? "\(family).micro" : "\(family).medium")
         spec.rootVolumeSize = spec.rootVolumeSize ?? (role.isBastion ? 32 : role.role == .controlPlane ? 64 : 128)
+    }
+
+    package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
+        Architecture(ofInstanceType: spec.machineType ?? spec.mixedInstanceTypes.first ?? "")
     }
 
     package func problems(in check: ClusterCheck) -> [SpecProblem] {

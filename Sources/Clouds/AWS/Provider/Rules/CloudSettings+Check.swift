@@ -108,6 +108,15 @@ extension GroupCheck {
         let (path, types) = (SpecPath("spec", "mixedInstancesPolicy"), group.spec.mixedInstanceTypes)
         var problems: [SpecProblem] = []
         if Set(types).count < types.count { problems.append(SpecProblem(path.key("instances"), "has a type twice")) }
+        if group.statedArchitectures == nil,
+            let place = types.firstIndex(where: { Architecture(ofInstanceType: $0) != group.awsArchitecture })
+        {
+            let reason =
+                "\(types[place]) is not for \(group.awsArchitecture), as \(group.spec.machineType ?? types[0]) is"
+            problems.append(
+                SpecProblem(path.key("instances").index(place), reason, remedy: "use a group for each architecture")
+            )
+        }
         if let strategy = mix.text("spotAllocationStrategy"), strategy != "lowest-price",
             mix.number("spotInstancePools") != nil
         {

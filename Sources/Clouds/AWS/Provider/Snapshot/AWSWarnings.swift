@@ -10,7 +10,7 @@ extension AWSSnapshot {
         let spec = launch.cluster.cluster.spec
         let images = try await cloud.offers.images(of: launch.cluster, account.client)
         var lines = launch.cluster.groups.compactMap { group in
-            images[group.spec.image ?? ""].flatMap { UnsupportedImage.warning(aboutResolved: $0.name, of: group) }
+            images[group.imageKey].flatMap { UnsupportedImage.warning(aboutResolved: $0.name, of: group) }
         }
         if let zone = spec.dnsZone, spec.topology?.dns?.type == .private, spec.networkID == nil, networkIDs.isEmpty {
             lines.append(

@@ -67,7 +67,8 @@ extension GCEModel {
         let lists = [("node_labels", labels), ("node_taints", taints)].filter { !$1.isEmpty }.map {
             ";\($0)=\($1.joined(separator: ","))"
         }
-        return "AUTOSCALER_ENV_VARS: os_distribution=ubuntu;arch=amd64;os=linux" + lists.joined()
+        let architecture = cluster.rules.declaredArchitecture(of: group)
+        return "AUTOSCALER_ENV_VARS: os_distribution=ubuntu;arch=\(architecture);os=linux" + lists.joined()
     }
 
     private func template(of group: InstanceGroup) throws -> Resource {

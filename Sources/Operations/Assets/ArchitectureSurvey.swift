@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+package import ClusterAPI
+
+/// Finds the architectures for which each group needs files: that of its new machines, and those of the running ones.
+struct ArchitectureSurvey {
+    let cluster: ResolvedCluster
+    let inForce: CurrentConfiguration?
+    /// The machines' reports; without them, every published architecture counts as running.
+    var board: StatusBoard?
+    var launched: [CloudInventory.Machine] = []
+    /// What the cloud says of images, by their names in the specs.
+    var images: [String: Architecture] = [:]
+
+    /// The cluster with the result.
+    var surveyed: ResolvedCluster {
+        var result = cluster
+        for group in cluster.groups where result.foundArchitectures[group.metadata.name] == nil {
+            let published = inForce?.nodes[group.metadata.name]?.publishedArchitectures ?? []
+            let running = running(in: group, among: published)
+            let new = ofNewMachines(in: group, after: published, beside: running)
+            result.foundArchitectures[group.metadata.name] = new + running.filter { !new.contains($0) }
+        }
+        return result
+    }
+
+    private func ofNewMachines(
+        in group: InstanceGroup,
+        after published: [Architecture],
+        beside running: [Architecture]
+    ) -> [Architecture] {
+        if let stated = group.statedArchitectures { return stated }
+        if let found = images[group.spec.image ?? ""] ?? cluster.rules.architecture(of: group.spec) { return [found] }
+        if cluster.facts.launching == .byEnrollment, !running.isEmpty { return running }
+        return published.first.map { [$0] } ?? cluster.architectures(of: group)
+    }
+
+    /// A machine that has not reported yet may be of any published architecture.
+    private func running(in group: InstanceGroup, among published: [Architecture]) -> [Architecture] {
+        guard let board else { return published }
+        let names = launched.filter { $0.instanceGroup == group.metadata.name }.map(\.name)
+        var found: Set<Architecture> = []
+        for name in names + cluster.machines(of: group).map(\.name) {
+            found.formUnion(board.report(of: "nodeup", on: name).map { [$0.architecture ?? .amd64] } ?? published)
+        }
+        return Architecture.allCases.filter(found.contains)
+    }
+}
+
+extension ClusterRepository {
+    /// A cluster's declared groups for another store, which knows nothing of the machines that were enrolled here.
+    package func groupsStatingArchitectures(of cluster: ResolvedCluster) async throws -> [InstanceGroup] {
+        var (declared, known) = (try await groups(of: cluster.name), await withArchitectures(cluster))
+        guard cluster.facts.launching == .byEnrollment, known.architectures != [.amd64] else { return declared }
+        for index in declared.indices {
+            let names = known.architectures(of: declared[index]).map(\.rawValue).joined(separator: ",")
+            declared[index].metadata.annotations[InstanceGroup.architecturesAnnotation] = names
+        }
+        return declared
+    }
+
+    /// Adds to a cluster the architectures that its current generation has, for whoever asks neither cloud nor machines.
+    func withArchitectures(_ cluster: ResolvedCluster) async -> ResolvedCluster {
+        ArchitectureSurvey(cluster: cluster, inForce: await CurrentConfiguration(of: cluster.name, in: self)).surveyed
+    }
+}

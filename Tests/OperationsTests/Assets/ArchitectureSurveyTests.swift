@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import Core
+import NodeOS
+import Testing
+
+@testable import CommandTesting
+@testable import Operations
+
+struct ArchitectureSurveyTests {
+    @Test("a group that changes keeps its former files until no machine may need them") func leftovers() async throws {
+        var bench = try await Bench.withMetal()
+        try await bench.exportJoin()
+        try await bench.edit("ig nodes", "metadata:", "metadata:\n  annotations: {kopslite.io/architectures: arm64}")
+        var survey = try await ArchitectureSurvey(
+            cluster: bench.repository.resolved("demo.example.com"),
+            inForce: CurrentConfiguration(of: "demo.example.com", in: bench.repository),
+            board: StatusBoard()
+        )
+        #expect(survey.surveyed.foundArchitectures["nodes"] == [.arm64, .amd64])
+        survey.board?.reports = [
+            AgentStatus(
+                agent: "nodeup",
+                instance: "nodes-1",
+                instanceGroup: "nodes",
+                phase: .converged,
+                started: bench.now,
+                updated: bench.now
+            )
+        ]
+        #expect(survey.surveyed.foundArchitectures["nodes"] == [.arm64, .amd64])
+        survey.board?.reports[0].architecture = .arm64
+        #expect(survey.surveyed.foundArchitectures == ["nodes": [.arm64], "control-plane-a": [.amd64]])
+    }
+
+    @Test(
+        "user-data checks the digest of the machine's own nodeup",
+        arguments: [
+            ("x86_64", 64, "digest-of-nodeup"), ("aarch64", 64, "digest-of-arm64/nodeup"),
+            ("aarch64", 32, "a 32-bit system on aarch64"), ("riscv64", 64, "this machine is riscv64"),
+        ]
+    )
+    func userData(machine: String, bits: Int, expected: String) async throws {
+        let nodeups = ["nodeup", "arm64/nodeup"].map {
+            AssetLock.Entry(name: $0, sha256: "digest-of-\($0)", size: nil, path: "", sources: [], roles: [])
+        }
+        let programs = "uname() { echo \(machine); }; getconf() { echo \(bits); }; sha256sum() { cat; }\n"
+        let script = programs + UserData.installing(nodeups).replacing("/usr/local/bin/nodeup", with: "true")
+        let result = try await SubprocessRunner().result(of: Command("sh", ["-euc", script]))
+        #expect((result.text + result.lastErrors).contains(expected))
+        #expect((result.code == 0) == expected.hasPrefix("digest"))
+    }
+}
