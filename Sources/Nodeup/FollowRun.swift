@@ -38,6 +38,7 @@ struct FollowRun: Sendable {
         guard try !lock().isHeld else { return nil }
         let inputs = try await SealedInputs.required(on: node, by: "follow", for: "there is no cluster to follow")
         let lookup = try await look(inputs)
+        await FollowNote.keep(nil, on: node)
         let last = try? JSONDecoder().decode(Attempt.self, from: Data(try await node.read(Self.memory)))
         var status = try? AgentStatus(parsing: try await node.read(StatusReporter.journal))
         // Another run would only repeat this warning, until the machine's name servers change.
@@ -87,7 +88,9 @@ struct FollowRun: Sendable {
             // An unusable head has to be reported, which is the job of the run.
             return Lookup(found: error.code, text: "\(error)")
         } catch {
-            throw Failure(acquiringFrom: inputs.boot.store, error)
+            let failure = Failure(acquiringFrom: inputs.boot.store, error)
+            await FollowNote.keep(AgentFailure(failure), on: node)
+            throw failure
         }
     }
 

@@ -158,6 +158,21 @@ import Testing
         } throws: { error in
             (error as? Failure)?.code == "store-unreadable"
         }
-        #expect(await scene.node.effects.isEmpty)
+        #expect(await !scene.node.effects.contains { $0.hasPrefix("changeUnit") })
+    }
+
+    @Test func aStoreThatIsOutOfReachShowsInTheMetricsUntilItIsBack() async throws {
+        let scene = try await Scene()
+        await scene.node.change { $0.putDirectory(FollowNote.path.removingLastComponent()) }
+        func check(_ open: @escaping @Sendable (String) throws -> any StateStore) async throws -> String {
+            let free = RunLock.Snapshot(isHeld: false, owner: "", began: 0)
+            _ = try? await FollowRun(node: scene.node, open: open, lock: { free }, now: { Fixture.now }).run()
+            var monitor = MachineMonitor(node: scene.node, log: { _ in }, client: { _ in throw CancellationError() })
+            await monitor.pass(at: Fixture.now, elapsed: .zero)
+            return String(decoding: try await scene.node.read("/run/kopslite/metrics/nodeup.prom"), as: UTF8.self)
+        }
+        let cutOff = try await check { throw StoreError.unavailable(url: $0, reason: "no route") }
+        #expect(cutOff.contains(#"kind="warning",code="store-unreadable""#))
+        #expect(try await !check { _ in scene.store }.contains("kopslite_nodeup_problem"))
     }
 }

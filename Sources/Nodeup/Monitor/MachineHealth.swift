@@ -22,6 +22,8 @@ struct MachineHealth: Sendable {
     private(set) var problem: Problem?
     private var retryingSince: Date?
     var lastCheck: DriftNote?
+    /// Why the last check for a new generation could not read the store.
+    var followFailure: AgentFailure?
     var certificates: [CertificateAge] = []
 
     /// Takes nodeup's report into account; a run that is under way clears nothing.
@@ -64,6 +66,9 @@ struct MachineHealth: Sendable {
             samples.set(.lastRunSuccess, isTrue: lastRun.phase == .converged)
         }
         if let problem { samples.set(.problem, [problem.kind.rawValue, problem.failure.code], isTrue: true) }
+        if let followFailure {
+            samples.set(.problem, [Problem.Kind.warning.rawValue, followFailure.code], isTrue: true)
+        }
         for certificate in certificates {
             samples.set(.certificateExpiry, [certificate.path], time: certificate.end)
             samples.set(.certificateOverdue, [certificate.path], isTrue: certificate.isOverdue(at: now))

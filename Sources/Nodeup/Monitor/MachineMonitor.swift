@@ -36,6 +36,7 @@ struct MachineMonitor {
         let before = health.lastRun?.started
         if let status = await StatusReporter.newest(on: node) { health.note(status, at: now) }
         health.lastCheck = await DriftNote.read(on: node)
+        health.followFailure = await FollowNote.read(on: node)
         if elapsed >= nextReading || health.lastRun?.started != before {
             nextReading = elapsed + .seconds(60)
             inputs = (try? await SealedInputs.read(from: node)) ?? inputs

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import FoundationEssentials
+import NodeOS
+import SystemPackage
+
+/// Tells `nodeup monitor` why `nodeup follow` cannot read the store, which starts no run and so reaches no report.
+enum FollowNote {
+    /// nodeup-monitor.service makes the directory.
+    static let path: FilePath = "/run/kopslite/monitor/follow.json"
+
+    static func read(on node: any NodeReader) async -> AgentFailure? {
+        try? JSONDecoder().decode(AgentFailure.self, from: Data(await node.read(path)))
+    }
+
+    /// Keeps the outcome of a check, and writes nothing while that stays the same.
+    static func keep(_ failure: AgentFailure?, on node: any NodeWriter) async {
+        guard await read(on: node) != failure else { return }
+        if let failure {
+            try? await node.write([UInt8](JSONEncoder().encode(failure)), to: path, attributes: .init(mode: 0o600))
+        } else {
+            try? await node.remove(path)
+        }
+    }
+}
