@@ -29,6 +29,10 @@ extension InstanceGroup {
         guard let statedArchitectures else {
             return [SpecProblem(Self.architecturesPath, "is not a list of architectures", remedy: "use amd64 or arm64")]
         }
+        if cloud.launching == .onThisHost, statedArchitectures != [.current] {
+            let reason = "must be \(Architecture.current), since the machines run on this host"
+            return [SpecProblem(Self.architecturesPath, reason, remedy: "remove it")]
+        }
         guard statedArchitectures.count > 1, cloud.launching != .byEnrollment else { return [] }
         let reason = "names two architectures, but the group's machines have one image"
         return [SpecProblem(Self.architecturesPath, reason, remedy: "use a group for each")]

@@ -31,8 +31,15 @@ struct ArchitectureSurvey {
     ) -> [Architecture] {
         if let stated = group.statedArchitectures { return stated }
         if let found = images[group.spec.image ?? ""] ?? cluster.rules.architecture(of: group.spec) { return [found] }
-        if cluster.facts.launching == .byEnrollment, !running.isEmpty { return running }
-        return published.first.map { [$0] } ?? cluster.architectures(of: group)
+        var known = published
+        if cluster.facts.launching == .byEnrollment {
+            guard running.isEmpty else { return running }
+            // An empty group brings no files of a further architecture into the cluster.
+            known += Architecture.allCases.filter { kind in
+                inForce?.nodes.values.contains { $0.publishedArchitectures.contains(kind) } == true
+            }
+        }
+        return known.first.map { [$0] } ?? cluster.architectures(of: group)
     }
 
     /// A machine that has not reported yet may be of any published architecture.

@@ -79,10 +79,13 @@ struct AssetInventory {
         return roles(on: architecture).flatMap(catalogue.requests) + [catalogue.agent(Self.agent)] + runtimes
     }
 
-    /// Whether a lock has all of these, and for every role that needs them.
+    /// Whether a lock has all of these and the preloaded images, for every role that needs them.
     func isComplete(_ lock: AssetLock, for architecture: Architecture) throws -> Bool {
         try Set(requests(for: architecture).map(\.path)).isSubset(of: lock.assets.map(\.path))
-            && roles(on: architecture).allSatisfy { !lock.assets(of: $0, on: architecture).isEmpty }
+            && roles(on: architecture).allSatisfy { role in
+                let files = lock.assets(of: role, on: architecture).values
+                return !files.isEmpty && Set(preloaded(on: role)).isSubset(of: files.compactMap(\.image))
+            }
     }
 
     private func roles(on architecture: Architecture) -> [InstanceRole] {

@@ -163,6 +163,20 @@ package struct ClusterDraft {
         return group
     }
 
+    /// A new group with edits; its default image is the one for the machine type that they leave it with.
+    package static func applying(_ edits: [FieldEdit], to draft: InstanceGroup, in cluster: Cluster) throws -> APIObject
+    {
+        func edited(_ group: InstanceGroup) throws -> APIObject {
+            try APIObject(document: FieldEdit.apply(edits, to: .instanceGroup(group)).document)
+        }
+        guard let cloud = cluster.provider, let image = cloud.defaults.imageOfNewGroups,
+            case .instanceGroup(let group) = try edited(draft)
+        else { return try edited(draft) }
+        var draft = draft
+        draft.spec.image = cloud.declaredArchitecture(of: group).counterpart(of: image)
+        return try edited(draft)
+    }
+
     /// A group in the subnets that a new cluster has for some zones.
     private func group(_ name: String, _ role: SpecRole, size: Int, in zones: [String]) -> InstanceGroup {
         guard cloud.has(.regionalSubnets) else { return group(name, role, size: size, subnets: zones) }

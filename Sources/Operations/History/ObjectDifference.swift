@@ -102,7 +102,7 @@ package struct ObjectDifference {
             "certificateAuthorities", "signingPairs", "trustedPairs", "keysetRevisions", "kubeletSigner", "readerKeys",
             "endpointKeys",
         ]
-        if names.first == "assets" { return "assets" }
+        if names.first == "assets" || names.first == "arm64Assets" { return "assets" }
         return names.contains { keys.contains($0) || $0.hasPrefix("secret") || $0 == "backupRecipients" }
             ? "keys and secrets" : "machine settings"
     }

@@ -81,6 +81,9 @@ struct CloudArchitectureTests {
                 let text = String(decoding: try template.encoded(), as: UTF8.self)
                 #expect(text.contains(name.hasPrefix("nodes") ? "noble-arm64" : "noble-amd64"))
             }
+            let added = "create ig more --dry-run -o yaml --set spec.machineType=t2a-standard-2"
+            #expect(try await bench.world.run(added).contains("-arm64"))
+            #expect(try await bench.world.run(added + " --set spec.image=own-amd64").contains("image: own-amd64"))
             try await bench.world.run("set ig nodes spec.machineType=e2-medium")
             #expect(
                 await bench.world.refusal(of: "update cluster").contains("spec.machineType: e2-medium is for amd64")
@@ -95,6 +98,11 @@ struct CloudArchitectureTests {
             for name in try await bench.machines() {
                 #expect(try await bench.machine(name).userData.contains("aarch64)") == name.hasPrefix("nodes"))
             }
+            try await bench.world.run("set ig nodes spec.image=raspios")
+            #expect(await bench.world.refusal(of: "update cluster").contains("spec.image: raspios is for armv7l"))
+            let annotation = "metadata.annotations.kopslite.io/architectures=amd64"
+            try await bench.world.run("set ig nodes spec.image=debian-12-ampere \(annotation)")
+            #expect(await bench.world.refusal(of: "update cluster").contains("is for aarch64, which metadata"))
         }
     }
 }

@@ -34,6 +34,26 @@ struct ArchitectureSurveyTests {
         #expect(survey.surveyed.foundArchitectures == ["nodes": [.arm64], "control-plane-a": [.amd64]])
     }
 
+    @Test func anEmptyGroupFollowsTheClusterAndNotThisHost() async throws {
+        var bench = try await Bench.withMetal()
+        for group in ["nodes", "control-plane-a"] {
+            try await bench.edit(
+                "ig \(group)",
+                "metadata:",
+                "metadata:\n  annotations: {kopslite.io/architectures: arm64}"
+            )
+        }
+        let update = "update cluster demo.example.com --yes"
+        try await bench.succeed(update, "create ig more --name demo.example.com --edit=false", update)
+        #expect(try await bench.repository.downloadedArchitectures(of: "more") == [["arm64"]])
+    }
+
+    @Test func localMachinesHaveTheArchitectureOfThisHost() async throws {
+        let bench = try await Bench.withCluster()
+        let annotation = "metadata.annotations.kopslite.io/architectures=arm64"
+        #expect(await bench.run("set ig nodes --name demo.example.com \(annotation)").notes.contains("must be amd64"))
+    }
+
     @Test(
         "user-data checks the digest of the machine's own nodeup",
         arguments: [

@@ -136,12 +136,28 @@ struct OpenStackCloud: TicketCloud, MachineConsole, ImageInspecting {
         for name in Set(cluster.groups.compactMap(\.spec.image)).sorted() {
             let found = try await project.images(called: name)
             guard found.count == 1 else { continue }
-            let told = ["hw_architecture", "architecture", "name"].compactMap {
-                OpenStackProvider.architecture(inName: found[0].text($0))
+            let property = ["hw_architecture", "architecture"].map { found[0].text($0) }.first { !$0.isEmpty } ?? ""
+            let told = OpenStackProvider.architecture(inName: property)
+            for group in cluster.groups where group.spec.image == name {
+                try Self.check(group, whoseImageIsFor: property, told)
             }
-            architectures[name] = told.first ?? .amd64
+            architectures[name] = told ?? OpenStackProvider.architecture(inName: found[0].text("name")) ?? .amd64
         }
         return architectures
+    }
+
+    /// A property that is none of Nova's architectures says nothing.
+    private static func check(_ group: InstanceGroup, whoseImageIsFor property: String, _ told: Architecture?) throws {
+        let subject = "InstanceGroup \(group.metadata.name): spec.image: \(group.spec.image ?? "") is for \(property)"
+        if told == nil, property.lowercased().prefixMatch(of: /arm|i[3-6]86|mips|ppc|riscv|s390|sparc/) != nil {
+            throw Failure.cloudRefused(subject, hint: "use an image with a 64-bit system for amd64 or arm64")
+        }
+        if let told, group.statedArchitectures?.contains(told) == false {
+            throw Failure.cloudRefused(
+                "\(subject), which \(InstanceGroup.architecturesPath) contradicts",
+                hint: "remove the annotation, or use another image"
+            )
+        }
     }
 
     func imageName(of order: MachineOrder, in project: OpenStackProject) async throws -> String? {

@@ -78,6 +78,6 @@ struct CreateInstanceGroupCommand: ContextCommand {
             in: cluster,
             beside: others
         )
-        return try APIObject(document: FieldEdit.apply(fields.edits(), to: .instanceGroup(draft)).document)
+        return try ClusterDraft.applying(fields.edits(), to: draft, in: cluster)
     }
 }

@@ -12,7 +12,7 @@ def reset():
     for key, name, cores, memory, disk in FLAVORS:
         add('flavors', {'id': key, 'name': name, 'vcpus': cores, 'ram': memory, 'disk': disk, 'swap': '', 'OS-FLV-EXT-DATA:ephemeral': 0, 'rxtx_factor': 1.0,
                         'OS-FLV-DISABLED:disabled': False, 'os-flavor-access:is_public': True, 'description': None, 'extra_specs': {}, 'links': []})
-    for own in {'name': 'debian-12'}, {'name': 'debian-12-ampere', 'architecture': 'aarch64'}:
+    for own in {'name': 'debian-12'}, {'name': 'debian-12-ampere', 'architecture': 'aarch64'}, {'name': 'raspios', 'hw_architecture': 'armv7l'}:
         add('images', own | {'status': 'active', 'visibility': 'public', 'disk_format': 'raw', 'container_format': 'bare', 'min_disk': 0,
                              'min_ram': 0, 'size': 1048576, 'owner': OTHER_PROJECT, 'protected': False, 'os_hidden': False, 'tags': [],
                              'created_at': now(), 'updated_at': now()})
