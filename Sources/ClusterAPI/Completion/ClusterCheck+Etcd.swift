@@ -28,7 +28,7 @@ extension ClusterCheck {
         if !cluster.spec.etcdClusters.isEmpty, main == nil {
             problems.append(SpecProblem(path, "does not include main", remedy: "add it, or remove etcdClusters"))
         }
-        return problems + EtcdMetricsCheck.problems(of: cluster.spec.etcdClusters, at: path)
+        return problems + EtcdMetricsCheck.problems(of: cluster.spec, at: path)
     }
 
     private var main: EtcdClusterSpec? { full.etcdClusters.first { $0.name == EtcdClusterConfig.names[0] } }

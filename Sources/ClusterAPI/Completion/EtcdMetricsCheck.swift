@@ -7,8 +7,10 @@ enum EtcdMetricsCheck {
         2379, 2380, 2382, 2383, 3999, 4000, 9100, 10248, 10249, 10250, 10256, 10257, 10258, 10259, 21362,
     ]
 
-    static func problems(of clusters: [EtcdClusterSpec], at path: SpecPath) -> [SpecProblem] {
+    static func problems(of spec: ClusterSpec, at path: SpecPath) -> [SpecProblem] {
         var taken = reserved
+        let proxy = spec.kubeProxy["metricsBindAddress"]?.argument.split(separator: ":").last
+        if let port = proxy.flatMap({ Int($0) }) { taken.insert(port) }
         func problem(_ text: String, at path: SpecPath) -> SpecProblem? {
             guard let url = EtcdURL(text) else {
                 return SpecProblem(
@@ -30,7 +32,7 @@ enum EtcdMetricsCheck {
                 remedy: "give each URL a port of its own, such as 2381 for main and 2384 for events"
             )
         }
-        return clusters.enumerated().flatMap { number, etcd in
+        return spec.etcdClusters.enumerated().flatMap { number, etcd in
             let list = path.index(number).key("manager").key("listenMetricsURLs")
             return (etcd.manager?.listenMetricsURLs ?? []).enumerated().compactMap { problem($1, at: list.index($0)) }
         }

@@ -51,9 +51,10 @@ package struct FlagRule: Sendable {
 
     /// For flags without a field.
     private static let byFlag = [
+        "healthz-bind-address": address,
         "bind-address": FlagRule("0.0.0.0, :: or 127.0.0.1, since kubelet probes the pod at 127.0.0.1") {
             ["0.0.0.0", "::", "127.0.0.1"].contains($0)
-        }
+        },
     ]
 
     private static func rule(of name: String, in type: String) -> FlagRule? {
@@ -139,10 +140,10 @@ package struct FlagRule: Sendable {
 
     private static let portRange = FlagRule("a range of ports such as 30000-32767") { GoText.ports($0) != nil }
 
-    /// Only IPv4 is checked, and the empty text turns the server off.
+    /// Of IPv6, only the characters are checked, and the empty text turns the server off.
     private static let address = FlagRule("an address such as 127.0.0.1 or 127.0.0.1:10249") { text in
         let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-        guard parts.count < 3, !text.isEmpty else { return true }
+        guard parts.count < 3, !text.isEmpty else { return text.allSatisfy { $0.isHexDigit || "[:.]".contains($0) } }
         return IPv4Address(String(parts[0])) != nil && (parts.count == 1 || UInt16(parts[1]) != nil)
     }
 

@@ -60,6 +60,11 @@ struct MonitoringTests {
         for component in ["kubeScheduler", "kubeControllerManager"] {
             await scene.refused(set + component + ".extraArgs.bind-address=10.0.0.1", saying: "kubelet probes")
         }
+        for field in ["metricsBindAddress", "extraArgs.healthz-bind-address"] {
+            await scene.refused(set + "kubeProxy.\(field)=http://0.0.0.0:10249", saying: "must be an address")
+        }
+        let both = "kubeProxy.metricsBindAddress=0.0.0.0:8081 spec.etcdClusters[0].manager.listenMetricsURLs="
+        await scene.refused(set + both + "http://0.0.0.0:8081", saying: "already in use")
     }
 
     @Test func anOlderNodeupWouldDropEtcdsAddresses() async throws {
