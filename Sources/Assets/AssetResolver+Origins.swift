@@ -85,7 +85,7 @@ extension AssetResolver.Request {
         case .installation: "install nodeup and protokube next to this program"
         case nil where name == "etcd": "choose etcd 3.5.10 or later, whose official archives will do"
         case nil:
-            "check --kubernetes-version and --file-repository, which must have the layout of the official release site"
+            "add them in the layout of the official release site, or change the cluster's spec.kubernetesVersion or spec.assets.fileRepository"
         }
     }
 }

@@ -13,15 +13,19 @@ extension ClusterCheck {
             placeWarnings(), managerWarnings(), cluster.spec.authorization?.alwaysAllow == nil ? [] : [open],
             componentChecks.flatMap(\.warnings), fileWarnings(), cluster.written.warnings, dnsWarnings(),
             cluster.spec.containerd?.warnings(in: cluster.spec) ?? [], roomWarnings(), rules.warnings(in: self),
-            clouds.addons.warnings(in: self),
+            clouds.addons.warnings(in: self), cluster.metadata.architectureWarnings(isOfGroup: false),
         ]
         return all.flatMap { $0 }
     }
 
     /// The same for one of its groups.
     package func warnings(of group: InstanceGroup) -> [SpecProblem] {
-        GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds).kubeletCheck.warnings
-            + group.written.warnings + (group.spec.containerd?.warnings(in: cluster.spec) ?? [])
+        let all: [[SpecProblem]] = [
+            GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds).kubeletCheck.warnings,
+            group.written.warnings, group.spec.containerd?.warnings(in: cluster.spec) ?? [],
+            group.metadata.architectureWarnings(isOfGroup: true),
+        ]
+        return all.flatMap { $0 }
     }
 
     /// A subnet cannot grow later, and a rolling update needs an address besides those of the machines.

@@ -39,6 +39,18 @@ extension InstanceGroup {
     }
 }
 
+extension ObjectMeta {
+    /// Annotations that are meant to state architectures, but are misspelt or on the wrong object.
+    func architectureWarnings(isOfGroup: Bool) -> [SpecProblem] {
+        let right = InstanceGroup.architecturesAnnotation
+        return annotations.keys.sorted().filter { $0.hasPrefix("kopslite.io/arch") && !(isOfGroup && $0 == right) }.map
+        {
+            let path = SpecPath("metadata", "annotations").key($0)
+            return SpecProblem(path, "is not used", remedy: "give the instance group the annotation \(right)")
+        }
+    }
+}
+
 extension CloudRules {
     /// The architecture of a group's new machines, as far as its spec tells.
     package func declaredArchitecture(of group: InstanceGroup) -> Architecture {

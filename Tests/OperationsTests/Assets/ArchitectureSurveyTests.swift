@@ -48,6 +48,20 @@ struct ArchitectureSurveyTests {
         #expect(try await bench.repository.downloadedArchitectures(of: "more") == [["arm64"]])
     }
 
+    @Test(arguments: [
+        ("cluster", "architectures", true), ("ig nodes", "arch", true), ("ig nodes", "architectures", false),
+    ])
+    func anAnnotationWithoutEffectIsWarnedOf(object: String, key: String, isWarnedOf: Bool) async throws {
+        var bench = try await Bench.withMetal()
+        let shown = try await bench.succeed("get \(object) --name demo.example.com -o yaml")
+        bench.files["edited.yaml"] = shown.replacing(
+            "metadata:",
+            with: "metadata:\n  annotations: {kopslite.io/\(key): arm64}"
+        )
+        let result = await bench.run("replace -f edited.yaml")
+        #expect(result.code == 0 && result.notes.contains("is not used") == isWarnedOf, "\(result.text)")
+    }
+
     @Test func localMachinesHaveTheArchitectureOfThisHost() async throws {
         let bench = try await Bench.withCluster()
         let annotation = "metadata.annotations.kopslite.io/architectures=arm64"
