@@ -54,8 +54,10 @@ extension Keyset.Pair {
         guard certificate.isEmpty else {
             return (try? CertificateInspector.inspect(pem: certificate))?.belongs(toPrivateKey: privateKey) == true
         }
-        guard let key = try? P256.Signing.PrivateKey(pemRepresentation: privateKey) else { return false }
-        return PEMText.line(key.publicKey.pemRepresentation) == publicKey
+        guard let key = try? CertificateInspector.parseKey(privateKey, what: "private key"), let publicKey else {
+            return false
+        }
+        return key.publicKey == (try? Certificate.PublicKey(pemEncoded: publicKey))
     }
 }
 

@@ -4,7 +4,7 @@ package import StateStore
 /// A store that shows what EC2 instances write through an ``OwnPrefixStore`` under the keys of the ``ClusterLayout``.
 ///
 /// It learns from listings where those objects are, so whoever lists before reading makes no further request.
-package actor MergedPrefixStore: StateStore {
+package actor MergedPrefixStore: LargeObjectReading {
     package nonisolated let url: String
     private let base: any StateStore
     /// Sorted; an object has several places if its machine has had several roles.
@@ -24,6 +24,11 @@ package actor MergedPrefixStore: StateStore {
         return copies.max {
             ObjectAuthenticator.order(of: $0.bytes).stamp < ObjectAuthenticator.order(of: $1.bytes).stamp
         }
+    }
+
+    package func read(_ key: StoreKey, from offset: Int, count: Int) async throws -> [UInt8]? {
+        if let base = base as? any LargeObjectReading { return try await base.read(key, from: offset, count: count) }
+        return try await base.read(key).map { Array($0.bytes.dropFirst(offset).prefix(count)) }
     }
 
     package func list(_ prefix: StoreKey) async throws -> [StoreKey] {

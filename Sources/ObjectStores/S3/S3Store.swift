@@ -50,6 +50,22 @@ public struct S3Store: StateStore {
         }
     }
 
+    package func read(_ key: StoreKey, from offset: Int, count: Int) async throws -> [UInt8]? {
+        let range = [(name: "range", value: "bytes=\(offset)-\(offset + count - 1)")]
+        return try await retries.run { _ in
+            try await outcome(of: S3Client.Call("GET", location.key(key), headers: range, limit: count)) { answer in
+                switch answer.response.status {
+                case 206,
+                    200 where offset == 0:
+                    .done(answer.response.body)
+                case 416: .done([])
+                case 404 where answer.isAboutObject: .done(nil)
+                default: nil
+                }
+            }
+        }
+    }
+
     /// Where an object is served, if the bucket is in a region.
     package func address(of key: StoreKey, in region: String) -> String {
         location.address(of: location.key(key), region: region).url
@@ -200,6 +216,8 @@ public struct S3Store: StateStore {
         )
     }
 }
+
+extension S3Store: LargeObjectReading {}
 
 extension S3Location {
     /// The headers for all written objects.

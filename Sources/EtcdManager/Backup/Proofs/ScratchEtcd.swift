@@ -50,9 +50,14 @@ struct ScratchEtcd {
     /// Starts etcd with the data, asks what it holds, and stops it.
     ///
     /// - Throws: ``BackupDamage`` `backup-not-serving` if etcd exits by itself; ``Failure``.
-    func holdings() async throws -> EtcdCommands.DataStatus {
+    func holdings() async throws -> EtcdCommands.DataStatus { try await serving { try await $0.data(at: 0) } }
+
+    /// Starts etcd with the data, asks it something, and stops it; it throws like ``holdings()``.
+    func serving<Answer: Sendable>(
+        _ ask: @escaping @Sendable (EtcdCommands) async throws -> Answer
+    ) async throws -> Answer {
         let (commands, server) = (commands, try server)
-        return try await withThrowingTaskGroup(of: EtcdCommands.DataStatus?.self) { group in
+        return try await withThrowingTaskGroup(of: Answer?.self) { group in
             group.addTask {
                 let result = try await commands.runner.result(of: server)
                 guard result.code < EtcdCommands.notItsOwn else {
@@ -68,7 +73,7 @@ struct ScratchEtcd {
                     "etcd \(commands.tools.release) exited with status \(result.code) on its data: \(result.lastErrors)"
                 )
             }
-            group.addTask { try await commands.data(at: 0) }
+            group.addTask { try await ask(commands) }
             defer { group.cancelAll() }
             guard let answer = try await group.next(), let holdings = answer else { throw CancellationError() }
             return holdings

@@ -46,6 +46,8 @@ struct EtcdCommands {
     var directory: FilePath?
     /// The time limit of each command.
     var limit: Duration = .seconds(1800)
+    /// How many bytes a command may print; `nil` for the usual limit.
+    var outputLimit: Int?
 
     /// Saves a member's data, followed by etcd's checksum, to a new file.
     ///
@@ -104,6 +106,19 @@ struct EtcdCommands {
         )
     }
 
+    /// Up to `limit` keys with their values, from one key on and before another.
+    func values(from start: String, before end: String, limit: Int) async throws -> [(key: String, value: [UInt8])] {
+        struct Pair: Decodable { let key: Data, value: Data? }
+        struct Page: Decodable { let kvs: [Pair]? }
+        var large = self
+        large.outputLimit = limit * (3 << 20)
+        let page: Page = try decode(
+            try await large.ask(["get", start, end, "--limit=\(limit)", "--consistency=s"]),
+            "get"
+        )
+        return (page.kvs ?? []).map { (String(decoding: $0.key, as: UTF8.self), [UInt8]($0.value ?? Data())) }
+    }
+
     /// Exit codes from here on are not etcd's own: timeout(1) and env(1) use 124 to 127, and signals, such as those of
     /// the kernel's OOM killer, give 128 and more.
     static let notItsOwn: Int32 = 124
@@ -119,7 +134,8 @@ struct EtcdCommands {
 
     @discardableResult
     func run(_ program: FilePath, _ arguments: [String], failing code: String) async throws -> String {
-        let command = command(program, arguments)
+        var command = command(program, arguments)
+        command.outputLimit = outputLimit ?? command.outputLimit
         let result = try await runner.result(of: command)
         guard result.code == 0 else {
             if result.code >= Self.notItsOwn {

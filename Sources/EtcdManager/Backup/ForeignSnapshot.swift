@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+package import FoundationEssentials
+package import NodeOS
+package import StateStore
+package import SystemPackage
+
+/// A snapshot of etcd that another program has taken, as a file on this machine.
+package struct ForeignSnapshot: Sendable {
+    /// Receives a key and its value.
+    package typealias Visitor = @Sendable (String, [UInt8]) throws -> Void
+
+    private let file: FilePath
+    private let tools: EtcdTools
+    private let runner: any CommandRunner
+
+    /// The file's directory has to be private, and gets a copy of the data.
+    package init(_ file: FilePath, tools: EtcdTools, runner: any CommandRunner) {
+        (self.file, self.tools, self.runner) = (file, tools, runner)
+    }
+
+    /// Restores it into a scratch etcd, and says what that serves; `visit` gets the keys below a prefix that ends with a slash.
+    ///
+    /// - Throws: ``Failure``, with the code of a ``BackupDamage`` if the snapshot is at fault.
+    package func examine(
+        visiting prefix: String? = nil,
+        _ visit: @escaping Visitor = { _, _ in }
+    ) async throws -> SnapshotFacts {
+        let etcd = ScratchEtcd(
+            runner: runner,
+            tools: tools,
+            directory: file.removingLastComponent(),
+            limit: .seconds(900)
+        )
+        do {
+            // First, since only a restore compares the file with its checksum.
+            try await etcd.restore(file)
+            let status = try await etcd.commands.status(of: file)
+            let data = try await etcd.serving { commands in
+                if let prefix { try await Self.walk(prefix, with: commands, visit) }
+                return try await commands.data(at: 0)
+            }
+            let snapshot = SnapshotFile(path: file)
+            return SnapshotFacts(
+                size: try snapshot.size(),
+                sha256: try snapshot.sha256(),
+                hash: status.hash,
+                revision: status.revision,
+                keys: data.keys,
+                records: status.totalKey,
+                hashKV: nil
+            )
+        } catch let damage as BackupDamage {
+            throw Failure(.permanent, code: damage.code, damage.description)
+        }
+    }
+
+    private static func walk(_ prefix: String, with commands: EtcdCommands, _ visit: Visitor) async throws {
+        // The digit follows the slash.
+        let end = String(prefix.dropLast()) + "0"
+        var start = prefix
+        while true {
+            // An argument cannot hold a NUL, so each page begins with the last key of the one before.
+            let page = try await commands.values(from: start, before: end, limit: 100).filter { $0.key != start }
+            guard let last = page.last else { return }
+            for (key, value) in page { try visit(key, value) }
+            start = last.key
+        }
+    }
+
+    /// Stores it as a backup, which is tested again before it is restored.
+    package func upload(
+        with facts: SnapshotFacts,
+        as source: BackupSource,
+        to backups: BackupStore,
+        sealedTo recipients: [RecipientKey],
+        now: Date
+    ) async throws -> BackupRecord {
+        let record = BackupRecord(
+            name: BackupName(taken: now, revision: facts.revision),
+            source: source,
+            member: "imported",
+            etcdRelease: tools.release,
+            reason: .before("takeover"),
+            taken: now.formatted(.iso8601),
+            snapshot: facts,
+            chunks: [],
+            encryption: nil
+        )
+        return try await backups.upload(file, as: record, sealedTo: recipients)
+    }
+}
