@@ -29,7 +29,7 @@ let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 
 /// Each has a folder in `Sources/Clouds`, with the files that its provider embeds.
 let clouds: KeyValuePairs<String, [String]> = [
-    "AWS": ["fetch-nodeup.py"],
+    "AWS": ["fetch-nodeup.py", "Takeover/bucket_folder.py"],
     "GCE": ["fetch-nodeup.py"],
     "Local": ["machine-image.sh", "package-lists.txt", "runc-wrapper.sh"],
     "Metal": [],
@@ -195,7 +195,7 @@ let sourceTargets: [Target] = [
             "EtcdManager",
             "Eviction", "HTTP", "KubeAPI", "Monitoring", "NodeBuilders", "NodeOS", "ObjectStores", "PKI",
             "Platform",
-            "StateStore", system, yams,
+            "StateStore", crypto, cryptoExtras, system, yams,
         ] + providers,
         resources: [
             .embedInCode("Machines/UserData/user-data.sh"), .embedInCode("Machines/UserData/install-nodeup.sh"),
@@ -203,6 +203,7 @@ let sourceTargets: [Target] = [
             .embedInCode("Enroll/join.sh"),
             .embedInCode("Enroll/cloud-config.yaml"), .embedInCode("Enroll/meta-data.yaml"),
             .embedInCode("Validate/Traffic/probe.sh"), .embedInCode("Alerts/alerts.yaml"),
+            .embedInCode("Takeover/freeze.py"),
         ]
     ),
     program(

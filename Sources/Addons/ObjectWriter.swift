@@ -33,7 +33,8 @@ actor ObjectWriter: AddonTarget {
         if live == nil, reference.extendsAPI, let starting = try await startingWorkload() {
             throw AddonError.transient("it waits for \(starting)")
         }
-        let complete = try completed(manifest, live: live)
+        var complete = try completed(manifest, live: live)
+        if let live { complete = KeptSelector(reference: reference, live: live).applied(to: complete) }
         let (object, yielded) = live.map { FieldOwners(of: $0).yielding(complete) } ?? (complete, [])
         let patch = live.flatMap { Adoption(reference: reference, manifest: object, live: $0).patch }
         let before = live

@@ -25,7 +25,7 @@ extension Catalogue {
             PackageResources.bootstrap_yaml,
             spec.omitsKubeProxy ? nil : PackageResources.kube_proxy_yaml,
             config.network.hasExternalCNI == true ? nil : PackageResources.pod_network_yaml,
-            PackageResources.kube_dns_yaml,
+            cluster.canReturnToKops ? nil : PackageResources.kube_dns_yaml,
         ]
         return try zip(Self.builtInNames, texts).compactMap { name, text in
             guard let text, spec.override(of: name)?.managed != false else { return nil }
@@ -84,6 +84,9 @@ extension Catalogue {
             "configuration": kubeProxy.configuration(), "arguments": .array(kubeProxy.arguments.map(JSONValue.string)),
             "kubeconfig": kubeProxy.kubeconfig,
             "resources": ContainerResources(of: .proxy, in: config).document,
+            "avoidedNodes": cluster.takeover.flatMap {
+                $0.workers.isEmpty ? .none : JSONValue.array($0.workers.sorted().map(JSONValue.string))
+            } ?? JSONValue.null,
         ]
         // A parameter that is not set is null, so that it can be told from one that is misspelt.
         let optional: [String: String?] = [

@@ -32,6 +32,12 @@ package struct Ownership {
         (self.cluster, self.resource, self.tags, self.key) = (cluster, resource, tags, key)
     }
 
+    /// Whether the tags say that kopslite manages the resources.
+    package var isClaimed: Bool { tags[key(Self.targetTag)] != nil }
+
+    /// The keys of the ``tags(target:store:)``.
+    package static var keys: [String] { [targetTag, storeTag] }
+
     /// The tags that claim a cluster's resources.
     package static func tags(target: String, store: String?) -> [String: String] {
         [targetTag: target, storeTag: store.map(place)].compactMapValues(\.self)

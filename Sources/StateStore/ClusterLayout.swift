@@ -20,6 +20,7 @@ public import ClusterAPI
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
 /// <cluster>/rollout/progress.json                                           the progress of the last rolling update
+/// <cluster>/rollout/takeover.json                                           the progress of a takeover from kops
 /// <cluster>/discovery/api.json                                              where the API servers answer
 /// <cluster>/etcd/changed                                                    wakes control planes that are idle
 /// <cluster>/etcd/<main|events>/identity.json                                the members, and which data they hold
@@ -132,6 +133,8 @@ public struct ClusterLayout: Sendable, Equatable {
     package func account() throws(StoreError) -> StoreKey { try key("cloud", "account.json") }
     /// The progress of a rolling update, which only operators read.
     public func rollout() throws(StoreError) -> StoreKey { try key("rollout", "progress.json") }
+    /// The progress of a takeover from kops, which only operators read.
+    package func takeover() throws(StoreError) -> StoreKey { try key("rollout", "takeover.json") }
     /// The addresses of the API servers: one object, so that workers need not list.
     public func endpoints() throws(StoreError) -> StoreKey { try key("discovery", "api.json") }
     /// Everything of all etcd clusters.

@@ -29,6 +29,11 @@ spec:
       labels: {k8s-app: kube-proxy}
       annotations: {kopslite.io/settings: "${proxy.settingsDigest}"}
     spec:
+      affinity:
+        $if: proxy.avoidedNodes
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: NotIn, values: "${proxy.avoidedNodes}"}]}]
       hostNetwork: true
       nodeSelector: {kubernetes.io/os: linux}
       priorityClassName: system-node-critical

@@ -96,6 +96,8 @@ package struct CloudContext: Sendable {
     package var checksAccount = false
     /// Whether plans are only shown, so that this check notes what it would refuse.
     package var isPreview = false
+    /// `nil` unless the objects that kops has made for the cluster count as its own.
+    package var takeover: CloudTakeover?
 
     package init(
         requests: StoreContext,

@@ -69,6 +69,7 @@ extension ClusterCheck {
 extension ResolvedCluster {
     /// As ``Cluster/maintainedZone``; control planes that are launched with tickets cannot call their cloud, so an update keeps its zone.
     package var maintainedZone: String? {
-        facts.launching == .withTickets && cluster.dnsServer == nil ? nil : cluster.maintainedZone
+        if takeover?.needsInternalName == true { return cluster.spec.dnsZone }
+        return facts.launching == .withTickets && cluster.dnsServer == nil ? nil : cluster.maintainedZone
     }
 }

@@ -32,6 +32,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     package var addonNeeds: [AddonNeeds] = []
     /// The architectures of each group, by its name, where more is known of them than the specs say.
     package var foundArchitectures: [String: [Architecture]] = [:]
+    /// `nil` unless the cluster is being taken over from kops.
+    package var takeover: Takeover?
     /// The public key with which machines are launched.
     public var sshCredential: SSHCredential?
     private let cloud: ChosenCloud

@@ -55,6 +55,7 @@ struct DeleteClusterCommand: ContextCommand {
         let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
         if keys.isEmpty, !external { _ = try await repository.existing(name) }
         if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
+        if !external { try await repository.refuseDeletionDuringTakeover(of: name) }
         let clouds = try await clouds(of: name, in: repository, context)
         for case let cloud as any SharedAccount in clouds {
             try await repository.refuseOtherAccount(of: name) { try await cloud.account(for: name) }

@@ -24,10 +24,14 @@ struct PlanOption: ParsableArguments {
 
     /// Repeats the dry run's own command line, so that no option is lost that the plan or its application depends on.
     static func advice(for plan: UpdatePlan, arguments: [String]) -> String {
+        advice(for: plan.digest, arguments: arguments)
+    }
+
+    static func advice(for digest: String, arguments: [String]) -> String {
         // What follows `--` is no option.
         let end = arguments.firstIndex(of: "--") ?? arguments.endIndex
         var approving: [String] = arguments[..<end].filter { $0 != "--yes=false" }
-        approving += ["--yes", "--expect-plan", plan.digest]
+        approving += ["--yes", "--expect-plan", digest]
         approving += arguments[end...]
         let words: [String] = approving.map { word in
             let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "-_./:=".contains($0) }

@@ -16,7 +16,7 @@ struct Root: ParsableCommand {
             BundleCommand.self,
             LogCommand.self,
             DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,
-            ImportCommand.self,
+            ImportCommand.self, AdoptCommand.self,
             ValidateCommand.self, WatchCommand.self, ExportCommand.self,
             DeleteCommand.self, EtcdCommand.self, ToolboxCommand.self, VersionCommand.self,
         ]

@@ -63,6 +63,10 @@ struct AddonResolver {
         if !chosen.isEmpty, let known = found ?? earlier?.index.found, !known.isEmpty {
             result.published.index.found = known
         }
+        if cluster.canReturnToKops {
+            result.published.index.addons["kube-dns", default: AddonIndex.Entry()].isManaged = false
+            return result
+        }
         try await CustomAddons(resolver: self).add(to: &result)
         for name in Catalogue.builtInNames {
             guard let override = cluster.cluster.spec.override(of: name) else { continue }
@@ -88,7 +92,7 @@ struct AddonResolver {
         let (key, recipe) = (Addon.Origin.catalogue.key(of: addon.name), try addon.recipe.encoded(pretty: false))
         let old = (entry: earlier?.index.addons[key], manifest: earlier?.manifests[key])
         var entry = AddonIndex.Entry()
-        entry.isManaged = addon.isManaged && (addon.isStated || earlier?.isLost != true)
+        entry.isManaged = addon.isManaged && !cluster.canReturnToKops && (addon.isStated || earlier?.isLost != true)
         if entry.isManaged {
             (entry.version, entry.isRequired, entry.inputs) = (
                 addon.version, addon.isPodNetwork ? true : nil, ["recipe": recipe.sha256]
@@ -135,6 +139,11 @@ struct AddonResolver {
         }
         result.published.index.addons[key] = entry
         result.needs.append(addon.needs)
+    }
+
+    /// The objects of an add-on, as its source has them now.
+    func objects(of addon: CatalogueAddon) async throws -> [JSONValue] {
+        try await render(addon, addon.recipe.encoded(pretty: false), locked: []).objects
     }
 
     private func render(

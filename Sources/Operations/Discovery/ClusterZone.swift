@@ -54,7 +54,11 @@ package struct ClusterZone: Sendable {
         // Only this cluster has its keyring, and the owner stays when keys are rotated.
         let key = try await repository.keyringPlace(of: cluster).available()?.key(of: .admin)
         let owner = current?.names.owner ?? "kopslite-\(key?.id ?? "new")"
-        names = PublishedNames(of: resolved.cluster, zone: hosted?.name ?? stated, zoneID: hosted?.id, owner: owner)
+        var names = PublishedNames(of: resolved.cluster, zone: hosted?.name ?? stated, zoneID: hosted?.id, owner: owner)
+        if resolved.takeover != nil { names.adopts = true }
+        // The public name is then the load balancer's.
+        if resolved.cluster.maintainedZone == nil { names.publicName = resolved.network.apiHost }
+        self.names = names
         let records = try await records()
         keyDigest =
             names.server == nil ? current?.keyDigest : try await secrets.digests(for: .controlPlane)[Self.keyName]

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 package import StateStore
 
 /// An operator's secret, which machines receive as a file.
@@ -27,6 +28,15 @@ package struct FileSecret {
         }
         let keyring = try await repository.currentKeyring(of: cluster)
         let held = try await holders()
+        if secret == Takeover.encryptionSecret {
+            guard readers == [.controlPlane], !held.isEmpty else {
+                throw CommandFailure(
+                    "\(secret) is the EncryptionConfiguration of a cluster that was taken over from kops",
+                    remedy: held.isEmpty ? "choose another name" : "pass --for control-plane"
+                )
+            }
+            _ = try EncryptionConfiguration(bytes)
+        }
         guard held.isEmpty || isForced else {
             throw CommandFailure("\(cluster) already has a secret \(secret)", remedy: "replace it with --force")
         }
@@ -63,6 +73,13 @@ package struct FileSecret {
     }
 
     package func delete(for readers: [SecretReader]) async throws {
+        guard secret != Takeover.encryptionSecret else {
+            throw CommandFailure(
+                "without \(secret), the API servers could not read what they have encrypted with it",
+                remedy:
+                    "to change its keys, replace it with kopslite create secret \(secret) --for control-plane --force -f FILE"
+            )
+        }
         // Noted first: a secret that merely vanishes counts as lost.
         try await DeletedSecret(secret, of: cluster, in: repository.store).note()
         try await repository.superseding(in: cluster) {

@@ -32,7 +32,7 @@ package struct FollowProgress: Sendable {
         self.cluster = cluster.name
         advice = cluster.advice
         self.head = head
-        rows = cluster.machines.map { machine in
+        rows = cluster.machines.filter { !cluster.isLaunchedByKops($0.name) }.map { machine in
             let report = board.report(of: "nodeup", on: machine.name)
             // API servers restart one after the other, and protokube reports when its own has.
             let api =

@@ -33,7 +33,13 @@ package struct KeysetChange {
     /// Whose secrets the keyset opens; `nil` if it signs.
     package var reader: SecretReader? { SecretReader.allCases.first { $0.keyset == name } }
 
+    /// kops' workers follow no generation, so they would learn of no new key.
+    private func refuseDuringTakeover() throws {
+        if let takeover = cluster.takeover { throw takeover.refusal(of: "no key can be changed", in: cluster.name) }
+    }
+
     package func apply(_ step: KeysetStep) async throws {
+        try refuseDuringTakeover()
         let secrets = try await repository.secrets(of: cluster.name)
         let (keyset, condition) = try await keyset(for: step, in: secrets)
         try await repository.superseding(in: cluster.name) {
@@ -71,6 +77,7 @@ package struct KeysetChange {
 
     /// Changes the keys in the keyring, which makes its other copies outdated.
     func applyToKeyring(_ change: (inout Keyring) async throws -> Void) async throws {
+        try refuseDuringTakeover()
         try await repository.currentKeyring(of: cluster.name)
         let published = try await repository.newestKnown(of: cluster.name)?.keyringRevision ?? 0
         try await repository.changeKeyring(of: cluster.name) { keyring in

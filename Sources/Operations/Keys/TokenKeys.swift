@@ -21,19 +21,25 @@ extension ResolvedCluster {
 }
 
 extension Keyset.Pair {
-    /// The public key as a JSON Web Key (RFC 7518, section 6.2).
+    /// The public key as a JSON Web Key (RFC 7518, sections 6.2 and 6.3).
     func webKey() throws -> JSONValue {
+        func coordinate(_ bytes: Data) -> JSONValue {
+            let text = bytes.base64EncodedString().replacing("+", with: "-").replacing("/", with: "_")
+            return .string(text.replacing("=", with: ""))
+        }
+        if let (modulus, exponent) = rsaNumbers, let keyID = tokenKeyID {
+            return [
+                "kty": "RSA", "alg": "RS256", "use": "sig", "kid": .string(keyID), "n": coordinate(Data(modulus)),
+                "e": coordinate(Data(exponent)),
+            ]
+        }
         let lines = (publicKey ?? "").split(separator: "\n").filter { !$0.hasPrefix("-") }
         // On P-256, a SubjectPublicKeyInfo has this length, and ends with the two coordinates.
         guard let keyID = tokenKeyID, let info = Data(base64Encoded: lines.joined()), info.count == 91 else {
             throw CommandFailure(
-                "keypair \(id) of keyset \(KeysetName.serviceAccount) cannot be published, since it is not on P-256",
+                "keypair \(id) of keyset \(KeysetName.serviceAccount) cannot be published, since it is neither RSA nor on P-256",
                 remedy: "rotate the keyset, and distrust that keypair"
             )
-        }
-        func coordinate(_ bytes: Data) -> JSONValue {
-            let text = bytes.base64EncodedString().replacing("+", with: "-").replacing("/", with: "_")
-            return .string(text.replacing("=", with: ""))
         }
         return [
             "kty": "EC", "crv": "P-256", "alg": "ES256", "use": "sig", "kid": .string(keyID),

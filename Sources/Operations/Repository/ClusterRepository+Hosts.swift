@@ -15,7 +15,9 @@ extension ClusterRepository {
         let addresses = MachineAddresses(store: store, layout: ClusterLayout(clusterName: cluster.name))
         switch cluster.facts.launching {
         case .byEnrollment: cluster.hosts = try await addresses.hosts()
-        case .byGroups: cluster.instances = try await addresses.groups()
+        case .byGroups:
+            cluster.instances = try await addresses.groups()
+            cluster.takeover = try await takeover(of: cluster.name)?.record.takeover
         case .onThisHost, .withTickets:
             let recorded = try await addresses.all()
             (cluster.addressed, cluster.recordedAddresses) = (Set(recorded.keys), recorded)

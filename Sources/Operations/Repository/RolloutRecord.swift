@@ -15,6 +15,8 @@ struct RolloutRecord: Codable, Sendable, Equatable {
         var author: String
         var id: String
         var renewed: Date
+        /// Whether it takes the cluster over from kops instead, which needs the same lease.
+        var isTakeover: Bool?
     }
 
     /// What another operator has asked the holder to do once the current machines are ready.

@@ -83,7 +83,10 @@ extension MachineChange {
         let login = SecretStore.fileName(RegistryLogin.secret)
         if old.secretDigests?[login] != new.secretDigests?[login] { return "the secret dockerconfig is written anew" }
         if old.taints != new.taints { return "kubelet's taints change" }
-        if (old.controlPlane?.encryptsSecrets == true) != (new.controlPlane?.encryptsSecrets == true) {
+        let imported = SecretStore.fileName(Takeover.encryptionSecret)
+        if (old.controlPlane?.encryptsSecrets == true) != (new.controlPlane?.encryptsSecrets == true)
+            || old.secretDigests?[imported] != new.secretDigests?[imported]
+        {
             return "the encryption of Secrets changes"
         }
         let (before, after) = (old.files ?? [], new.files ?? [])

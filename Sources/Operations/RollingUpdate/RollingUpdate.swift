@@ -66,6 +66,9 @@ public struct RollingUpdate: Sendable {
 
     /// Throws unless every machine that a plan replaces can get a successor.
     func requireSuccessors(in plan: RolloutPlan) async throws {
+        if let takeover = cluster.takeover, cluster.canReturnToKops {
+            throw takeover.refusal(of: "no machine is replaced", in: cluster.name)
+        }
         for machine in plan.groups.flatMap(\.outdated) where machine.cost == .replace {
             try cluster.launcher.requireReplaceable(machine.name, of: cluster.name, reason: machine.reason)
         }

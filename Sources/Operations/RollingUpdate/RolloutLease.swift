@@ -15,6 +15,7 @@ final class RolloutLease {
     let isResumed: Bool
     private var condition: WriteCondition
     private let id = UUID().uuidString
+    private let isTakeover: Bool
     private let cluster: String
     private let repository: ClusterRepository
     private let world: any World
@@ -22,8 +23,14 @@ final class RolloutLease {
     /// Takes over the record, or starts one.
     ///
     /// - Throws: ``CommandFailure`` if somebody else runs a rolling update.
-    init(of cluster: String, in repository: ClusterRepository, _ world: any World, note: (String) -> Void) async throws
-    {
+    init(
+        of cluster: String,
+        in repository: ClusterRepository,
+        _ world: any World,
+        isTakeover: Bool = false,
+        note: (String) -> Void
+    ) async throws {
+        self.isTakeover = isTakeover
         self.cluster = cluster
         self.repository = repository
         self.world = world
@@ -50,7 +57,8 @@ final class RolloutLease {
         guard let holder = first?.record.holder else { return first }
         let seconds = Int(min(duration, duration - world.now.timeIntervalSince(holder.renewed)).rounded(.up))
         if seconds > 0 {
-            note("\(holder.author) has started a rolling update; waiting up to \(seconds) s to see if it still runs")
+            let work = holder.isTakeover == true ? "a takeover" : "a rolling update"
+            note("\(holder.author) has started \(work); waiting up to \(seconds) s to see if it still runs")
         }
         for _ in 0..<max(0, seconds) {
             try await world.clock.sleep(for: .seconds(1))
@@ -66,7 +74,7 @@ final class RolloutLease {
     /// - Throws: ``CommandFailure`` if somebody else has taken over.
     func change(_ edit: (inout RolloutRecord) -> Void) async throws {
         try await write {
-            $0.holder = .init(author: world.author, id: id, renewed: world.now)
+            $0.holder = .init(author: world.author, id: id, renewed: world.now, isTakeover: isTakeover ? true : nil)
             edit(&$0)
         }
     }
@@ -102,6 +110,12 @@ final class RolloutLease {
             return CommandFailure(
                 "somebody else has taken over the rolling update of \(cluster)",
                 remedy: "see what is left to do: kopslite rolling-update cluster \(cluster)"
+            )
+        }
+        if holder.isTakeover == true {
+            return CommandFailure(
+                "\(holder.author) is taking \(cluster) over from kops",
+                remedy: "wait for that; to see where it stands: kopslite adopt cluster \(cluster)"
             )
         }
         return CommandFailure(

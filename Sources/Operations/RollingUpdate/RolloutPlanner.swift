@@ -144,6 +144,8 @@ struct RolloutPlanner {
         (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
         let digest = target.digest(of: place, launchedFrom: found.launchDigest)
         var change = MachineChange(launchedFrom: found.launchDigest, instead: digest) ?? change(of: found, report)
+        let isOfKops = target.cluster.isLaunchedByKops(name)
+        if isOfKops { change = MachineChange(cost: .replace, reason: "kops has launched it") }
         if !launcher.entersMachines, change.cost < .replace, let reason = replacing(found, for: change) {
             change = MachineChange(cost: .replace, reason: reason)
         }
@@ -153,7 +155,7 @@ struct RolloutPlanner {
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
         let isReady = nodes.map { $0[name]?.isReady == true } ?? true
-        machine.isHealthy = found.state == "running" && report?.phase == .converged && isReady
+        machine.isHealthy = found.state == "running" && (isOfKops || report?.phase == .converged) && isReady
         let isCurrent = found.role.agents.map { board.report(of: $0, on: name) }
             .allSatisfy { $0?.phase == .converged && $0?.generation == target.generation }
         machine.needsUpdate =

@@ -47,7 +47,7 @@ extension RolloutWatch {
     private func absence(among workloads: SystemWorkloads, on nodes: [String]) -> String? {
         let total = cluster.machines.filter { $0.role == .controlPlane }.count
         let missing = workloads.missingStaticPods(on: nodes.filter { isControlPlane($0) }, of: total)
-        return (missing + workloads.absences(on: nodes)).first?.message
+        return (missing + workloads.absences(on: nodes.filter { !cluster.isLaunchedByKops($0) })).first?.message
     }
 
     /// Waits until etcd would keep its quorum without a machine, and the store has all the keys that are on its disk.

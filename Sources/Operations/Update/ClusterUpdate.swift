@@ -34,10 +34,13 @@ public struct ClusterUpdate: Sendable {
     public func plan() async throws -> UpdatePlan {
         // Before the cloud is called, since no credentials would help.
         try repository.requireStore(for: cluster.rules)
+        try await refuseDuringTakeover()
         let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
         try await repository.refuseOtherAccount(of: cluster.name) { await found?.location()?.account }
         let view = try await repository.pinned(cluster.name)
-        let planned = try await preferring(found?.inventory.machines ?? []).reading(view).plan(beside: found)
+        let update = preferring(found?.inventory.machines ?? [])
+        var planned = try await update.reading(view).plan(beside: found)
+        if cluster.takeover != nil, update.cluster.takeover == nil { planned.changes.append(.endOfTakeover) }
         if let expected = request.expectedPlan { try planned.require(digest: expected) }
         return planned
     }
@@ -45,13 +48,16 @@ public struct ClusterUpdate: Sendable {
     /// Makes the changes of a plan, reports each one, and returns the number of the generation that has them.
     @discardableResult
     public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
-        try await preferring(plan.launched).including(plan.addons).knowing(plan.architectures)
+        let generation = try await preferring(plan.launched).including(plan.addons).knowing(plan.architectures)
             .carryOut(plan, progress: progress)
+        if plan.changes.contains(.endOfTakeover) { try await repository.finishTakeover(of: cluster.name) }
+        return generation
     }
 
     private func preferring(_ launched: [CloudInventory.Machine]) -> ClusterUpdate {
         var update = self
         update.request.cluster = cluster.preferring(launched.map(\.name))
+        if endsTakeover(beside: launched) { update.request.cluster.takeover = nil }
         return update
     }
 

@@ -64,7 +64,7 @@ extension ClusterUpdate {
                 hasData: hasData,
                 commands: commands
             ).run()
-        } else {
+        } else if cluster.takeover == nil {
             try await refuseLostStore(of: launched)
         }
         return try await removal(launched, inForce, records)

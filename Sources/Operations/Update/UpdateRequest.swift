@@ -19,6 +19,8 @@ public struct UpdateRequest: Sendable {
     var edit: DeclarationEdit?
     /// Whether the plan is for others to read, and so shows only the values that a ``ValueAllowlist`` does.
     var withholdsFreeText = false
+    /// Whether it is a step of a takeover from kops, during whose switch no other update may run.
+    var isOfTakeover = false
     /// Whether machines are deleted without being drained.
     package var skipsDrain = false
     /// Whether the plan is only shown, which takes no permission to carry it out.

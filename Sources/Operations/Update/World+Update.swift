@@ -18,6 +18,7 @@ extension World {
         context.place =
             CloudPlace(of: cluster.cluster.spec, by: cluster.rules)
             ?? CloudPlace(region: "", settings: cluster.cluster.spec.cloudSettings)
+        context.takeover = cluster.takeover.map { _ in CloudTakeover(of: cluster.cluster) }
         // A plan that is only for others to read takes no permission to write.
         (context.checksAccount, context.isPreview) = (!request.withholdsFreeText, request.isPreview)
         return try cloud(named: cluster.rules.name, in: context)

@@ -29,6 +29,7 @@ package struct ClusterUpgrade {
         world: any World
     ) async throws {
         let declaration = try await VersionDeclaration(of: name, in: repository)
+        if let takeover = declaration.cluster.takeover { throw takeover.refusal(of: "there is no upgrade", in: name) }
         self.declaration = declaration
         self.location = channel ?? declaration.cluster.cluster.spec.channel
         self.repository = repository

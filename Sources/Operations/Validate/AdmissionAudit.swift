@@ -14,7 +14,8 @@ struct AdmissionAudit {
     /// Those of workers that have reported decide nothing any more, and are read only for a check of the whole store.
     func findings(beside observation: ClusterObservation, isWhole: Bool) async throws -> [String] {
         let (layout, board) = (ClusterLayout(clusterName: keyring.cluster), observation.board)
-        let launched = observation.machines.filter { $0.role == .node }.map(\.name)
+        let launched = observation.machines.filter { $0.role == .node && !observation.kopsWorkers.contains($0.name) }
+            .map(\.name)
         let admitted = Set(board.reports.filter { $0.role == .node }.map(\.instance))
         let listed = try await store.list(layout.admissions()).compactMap { $0.parts.last?.dropLast(".json".count) }
         let written = Set(listed.map(String.init).filter(DNSName.isLabel))

@@ -16,6 +16,8 @@ struct ClusterObservation: Sendable {
         didSet { machinesByName = Dictionary(machines.map { ($0.name, $0) }) { first, _ in first } }
     }
     private(set) var machinesByName: [String: CloudInventory.Machine] = [:]
+    /// The workers that kops has launched before a takeover.
+    var kopsWorkers: Set<String> = []
     /// The groups that the cloud has yet to fill.
     var shortages: [GroupShortage] = []
     /// Why the cloud could not be asked; `nil` if it could.
@@ -64,6 +66,7 @@ struct ClusterObservation: Sendable {
         world: any World
     ) async throws -> ClusterObservation {
         var result = ClusterObservation(taken: world.now)
+        result.kopsWorkers = cluster.takeover?.workers ?? []
         result.board = try await StatusBoard.read(of: cluster.name, in: repository.store)
         for etcd in cluster.etcdClusters {
             let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)

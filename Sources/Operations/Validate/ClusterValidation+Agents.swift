@@ -50,7 +50,8 @@ extension ClusterValidation {
     /// Machines that have joined, but whose agents have never reported.
     private func speechlessMachines() -> [ValidationReport.Problem] {
         let stopped = Set(observation.machines.filter { $0.state != "running" }.map(\.name))
-        return nodes.filter { !stopped.contains($0.row.name) }.flatMap { node in
+        return nodes.filter { !stopped.contains($0.row.name) && !cluster.isLaunchedByKops($0.row.name) }.flatMap {
+            node in
             let agents = node.row.role == "control-plane" ? ["nodeup", "protokube"] : ["nodeup"]
             return agents.filter { observation.board.report(of: $0, on: node.row.name) == nil }.map { agent in
                 let command = agent == "nodeup" ? "nodeup apply" : "systemctl restart protokube.service"

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Eviction
 import KubeAPI
@@ -10,7 +11,7 @@ extension ClusterValidation {
         let rows = nodes.map(\.row)
         let ready = rows.filter(\.isReady).map(\.name)
         let controlPlanes = rows.filter { $0.role == "control-plane" }.map(\.name)
-        var problems = workloads.absences(on: ready)
+        var problems = workloads.absences(on: ready.filter { !cluster.isLaunchedByKops($0) })
         problems += workloads.missingStaticPods(
             on: controlPlanes.filter { ready.contains($0) },
             of: controlPlanes.count

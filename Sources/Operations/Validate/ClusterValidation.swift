@@ -37,7 +37,8 @@ struct ClusterValidation {
         problems += observation.addons?.findings(ofRequired: true) ?? []
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
-        var warnings = agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings()
+        var warnings =
+            agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings() + takeoverWarnings()
         warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
@@ -123,7 +124,10 @@ struct ClusterValidation {
             if machine.state != "running" {
                 message = "is \(machine.state); \(cluster.advice.starting(name))"
             } else if joined?.contains(name) == false {
-                let says = observation.board.summary(of: name) ?? "it has not reported yet"
+                let silence =
+                    cluster.isLaunchedByKops(name)
+                    ? "kops has launched it, so it has no nodeup" : "it has not reported yet"
+                let says = observation.board.summary(of: name) ?? silence
                 // After a restore from an older backup, only a new start of kubelet registers the node again.
                 let hasConverged = observation.board.report(of: "nodeup", on: name)?.phase == .converged
                 let restart =

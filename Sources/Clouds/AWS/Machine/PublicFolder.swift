@@ -12,6 +12,7 @@ package struct PublicFolder: Sendable {
     private let url: String
     private let owner: String
     private let store: S3Store
+    private let context: StoreContext
 
     /// Takes a URL such as `s3://bucket/path`, and the account whose bucket it has to be for any call with credentials.
     package init(_ url: String, owner: String, client: AWSClient) throws {
@@ -21,6 +22,7 @@ package struct PublicFolder: Sendable {
         // S3_ENDPOINT leads to another service, while IAM would trust whoever has the bucket's name at Amazon.
         var context = client.context
         context.environment["S3_ENDPOINT"] = nil
+        self.context = context
         store = try S3Store(url: "\(url)?region=\(client.region)", owner: owner, context: context)
     }
 
@@ -48,6 +50,12 @@ package struct PublicFolder: Sendable {
 
     package func write(_ bytes: [UInt8], to name: String) async throws {
         try await explaining { _ = try await store.write(bytes, to: StoreKey(name), when: .always) }
+    }
+
+    /// Writes an object that anybody may read by its own ACL, which is how kops publishes in a bucket without a policy.
+    package func writePublicly(_ bytes: [UInt8], to name: String) async throws {
+        let open = try S3Store(url: "\(url)?region=\(client.region)&acl=public-read", owner: owner, context: context)
+        try await explaining { _ = try await open.write(bytes, to: StoreKey(name), when: .always) }
     }
 
     package func remove(_ name: String) async throws {

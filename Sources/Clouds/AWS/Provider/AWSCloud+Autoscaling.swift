@@ -95,7 +95,7 @@ extension AWSCloud: Autoscaling {
 }
 
 /// An instance's place in an autoscaling group.
-private struct Membership {
+struct Membership {
     let group: AWSAnswer
     /// Such as `InService` or `Terminating:Wait`.
     let state: String

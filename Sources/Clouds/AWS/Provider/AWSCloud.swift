@@ -19,6 +19,8 @@ package struct AWSCloud: SharedAccount, APIAddressing {
     package var isPreview = false
     /// The IDs of resources that a cluster's specs name, given its name.
     package var namedIDs: @Sendable (String) async throws -> Set<String> = { _ in [] }
+    /// `nil` unless the objects that kops has made count as the cluster's own.
+    var takeover: CloudTakeover?
     let offers = AWSOffers()
     let nameConflicts = NameConflicts()
     let client: @Sendable (String) async throws -> AWSClient
@@ -99,12 +101,13 @@ package struct AWSCloud: SharedAccount, APIAddressing {
     }
 
     /// Throws if what has the cluster's tag is not this cluster.
-    private func look(at cluster: String, isForDeletion: Bool = false) async throws -> AWSSnapshot {
+    func look(at cluster: String, isForDeletion: Bool = false) async throws -> AWSSnapshot {
         let account = AWSAccount(
             client: try await client(cluster),
             cluster: cluster,
             isForDeletion: isForDeletion,
-            borrowed: isForDeletion ? try await namedIDs(cluster) : []
+            borrowed: isForDeletion ? try await namedIDs(cluster) : [],
+            adoptsFromKops: takeover != nil
         )
         let found = try await AWSSnapshot(of: account, in: self)
         try found.ownership.check(store: store, target: nil)

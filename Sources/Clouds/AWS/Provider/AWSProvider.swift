@@ -15,6 +15,7 @@ package struct AWSProvider: CloudProvider {
             AWSClient(region: try await context.place(of: $0, by: self).region, context: context.requests)
         }
         (cloud.store, cloud.target, cloud.isPreview) = (context.store.url, context.target, context.isPreview)
+        cloud.takeover = context.takeover
         cloud.checksAccount = context.checksAccount && context.requests.environment["KOPSLITE_SKIP_AWS_CHECKS"] != "1"
         cloud.namedIDs = { JSONValue.array(try await context.declared($0)).texts }
         return cloud

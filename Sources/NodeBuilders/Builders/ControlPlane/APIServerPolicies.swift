@@ -109,6 +109,8 @@ struct APIServerPolicies {
 
     /// The first provider writes and all of them read, so encryption can be turned on and off one API server at a time.
     private func encryption() throws -> [UInt8]? {
+        // Only this file reads what the cluster has stored under kops.
+        if let imported = context.inputs.secrets[Takeover.encryptionSecret] { return imported }
         guard let key = context.inputs.encryptionKey else { return nil }
         // So it is with keys. None is ever left out, since a restored backup may need it.
         let (later, writer) = (context.inputs.laterEncryptionKeys ?? [:], context.config.readerKeys?.first)

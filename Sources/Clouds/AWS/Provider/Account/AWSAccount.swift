@@ -13,6 +13,8 @@ actor AWSAccount {
     private let ids = IDTable()
     /// The IDs that the specs name, and that a deletion therefore never takes for the cluster's own.
     nonisolated let borrowed: Set<String>
+    /// Whether what kops has made for the cluster counts as its own, apart from etcd's volumes.
+    nonisolated let adoptsFromKops: Bool
     private var knownCaller: AWSAnswer?
     private var listings: [String: [TaggedResource]] = [:]
     /// The load balancers and target groups that controllers have created, if they were looked for.
@@ -36,7 +38,14 @@ actor AWSAccount {
     /// The objects that the cluster might need, but whose names somebody else's resources have.
     private(set) var taken: [AttributeValue] = []
 
-    init(client: AWSClient, cluster: String, isForDeletion: Bool = false, borrowed: Set<String> = []) {
+    init(
+        client: AWSClient,
+        cluster: String,
+        isForDeletion: Bool = false,
+        borrowed: Set<String> = [],
+        adoptsFromKops: Bool = false
+    ) {
+        self.adoptsFromKops = adoptsFromKops
         self.borrowed = borrowed
         self.client = client
         self.isForDeletion = isForDeletion
@@ -73,11 +82,12 @@ actor AWSAccount {
             let isDisk = kind == EBSVolume.kind && !EBSVolume.isForEtcd(found.tags, names)
             let isBorrowed = borrowed.contains(found[id]) && found.tags[names.identityTag] == nil
             let isSpared = isForDeletion && found.tags[names.ownershipTag] == "shared"
+            let isOfKops = adoptsFromKops && kind == EBSVolume.kind && found.tags[names.identityTag] == nil
             return TaggedResource(
                 kind: kind,
                 id: found[id],
                 found: found,
-                identity: isDisk || isBorrowed || isSpared ? nil : names.identity(of: found)
+                identity: isDisk || isBorrowed || isSpared || isOfKops ? nil : names.identity(of: found)
             )
         }
         listings[kind] = resources

@@ -74,6 +74,11 @@ actor AWSOffers {
         hasCheckedTypes = true
     }
 
+    static func objection(toControlPlanesOn type: AWSAnswer) -> String? {
+        guard type["ebsInfo", "nvmeSupport"] == "unsupported" else { return nil }
+        return "\(type["instanceType"]) lacks NVMe, by which etcd's volumes are found"
+    }
+
     private static func types(of group: InstanceGroup) -> [(field: String, name: String)] {
         [("machineType", group.spec.machineType ?? "")]
             + group.spec.mixedInstanceTypes.enumerated().map { ("mixedInstancesPolicy.instances[\($0)]", $1) }
@@ -85,8 +90,8 @@ actor AWSOffers {
         guard type.list("processorInfo", "supportedArchitectures").contains(where: { $0.text == architecture }) else {
             throw refusal(group, field, "\(name) is not for \(architecture)")
         }
-        if group.spec.role.role == .controlPlane, type["ebsInfo", "nvmeSupport"] == "unsupported" {
-            throw refusal(group, field, "\(name) lacks NVMe, by which etcd's volumes are found")
+        if group.spec.role.role == .controlPlane, let reason = objection(toControlPlanesOn: type) {
+            throw refusal(group, field, reason)
         }
         if settings.flag("rootVolumeOptimization") == true, type["ebsInfo", "ebsOptimizedSupport"] == "unsupported" {
             throw refusal(group, "rootVolumeOptimization", "\(name) cannot be optimized for EBS")

@@ -9,10 +9,12 @@ struct AutoscalingGroup: AWSObject {
     static let kind = "autoscaling-group"
     static let lingers = true
     static let latest = "$Latest"
+    /// What follows the value of a found tag that machines do not get.
+    static let unpropagated = " (not passed on to machines)"
 
     let name: String
-    let minSize: Int
-    let maxSize: Int
+    var minSize: Int
+    var maxSize: Int
     let template: String
     let subnets: Links<Subnet>
     let targetGroups: Links<TargetGroup>
@@ -83,7 +85,7 @@ struct AutoscalingGroup: AWSObject {
             let template = mixed["LaunchTemplateName"].isEmpty ? found.part("LaunchTemplate") : mixed
             var tags = found.tags
             for tag in found.list("Tags") where tag["PropagateAtLaunch"] == "false" {
-                tags[tag["Key"]]? += " (not passed on to machines)"
+                tags[tag["Key"]]? += unpropagated
             }
             all.append(
                 Self(

@@ -56,7 +56,7 @@ struct DiscoveryStore: AWSObject {
 
     /// Whether these found documents have a configuration that the cluster has not written.
     func isForeign(to account: AWSAccount) -> Bool {
-        documents[Self.configurationName] != nil
+        documents[Self.configurationName] != nil && !(owner == nil && account.adoptsFromKops)
             && owner != Self.mark(of: account.names.cluster, in: account.client.region)
     }
 
@@ -99,10 +99,18 @@ struct DiscoveryStore: AWSObject {
         }
         let folder = try await account.publicFolder(name)
         let outdated = Self.files.filter { documents[$0] != nil && found?.documents[$0] != documents[$0] }
-        for file in outdated { try await folder.write(documents[file] ?? [], to: file) }
+        for file in outdated { try await publish(file, in: folder, keepingACL: account.adoptsFromKops) }
         // Only now, or a folder that is closed for a while would open again with a distrusted key.
         for file in outdated {
             if try await folder.read(file) == nil { throw hidden(file) }
+        }
+    }
+
+    /// kops may have made a document public by its ACL, which a write replaces.
+    private func publish(_ file: String, in folder: PublicFolder, keepingACL: Bool) async throws {
+        try await folder.write(documents[file] ?? [], to: file)
+        if keepingACL, try await folder.read(file) == nil {
+            try await folder.writePublicly(documents[file] ?? [], to: file)
         }
     }
 

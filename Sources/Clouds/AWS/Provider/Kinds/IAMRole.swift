@@ -19,12 +19,12 @@ struct IAMRole: AWSObject {
     let name: String
     var trust = Self.ec2Trust
     /// `nil` until it has been added.
-    let policy: JSONValue?
+    var policy: JSONValue?
     /// The ARNs of the managed policies that it also has.
     let attached: Set<String>
     /// The ARN of the policy that limits all others.
     let boundary: String?
-    let tags: Tags
+    var tags: Tags
     /// The name of the provider whose tokens it takes, without which it would not be found again.
     var provider: String?
 
@@ -194,7 +194,8 @@ extension AWSAccount {
     static let regionTag = "kopslite.io/region"
 
     nonisolated func owns(global tags: [String: String]) -> Bool {
-        tags[AWSNames.clusterTag] == names.cluster && tags[Self.regionTag] == client.region
+        let region = tags[Self.regionTag] ?? (adoptsFromKops ? client.region : nil)
+        return tags[AWSNames.clusterTag] == names.cluster && region == client.region
     }
 
     /// Changes the tags of a resource of IAM.

@@ -24,6 +24,21 @@ struct InstanceProfile: AWSObject, Linkable {
             .map { Self(name: $0["InstanceProfileName"], role: $0.list("Roles").first?["RoleName"]) }
     }
 
+    /// The profiles that kops has made for some of the cluster's roles, which keep their path and are known by their tags.
+    static func fromKops(for roles: [String], in account: AWSAccount) async throws -> [Self] {
+        var all: [Self] = []
+        for name in roles {
+            let found = try await account.client.unlessAbsent {
+                try await $0.call(.iam, "GetInstanceProfile", ["InstanceProfileName": .string(name)]).part(
+                    "InstanceProfile"
+                )
+            }
+            guard let found, account.names.owns(found.tags) else { continue }
+            all.append(Self(name: name, role: found.list("Roles").first?["RoleName"]))
+        }
+        return all
+    }
+
     /// CloudFormation cannot tag a profile, so its path tells whose it is.
     static func path(in region: String) -> String { "/kopslite/\(region)/" }
 

@@ -48,7 +48,7 @@ struct LaunchTemplate: AWSObject {
     let options: Options<Option>
     let userData: [UInt8]
     /// Also those of its machines' own disks.
-    let tags: Tags
+    var tags: Tags
     var id = ""
     /// The tags of the machines' disks, if they were found to differ.
     var diskTags: Tags?

@@ -18,7 +18,7 @@ struct LifecycleHook: Sendable, Equatable {
         case abandon = "ABANDON"
     }
 
-    private static let tagPrefix = "kopslite.io/hook/"
+    static let tagPrefix = "kopslite.io/hook/"
 
     /// Unique in its group.
     let name: String

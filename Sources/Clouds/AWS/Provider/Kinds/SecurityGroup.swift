@@ -10,7 +10,7 @@ struct SecurityGroup: AWSObject {
 
     let name: String
     let vpc: Link<VPC>
-    let tags: Tags
+    var tags: Tags
     var id = ""
     /// The rules that it was found with.
     var permissions: [AWSAnswer] = []

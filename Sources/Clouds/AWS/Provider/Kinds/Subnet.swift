@@ -13,7 +13,7 @@ struct Subnet: AWSObject {
     let vpc: Link<VPC>
     let zone: String
     let cidr: String
-    let tags: Tags
+    var tags: Tags
     var id = ""
     var slice: IPv6Slice?
     /// The name of the ``CIDRBlock`` that it is in, if any.
@@ -65,6 +65,14 @@ struct Subnet: AWSObject {
         }
         guard let old = found.tags.values[Self.typeTag], let new = tags.values[Self.typeTag] else { return }
         try refuseChange(of: "type in spec.subnets", from: old, to: new)
+    }
+
+    /// Without private subnets, kops lets the public ones have internal load balancers too, which Services may depend on.
+    func keepingInternalRole(among found: [AWSSnapshot.Target.Object]) -> Self {
+        let old = found.lazy.compactMap { $0 as? Subnet }.first { $0.name == name }
+        var subnet = self
+        subnet.tags = tags.adding(old?.tags.values.filter { $0.key == "kubernetes.io/role/internal-elb" } ?? [:])
+        return subnet
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {

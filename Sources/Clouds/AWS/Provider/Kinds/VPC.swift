@@ -10,7 +10,7 @@ struct VPC: AWSObject {
 
     let name: String
     let cidr: String
-    let tags: Tags
+    var tags: Tags
     var id = ""
     /// Whether an ``IPv6Block`` is declared, which Terraform takes as a part of the VPC.
     var hasIPv6 = false

@@ -29,12 +29,14 @@ extension AWSModel {
     private func documents(at location: DiscoveryLocation) -> [String: [UInt8]] {
         guard !declaration.tokenKeys.isEmpty else { return [:] }
         let issuer = location.issuer(in: region)
+        let algorithms = Set(declaration.tokenKeys.compactMap { $0["alg"]?.string }).sorted()
         var configuration: JSONValue = [
             "issuer": .string(issuer), "jwks_uri": .string("\(issuer)/\(DiscoveryStore.keysName)"),
             // Required, although nobody logs in.
             "authorization_endpoint": "urn:kubernetes:programmatic_authorization",
             "response_types_supported": ["id_token"], "subject_types_supported": ["public"],
-            "id_token_signing_alg_values_supported": ["ES256"], "claims_supported": ["sub", "iss"],
+            "id_token_signing_alg_values_supported": .array(algorithms.map(JSONValue.string)),
+            "claims_supported": ["sub", "iss"],
         ]
         configuration[DiscoveryStore.ownerMember] = .string(DiscoveryStore.mark(of: names.cluster, in: region))
         let keys: JSONValue = ["keys": .array(declaration.tokenKeys)]

@@ -7,7 +7,7 @@ import ObjectStores
 
 extension AWSModel {
     /// How many characters IAM allows for the inline policies of a role.
-    private static let policyLimit = 10240
+    static let policyLimit = 10240
 
     var roles: [any AWSResource] {
         get throws {
@@ -26,11 +26,14 @@ extension AWSModel {
         }
         var statements = storeStatements(of: role) + (role == .controlPlane ? controlPlaneStatements : [])
         if spec.allowsCloudRegistry { statements.append(Self.registryStatement) }
-        statements += addonStatements(of: role)
+        // Until then the role keeps kops' own statements for these, and IAM has no room for both.
+        let isCommitted = !cluster.canReturnToKops
+        if isCommitted { statements += addonStatements(of: role) }
         if role == .node, !groupsWithWarmPoolHook.isEmpty {
             statements.append(Self.allowing(["autoscaling:CompleteLifecycleAction"], on: groupsWithWarmPoolHook))
         }
-        let policy: JSONValue = ["Version": "2012-10-17", "Statement": .array(statements + (additional ?? []))]
+        if isCommitted { statements += additional ?? [] }
+        let policy: JSONValue = ["Version": "2012-10-17", "Statement": .array(statements)]
         guard policy.line.count <= Self.policyLimit else {
             throw Failure(
                 .permanent,
@@ -65,7 +68,7 @@ extension AWSModel {
         let keys = spec.etcdClusters.flatMap(\.etcdMembers).compactMap { EBSSettings($0.cloudSettings, .etcd).key }
         let drains = spec.terminationHandler != nil
         let queues = drains ? ["arn:aws:sqs:\(region):*:\(names.terminationQueue)"] : []
-        let zone = cluster.cluster.maintainedZone == nil ? nil : sharedResources.zone
+        let zone = cluster.maintainedZone == nil ? nil : sharedResources.zone
         let statements = [
             Self.allowing(["ec2:DescribeInstances", "ec2:DescribeVolumes"], on: ["*"]),
             Self.allowing(["ec2:AttachVolume"], on: ["*"], where: own),

@@ -5,8 +5,13 @@ import Core
 
 extension AWSSnapshot {
     /// Costs no call unless the cluster publishes its keys, or has until now.
-    static func issuers(of secrets: [KeySecret], in account: AWSAccount) async throws -> [Target.Object] {
-        let locations = secrets.flatMap(\.discoveryLocations)
+    static func issuers(
+        of secrets: [KeySecret],
+        and kops: DiscoveryLocation?,
+        in account: AWSAccount
+    ) async throws -> [Target.Object] {
+        var locations = secrets.flatMap(\.discoveryLocations)
+        if let kops, !locations.contains(kops) { locations.append(kops) }
         var objects: [Target.Object] = try await DiscoveryStore.all(of: secrets, in: account) as [Target.Object]
         let providers = try await OIDCProvider.all(at: locations, in: account)
         objects += providers as [Target.Object]
@@ -51,6 +56,8 @@ extension AWSSnapshot {
         for case let found as DiscoveryStore in objects where found.location == wanted.location {
             return found.isForeign(to: account)
         }
+        // A takeover has made sure that this is the issuer of the cluster's tokens.
+        if account.adoptsFromKops { return stored.isForeign(to: account) }
         let hasOtherKeys =
             stored.documents[DiscoveryStore.keysName] != nil && stored.keyIDs.isDisjoint(with: wanted.keyIDs)
         return hasOtherKeys || stored.isForeign(to: account)

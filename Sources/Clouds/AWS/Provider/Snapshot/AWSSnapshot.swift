@@ -65,10 +65,12 @@ struct AWSSnapshot: CloudSnapshot {
         objects += await DHCPAssociation.all(of: networks, in: account) as [Target.Object]
         objects += try await templates as [Target.Object]
         objects += try await roles as [Target.Object]
-        objects += try await profiles as [Target.Object]
+        let (own, roleNames) = (try await profiles, try await roles.map(\.name))
+        let bare = roleNames.filter { name in !own.contains { $0.name == name } }
+        objects += try await own + InstanceProfile.fromKops(for: bare, in: account) as [Target.Object]
         objects += try await keyPairs as [Target.Object]
         objects += try await secrets as [Target.Object]
-        objects += try await Self.issuers(of: secrets, in: account)
+        objects += try await Self.issuers(of: secrets, and: cloud.takeover?.cluster.discoveryLocation, in: account)
         objects += try await volumes as [Target.Object]
         objects += DetachedInstance.among(try await instances, account.names) as [Target.Object]
         let pools = try await scaling.filter(\.mayHaveWarmed).map(\.name)
@@ -109,7 +111,9 @@ struct AWSSnapshot: CloudSnapshot {
     }
 
     var ownership: Ownership {
-        Ownership(of: account.names.cluster, among: objects, firewall: account.names.role(.controlPlane))
+        let found = Ownership(of: account.names.cluster, among: objects, firewall: account.names.role(.controlPlane))
+        return account.adoptsFromKops && !found.isClaimed
+            ? Ownership(of: account.names.cluster, resource: nil, tags: [:]) : found
     }
 
     /// A plan can do without the account, so a call that fails only leaves it open.
@@ -165,6 +169,10 @@ struct AWSSnapshot: CloudSnapshot {
         try await refuseForeignIssuer(in: model)
         try await refuseTakenNames(of: declared, in: model.sharedResources.zone)
         var found = try managed(besides: declared) + model.queueSurvey.overlooked
+        declared = declared.map { ($0 as? Subnet)?.keepingInternalRole(among: objects) ?? $0 }
+        if account.adoptsFromKops {
+            (declared, found) = try TakeoverScope(declaration.cluster.takeover, of: self).narrowing(declared, found)
+        }
         if model.needsHostNames, let place = found.firstIndex(where: { $0 is VPC }), let vpc = found[place] as? VPC {
             found[place] = try await vpc.readingHostNames(in: account).erased
         }
@@ -172,7 +180,7 @@ struct AWSSnapshot: CloudSnapshot {
         let direct = try target(declared: declared, found: found, retaining: desired.retained)
         if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }
         guard let files = try cloud.target.files(for: resources, of: model, in: account) else {
-            return (direct, nil, resources.compactMap { $0 as? AutoscalingGroup })
+            return (direct, nil, declared.compactMap { $0 as? AutoscalingGroup })
         }
         let untemplated = objects.filter { $0 is KeySecret || $0 is DiscoveryStore }
         return (try Target(declared: model.untemplated, found: untemplated), files, [])

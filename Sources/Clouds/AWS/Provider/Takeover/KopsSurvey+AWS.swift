@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+
+extension KopsSurvey {
+    init(of cluster: Cluster, in found: AWSSnapshot) async throws {
+        self.init()
+        let (client, name) = (found.account.client, cluster.metadata.name)
+        machines = found.inventory.machines
+        for volume in found.kopsVolumes { volumes[volume.found.tags["Name"] ?? volume.id] = volume.id }
+        let groups = try await client.autoscalingGroups(of: name)
+        guard !groups.isEmpty else {
+            obstacles = [
+                "\(client.region) has no autoscaling group of \(name) in this account; use the credentials that kops uses"
+            ]
+            return
+        }
+        let templates = try await client.tagged(name, "launchTemplates", "DescribeLaunchTemplates")
+        obstacles = groups.flatMap { Self.obstacles(of: $0, among: templates) }
+        obstacles += found.objects.compactMap { $0 as? DetachedInstance }.map {
+            "a rolling update has detached \($0.name) from its group; finish it with kops rolling-update cluster --yes"
+        }
+        if let balancer = found.objects.lazy.compactMap({ $0 as? LoadBalancer }).first(where: {
+            $0.name == BalancedService.api.balancer(of: name)
+        }) {
+            keep(balancer, of: cluster)
+        }
+    }
+
+    private static func obstacles(of group: AWSAnswer, among templates: [AWSAnswer]) -> [String] {
+        let name = group["AutoScalingGroupName"]
+        var lines: [String] = []
+        if group.hasWarmPool {
+            lines.append(
+                "the group \(name) has a warm pool, whose instances could not join; remove it under kops first"
+            )
+        }
+        for tag in group.list("Tags") where tag["PropagateAtLaunch"] == "false" {
+            lines.append(
+                "the tag \(tag["Key"]) of the group \(name) is not passed on to its machines; pass it on, or remove it"
+            )
+        }
+        let mixed = group.part("MixedInstancesPolicy", "LaunchTemplate", "LaunchTemplateSpecification")
+        let stated = Int(mixed["Version"] + group["LaunchTemplate", "Version"])
+        let current =
+            stated ?? templates.first { $0["launchTemplateName"] == name }.flatMap { Int($0["latestVersionNumber"]) }
+        let outdated = group.list("Instances").filter { Int($0["LaunchTemplate", "Version"]) ?? current != current }
+        if let first = outdated.first {
+            lines.append(
+                "a rolling update of the group \(name) is pending, since \(first["InstanceId"]) has an older launch template;"
+                    + " finish it with kops rolling-update cluster --yes"
+            )
+        }
+        return lines
+    }
+
+    /// kops puts it into every zone, and its workers know its address in each.
+    private mutating func keep(_ balancer: LoadBalancer, of cluster: Cluster) {
+        if balancer.securityGroups.all.isEmpty {
+            obstacles.append(
+                "the load balancer \(balancer.name) has no security group, and cannot get one; create a new cluster instead"
+            )
+        }
+        guard cluster.spec.api?.loadBalancer?.subnets.isEmpty == true else { return }
+        let used = cluster.spec.subnets.filter { subnet in
+            balancer.subnets.all.contains(
+                subnet.id.map { .shared(id: $0) } ?? .own(name: "\(subnet.name).\(cluster.metadata.name)")
+            )
+        }
+        settings = settings.setting("api.loadBalancer.subnets", to: .array(used.map { ["name": .string($0.name)] }))
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSMachine
+import CloudObjects
+import ClusterAPI
+import Core
+
+/// What an update may change while a cluster is being taken over from kops.
+///
+/// Before the commit, that is only what our machines need, so that little has to be undone for kops.
+struct TakeoverScope {
+    typealias Object = AWSSnapshot.Target.Object
+
+    /// `nil` in the update that ends it.
+    private let takeover: Takeover?
+    private let snapshot: AWSSnapshot
+
+    init(_ takeover: Takeover?, of snapshot: AWSSnapshot) { (self.takeover, self.snapshot) = (takeover, snapshot) }
+
+    private var names: AWSNames { snapshot.account.names }
+
+    /// The objects that are to exist, and the found ones that may be changed or deleted.
+    func narrowing(_ declared: [Object], _ found: [Object]) throws -> (declared: [Object], found: [Object]) {
+        guard let takeover else { return (declared, withoutOthersRoles(found, declared)) }
+        guard takeover.stage != .committed else {
+            return (declared.map(admittingWorkers), withoutOthersRoles(found, declared))
+        }
+        // The issuer and the roles of pods stay as kops has them.
+        let existing = snapshot.objects.filter {
+            !($0 is OIDCProvider || $0 is DiscoveryStore) && ($0 as? IAMRole)?.provider == nil
+        }
+        let wanted = Dictionary(declared.map { ($0.reference, $0) }) { first, _ in first }
+        let kept: [Object] = try existing.map { old in
+            try wanted[old.reference].map { try switched(old, to: $0) } ?? old
+        }
+        let new = declared.filter { object in
+            (object is KeySecret || object is EBSVolume) && !existing.contains { $0.reference == object.reference }
+        }
+        return (kept + new, existing)
+    }
+
+    private func switched(_ found: Object, to wanted: Object) throws -> Object {
+        if wanted is KeySecret || wanted is EBSVolume { return wanted }
+        if var template = wanted as? LaunchTemplate, let old = found as? LaunchTemplate, !isOfBastion(template.tags) {
+            template.tags = old.tags
+            return template
+        }
+        if var group = found as? AutoscalingGroup, let new = wanted as? AutoscalingGroup, !isOfBastion(new.tags) {
+            group.tags = group.tags.adding(new.tags.values.filter { !$0.key.hasPrefix(LifecycleHook.tagPrefix) })
+            (group.minSize, group.maxSize, group.version) = (new.minSize, new.maxSize, new.version)
+            group.awaitsKeys = new.awaitsKeys
+            return group
+        }
+        if let role = found as? IAMRole, let new = wanted as? IAMRole, new.provider == nil {
+            return try shared(role, with: new)
+        }
+        if var vpc = found as? VPC, let new = wanted as? VPC {
+            vpc.tags = claimed(vpc.tags, like: new.tags)
+            return vpc
+        }
+        if var firewall = found as? SecurityGroup, let new = wanted as? SecurityGroup {
+            firewall.tags = claimed(firewall.tags, like: new.tags)
+            return firewall
+        }
+        return found
+    }
+
+    private func isOfBastion(_ tags: Tags) -> Bool { tags.values[AWSNames.bastionTag] != nil }
+
+    private func claimed(_ tags: Tags, like wanted: Tags) -> Tags {
+        tags.adding(wanted.values.filter { Ownership.keys.contains($0.key) })
+    }
+
+    /// A role of machines with the statements of both tools, since kops' add-ons and workers still use it.
+    private func shared(_ found: IAMRole, with wanted: IAMRole) throws -> IAMRole {
+        let old = found.policy?["Statement"]?.array ?? []
+        let added = (wanted.policy?["Statement"]?.array ?? []).filter { !old.contains($0) }
+        let policy: JSONValue = ["Version": "2012-10-17", "Statement": .array(old + added)]
+        guard policy.line.count <= AWSModel.policyLimit else {
+            throw Failure(
+                .permanent,
+                code: "policy-too-large",
+                "the role \(found.name) would need \(policy.line.count) characters for kops' statements and ours, but AWS"
+                    + " allows \(AWSModel.policyLimit)",
+                hint:
+                    "under kops, set spec.iam.useServiceAccountExternalPermissions, which gives add-ons roles of their own"
+            )
+        }
+        var role = found
+        role.policy = policy
+        role.tags = found.tags.adding([AWSAccount.regionTag: snapshot.account.client.region])
+        return role
+    }
+
+    /// kops' workers reach the API servers through the load balancer.
+    private func admittingWorkers(_ object: Object) -> Object {
+        let name = BalancedService.api.securityGroup(of: names.cluster)
+        guard let ingress = object as? Ingress, ingress.name == name,
+            let found = snapshot.objects.lazy.compactMap({ $0 as? Ingress }).first(where: { $0.name == name })
+        else { return object }
+        // Their groups may have a security group of the operator's.
+        let kept = found.rules.filter { if case .group = $0.source { true } else { false } }
+        return Ingress(name: name, rules: ingress.rules.union(kept))
+    }
+
+    /// The roles of kops' own controllers are never claimed, and so are not deleted either.
+    private func withoutOthersRoles(_ found: [Object], _ declared: [Object]) -> [Object] {
+        found.filter { object in
+            guard let role = object as? IAMRole, role.tags.values[AWSAccount.regionTag] == nil else { return true }
+            return declared.contains { $0.reference == role.reference }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+import Core
+import StateStore
+
+/// The point of no return: hands the add-ons and the rest of the cloud over, and deletes what only kops has needed.
+struct TakeoverCommit {
+    let journal: TakeoverJournal
+
+    /// The update that it makes.
+    static func update(
+        of name: String,
+        in repository: ClusterRepository,
+        _ world: any World,
+        expecting digest: String? = nil,
+        isPreview: Bool = false
+    ) async throws -> ClusterUpdate {
+        var cluster = try await repository.resolved(name)
+        // The specs may have been edited since the switch.
+        try await ClusterUpdate(UpdateRequest(repository: repository, cluster: cluster), in: world)
+            .refuseUpgradeDuringTakeover()
+        cluster.takeover?.stage = .committed
+        var request = UpdateRequest(repository: repository, cluster: cluster)
+        (request.isOfTakeover, request.expectedPlan, request.isPreview) = (true, digest, isPreview)
+        return try ClusterUpdate(request, in: world)
+    }
+
+    /// Returns a line for each thing that is left of kops.
+    func run(expecting digest: String?) async throws -> [String] {
+        let (site, name, repository, world, progress) = (
+            try journal.site, journal.name, journal.repository, journal.world, journal.progress
+        )
+        if journal.record.step == .switched {
+            try await site.refuseNewVolumesOfKops()
+            if let reason = try await journal.asking({ _ in nil }) {
+                throw CommandFailure("nothing is committed, because \(reason)")
+            }
+            try await journal.renewing {
+                _ = try await Self.update(of: name, in: repository, world, expecting: digest).plan()
+            }
+            try await journal.change { $0.step = .committing }
+        }
+        let folder = KopsFolder(store: try world.store(at: journal.record.source), parts: [name])
+        // First, since kops delete cluster would take everything with it.
+        if let config = try await folder["config"].bytes() {
+            try await folder["config.taken-over"].write(config)
+            try await folder.store.remove(folder["config"].key, when: .always)
+        }
+        try await journal.renewing {
+            let update = try await Self.update(of: name, in: repository, world)
+            try await update.apply(update.plan(), progress: progress)
+        }
+        progress("deleting kops' controllers")
+        try await journal.wait("kops' controllers could not be deleted", within: .seconds(300)) {
+            try await journal.asking { api in
+                for path in journal.record.controllers { try await api.delete(path) }
+                try await TakeoverHold(journal: journal).releaseControllers(in: api)
+                return nil
+            }
+        }
+        let before = journal.record.before ?? [:]
+        let left = try await journal.renewing { try await site.cloud.clearAfterKops(site.cluster, before: before) }
+        try await journal.change { $0.step = .committed }
+        let unmanaged = try await repository.existing(name).spec.addonOverrides.filter { $0.managed == false }.map(
+            \.name
+        )
+        return left
+            + unmanaged.map { "the add-on \($0), which nobody updates while spec.addonOverrides says managed: false" }
+            + [
+                "DNS records that dns-controller has made for Services, which nobody keeps; external-dns can take them over",
+                "its store \(folder.place), which holds the keys of the CA and of tokens in clear; delete it, or rotate these keys",
+            ]
+    }
+}
