@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+import AWSProvider
+import Clouds
+import ClusterAPI
+import Core
+import Foundation
+import HTTP
+import ObjectStores
+import StateStore
+import Synchronization
+import SystemPackage
+import Testing
+
+@testable import CommandTesting
+@testable import KopsLite
+@testable import Operations
+
+/// An operator before a running cluster of kops, with an empty store of kopslite.
+struct KopsScene: Sendable {
+    /// Decides, from the description of a write, what happens just before it; throwing kills the process.
+    typealias Interference = @Sendable (String) async throws -> Void
+
+    let account: KopsAccount
+    let bench: AWSBench
+    let kops: KopsFolder
+    let machines: KopsMachines
+    /// The command that shows the plan.
+    let adopt: String
+    private let clock: TestClock
+    private let start = (date: Date(), instant: ContinuousClock.now)
+
+    init(_ account: KopsAccount, addons mirror: String) throws {
+        var bench = AWSBench(endpoint: account.endpoint)
+        bench.variables = ["KOPS_CLUSTER_NAME": account.cluster, "AWS_REGION": "us-east-1"]
+        let store = try openStore(
+            "s3://kops",
+            context: StoreContext(http: CurlClient(), environment: bench.environment)
+        )
+        let kops = KopsFolder(store: store, parts: [account.cluster])
+        let cloud = try AWSBench(endpoint: account.endpoint).aws(for: ClusterRepository(store: bench.store))
+        let machines = KopsMachines(account, cloud: cloud, kops: kops, store: bench.store)
+        (self.account, self.bench, self.kops, self.machines, clock) = (account, bench, kops, machines, TestClock())
+        let releases = AWSBench.tools.removingLastComponent().removingLastComponent().appending("etcd")
+        let etcd =
+            try FileManager.default.contentsOfDirectory(atPath: releases.string).filter { $0.hasPrefix("3.5.") }.max()
+            ?? ""
+        adopt =
+            "adopt cluster --from s3://kops --etcd-binaries \(releases)/\(etcd) --set spec.assets.mirrors[0]=\(mirror)"
+    }
+
+    var now: Date { start.date + (clock.now - start.instant) / .seconds(1) }
+
+    /// Lets time pass for the machines.
+    func wait(_ duration: Duration) async throws {
+        try await clock.sleep(for: duration)
+        try await machines.tick(at: now)
+    }
+
+    var record: TakeoverRecord? {
+        get async throws { try await ClusterRepository(store: bench.store).takeover(of: account.cluster)?.record }
+    }
+
+    func run(_ line: String, before interfere: @escaping Interference = { _ in }) async -> Bench.Result {
+        let transcript = Transcript()
+        let context = CommandContext(world: Process(self, interfere), console: transcript.console()) { _ in [] }
+        let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
+        return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
+    }
+
+    @discardableResult
+    func succeed(_ line: String) async throws -> String {
+        let result = await run(line)
+        try #require(result.code == 0, "\(line): \(result.text)")
+        return result.output
+    }
+
+    /// Machines work while the CLI sleeps.
+    private struct MachinesClock: Clock {
+        let scene: KopsScene
+
+        var now: ContinuousClock.Instant { scene.clock.now }
+        var minimumResolution: Duration { .nanoseconds(1) }
+
+        func sleep(until deadline: ContinuousClock.Instant, tolerance: Duration?) async throws {
+            try await scene.wait(deadline - now)
+        }
+    }
+
+    /// One run of the CLI, which makes no call once it is killed.
+    private final class Process: World, HTTPClient, StateStore {
+        private let scene: KopsScene
+        private let interfere: Interference
+        private let isKilled = Mutex(false)
+
+        init(_ scene: KopsScene, _ interfere: @escaping Interference) {
+            (self.scene, self.interfere) = (scene, interfere)
+        }
+
+        private func admit(_ write: String? = nil) async throws {
+            if isKilled.withLock({ $0 }) { throw CancellationError() }
+            do { if let write { try await interfere(write) } } catch {
+                isKilled.withLock { $0 = true }
+                throw error
+            }
+        }
+
+        func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+            let action = AWSWire.action(of: request)
+            let isWrite = !["GET", "HEAD"].contains(request.method) && AWSWire.isWrite(action)
+            let target = action.isEmpty ? request.url.split(separator: "/").dropFirst(2).joined(separator: "/") : action
+            try await admit(isWrite ? "\(request.method) \(target)" : nil)
+            if request.url.hasPrefix("https://api.internal.") { return try await scene.machines.answer(request) }
+            if request.url.hasPrefix("file:") { return try await CurlClient().send(request) }
+            let response = try await scene.bench.wire.send(request)
+            if isWrite, !action.isEmpty { await scene.machines.noteChange() }
+            return response
+        }
+
+        var url: String { scene.bench.store.url }
+        func read(_ key: StoreKey) async -> StoredObject? { await scene.bench.store.read(key) }
+        func list(_ prefix: StoreKey) async -> [StoreKey] { await scene.bench.store.list(prefix) }
+
+        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
+            let step = String(decoding: bytes.prefix(key.parts.last == "takeover.json" ? .max : 0), as: UTF8.self)
+                .firstMatch(of: /"step" ?: ?"(\w+)"/)
+            try await admit(step.map { "record \($0.1)" } ?? "write \(key)")
+            return try await scene.bench.store.write(bytes, to: key, when: condition)
+        }
+
+        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
+            try await admit("remove \(key)")
+            try await scene.bench.store.remove(key, when: condition)
+        }
+
+        var clock: any Clock<Duration> { MachinesClock(scene: scene) }
+        var now: Date { scene.now }
+        var environment: [String: String] { scene.bench.environment }
+        var author: String { scene.bench.author }
+        var keyringDirectory: String? { nil }
+        var http: any HTTPClient { self }
+        var shell: any RemoteShell { scene.bench.shell }
+
+        func store(at url: String, credentialsFile: String?) throws -> any StateStore {
+            url == self.url
+                ? self : try openStore(url, context: StoreContext(http: self, environment: environment, clock: clock))
+        }
+        func agent(named name: String) -> [UInt8]? { scene.bench.agent(named: name) }
+        func cloud(named name: String) -> any Cloud { scene.bench.cloud(named: name) }
+        func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { TestKube() }
+    }
+}
