@@ -25,7 +25,7 @@ package struct KopsSurvey: Sendable {
 /// A cloud in which a running cluster can be taken over from kops, and given back.
 ///
 /// Every operation can be repeated. `before` is what ``state(of:)`` has returned before anything was changed.
-package protocol KopsAdopting: APIAddressing {
+package protocol KopsAdopting: APIAddressing, Autoscaling {
     /// The kinds of object that a takeover must find, and must not delete.
     var kindsToKeep: Set<String> { get }
     /// A module in Python whose class `Folder`, given these arguments, has `get` and `put` with a machine's own rights.

@@ -59,7 +59,7 @@ package struct ClusterTakeover {
         case .held:
             let thaw =
                 record.attempt == nil
-                ? "" : "; stopped API servers come back within \(Freeze.patience / 60 + 1) minutes"
+                ? "" : "; stopped API servers come back after \(Freeze.patience / 60) minutes"
             return ["kops' control planes still run \(name), but its groups launch no machines\(thaw)", resume, back]
         case .snapshotted, .fenced, .terminated, .parked, .claimed, .launched:
             return [

@@ -27,6 +27,7 @@ struct KopsCluster: Sendable {
     private(set) var secrets: [String: [UInt8]] = [:]
     /// Those of the etcd cluster `main`.
     let backups: KopsFolder
+    private(set) var hasSchedulerConfiguration = false
     /// What keeps it from being imported.
     private(set) var obstacles: [String] = []
     /// The digests of all that was read.
@@ -71,6 +72,9 @@ struct KopsCluster: Sendable {
         backups = try place(main?["backups"]?["backupStore"], "backups/etcd/main")
         for (file, bytes) in try await files(in: folder["instancegroup"]) {
             noting { $0.groups.append(try Self.document(bytes, at: file, kind: "InstanceGroup")) }
+        }
+        hasSchedulerConfiguration = try await files(in: folder["clusteraddons"]).contains {
+            String(decoding: $0.bytes, as: UTF8.self).contains("kind: KubeSchedulerConfiguration")
         }
         let keys = try place(completed["spec"]?["keyStore"], "pki")
         sshKeys = try await files(in: keys["ssh/public"]).map { String(decoding: $0.bytes, as: UTF8.self) }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import KubeAPI
 
 /// The specs with which kopslite runs a cluster as kops has run it.
 struct KopsSpecs {
@@ -39,6 +40,7 @@ struct KopsSpecs {
                 to: .array(controllers + ["-node-ipam-controller"])
             )
         }
+        spec = Self.statingUnwrittenDefaults(in: spec, completed: kops.completed)
         // Pods that never read their token again would fail after an hour.
         spec = spec.setting("kubeAPIServer.extraArgs", to: ["service-account-extend-token-expiration": "true"])
         spec["etcdClusters"] = .array(
@@ -47,6 +49,27 @@ struct KopsSpecs {
         spec["fileAssets"] = .array((spec["fileAssets"]?.array ?? []) + [Self.cloudConfig])
         cluster = Self.plain(kops.config)
         cluster["spec"] = spec
+    }
+
+    /// kops' templates and models decide these, and no spec says so.
+    private static func statingUnwrittenDefaults(in declared: JSONValue, completed: JSONValue) -> JSONValue {
+        var defaults: [String: JSONValue] = [:]
+        if let calico = declared.member(at: "networking.calico") {
+            defaults["networking.calico.\(calico["encapsulationMode"] == "vxlan" ? "vxlanMode" : "ipipMode")"] =
+                "CrossSubnet"
+        }
+        // Cilium must not skip a minor release.
+        defaults["networking.cilium.version"] = completed.member(at: "spec.networking.cilium.version")
+        if declared.member(at: "api.loadBalancer") != nil, declared.member(at: "topology.dns.type") == "None" {
+            defaults["api.loadBalancer.crossZoneLoadBalancing"] = true
+        }
+        var spec = declared
+        for (path, value) in defaults where declared.member(at: path) == nil { spec = spec.setting(path, to: value) }
+        // kops runs Envoy inside of Cilium's agent, where the chart would add a DaemonSet.
+        if declared.member(at: "networking.cilium") != nil {
+            spec["addonOverrides"] = [["name": "cilium", "values": ["envoy": ["enabled": false]]]]
+        }
+        return spec
     }
 
     private static func plain(_ document: JSONValue) -> JSONValue {
@@ -109,6 +132,16 @@ struct KopsSpecs {
         return warnings
     }
 
+    /// Where pods have addresses of the cloud's network, kops has computed how many fit on each type of machine.
+    mutating func keep(podCapacities: [String: Int]) {
+        for (place, group) in groups.enumerated() {
+            let stated =
+                [group, cluster].lazy.compactMap { $0.member(at: "spec.kubelet.maxPods")?.wholeNumber }.first ?? 110
+            guard let found = podCapacities[group["metadata"]?["name"]?.string ?? ""], found < stated else { continue }
+            groups[place] = group.setting("spec.kubelet.maxPods", to: .int(found))
+        }
+    }
+
     /// Leaves an add-on's objects as kops has applied them.
     mutating func release(addon name: String) {
         var overrides = cluster["spec"]?["addonOverrides"]?.array ?? []
@@ -132,50 +165,6 @@ struct KopsSpecs {
         kops.completed.member(at: "spec.dnsZone") != nil
             && kops.completed.member(at: "spec.topology.dns.type") != "None"
             && kops.completed.member(at: "spec.api.loadBalancer.useForInternalApi") != true
-    }
-
-    /// What a new cluster could have, but no takeover can keep.
-    var obstacles: [String] {
-        func has(_ path: String) -> JSONValue? { kops.completed.member(at: "spec.\(path)") }
-        let anew = "create a new cluster from its files instead"
-        var lines: [String] = []
-        if kops.name.hasSuffix(".k8s.local"), has("topology.dns.type") != "None" {
-            lines.append(
-                "its workers find the API by kops' gossip; set spec.topology.dns.type to None under kops first, and roll it out"
-            )
-        }
-        if has("api.loadBalancer") != nil, has("api.loadBalancer.class") != "Network" {
-            lines.append(
-                "its API has a classic load balancer; set spec.api.loadBalancer.class to Network under kops first"
-            )
-        }
-        if has("networking.kubenet") != nil {
-            lines.append(
-                "kops' kubenet has routes in the VPC where kopslite has tunnels, so old and new pods would not connect; \(anew)"
-            )
-        }
-        if has("authentication") != nil {
-            lines.append(
-                "spec.authentication needs files that kops puts on its control planes; remove it under kops until the commit"
-            )
-        }
-        if has("target.terraform") != nil {
-            lines.append(
-                "Terraform manages it, and would undo the takeover; remove spec.target, and Terraform's state of it"
-            )
-        }
-        let versions = [kops.config, kops.completed, cluster].map {
-            $0["spec"]?["kubernetesVersion"]?.scalarText.flatMap { KubernetesVersion($0) }
-        }
-        let networks = [kops.config, kops.completed].map { $0["spec"]?["networking"]?.object?.keys.sorted() }
-        if versions[0] != versions[1] || networks[0] ?? networks[1] != networks[1] {
-            lines.append(
-                "its spec has changed since the last update; run kops update cluster --yes and kops rolling-update cluster --yes"
-            )
-        } else if versions[2] != versions[1] {
-            lines.append("spec.kubernetesVersion has to stay as it is; upgrade after the takeover")
-        }
-        return lines
     }
 }
 

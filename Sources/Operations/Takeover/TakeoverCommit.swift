@@ -69,6 +69,7 @@ struct TakeoverCommit {
         return left
             + unmanaged.map { "the add-on \($0), which nobody updates while spec.addonOverrides says managed: false" }
             + [
+                "the other objects that kops has applied, such as its LimitRange and your own, which nobody updates",
                 "DNS records that dns-controller has made for Services, which nobody keeps; external-dns can take them over",
                 "its store \(folder.place), which holds the keys of the CA and of tokens in clear; delete it, or rotate these keys",
             ]

@@ -8,7 +8,7 @@ import Core
 /// What a takeover from kops will do.
 package struct TakeoverPlan {
     package static let caution =
-        "This has never run on a real cloud or against kops' own programs. Try it on a spare cluster first."
+        "This has never run on a real cloud or against kops' own programs, and only with Debian. Try it on a spare cluster first."
 
     let cluster: String
     /// The URLs of kops' store and of ours.

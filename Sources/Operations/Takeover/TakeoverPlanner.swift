@@ -31,7 +31,7 @@ struct TakeoverPlanner {
             kops.keysets.keys.sorted().map { "keyset/\($0)" } + kops.secrets.keys.sorted().map { "secret/\($0)" }
         await noting { try await $0.checkStores(&plan) }
         await noting { try $0.specs.apply($0.options.edits) }
-        obstacles += specs.obstacles
+        obstacles += kops.limits(asImported: specs.cluster)
         await noting { try await $0.checkCluster(&plan) }
         guard obstacles.isEmpty else {
             var seen: Set<String> = []
@@ -97,6 +97,11 @@ struct TakeoverPlanner {
             try await site.cloud.objection(toControlPlanesOn: $0, of: site.name)
         }
         let resolved = try await resolved(.committed).cluster
+        if !cluster.spec.allowsCloudRegistry {
+            plan.warnings.append(
+                "new machines cannot pull from the cloud's private registry, unless you pass --set spec.iam.allowContainerRegistry=true"
+            )
+        }
         obstacles += UnsupportedImage.warnings(for: resolved)
         await noting { try await $0.handOverAddons(of: resolved, at: site, &plan) }
         let before = try await preview(.switching)
@@ -136,28 +141,9 @@ struct TakeoverPlanner {
                 remedy: "run this where kubectl works, once kops validate cluster passes"
             )
         }
-        let rolling = "finish the rolling update with kops rolling-update cluster --yes"
-        for (name, node) in nodes.sorted(by: { $0.key < $1.key }) {
-            if !plan.machines.contains(where: { $0.name == name }) {
-                obstacles.append(
-                    "no instance of the cluster has the name of the Node \(name); delete it if its machine is gone, or have kops name Nodes by their instances"
-                )
-            } else if node["metadata"]?["annotations"]?[RolloutPlanner.needsUpdate]?.string != nil {
-                obstacles.append("the Node \(name) needs an update; \(rolling)")
-            } else if let version = KubernetesVersion(ofKubelet: node), version != site.cluster.spec.kubernetesVersion {
-                obstacles.append("the Node \(name) runs Kubernetes \(version); \(rolling)")
-            }
-        }
-        let controlPlanes = plan.machines.filter { $0.role == .controlPlane }.map(\.name)
-        let (ready, members) = (
-            controlPlanes.count { nodes[$0]?.isReady == true },
-            site.cluster.spec.etcdClusters.first?.etcdMembers.count ?? 0
-        )
-        if ready != members || controlPlanes.count != members {
-            obstacles.append(
-                "\(ready) of its \(controlPlanes.count) control planes are ready, for \(Count.of(members, "member")) of etcd; wait until kops validate cluster passes"
-            )
-        }
+        let found = KopsNodes(nodes: nodes, machines: plan.machines)
+        obstacles += found.obstacles(in: site.cluster)
+        specs.keep(podCapacities: found.podCapacities)
     }
 
     private mutating func handOverAddons(
@@ -207,6 +193,7 @@ struct TakeoverPlanner {
         (request.isOfTakeover, request.isPreview) = (true, true)
         let update = try ClusterUpdate(request, in: world)
         let plan = try await update.plan()
+        try plan.refuseRemovalOfMachines()
         let warnings = await update.specWarnings.map(\.description) + update.warnings(about: plan)
         return (plan.changes.filter { !$0.name.isEmpty && $0.kind != "agent" }.sorted(), plan.location, warnings)
     }

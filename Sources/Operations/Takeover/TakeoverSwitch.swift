@@ -51,8 +51,13 @@ struct TakeoverSwitch {
     /// Whether kops' control planes can serve again; after an obstacle, they are the only ones that can.
     private func isIntact(after error: any Error) async -> Bool {
         guard record.step == .fenced, !(error is TakeoverObstacle) else { return record.step <= .fenced }
-        let running = try? await site.cloud.machines(of: site.name).map(\.name)
-        return Set(record.controlPlanes).isSubset(of: running ?? [])
+        return (try? await remainingControlPlanes()) == record.controlPlanes
+    }
+
+    /// Those of kops that nobody has told to end; the others may still run while a hook holds them.
+    private func remainingControlPlanes() async throws -> [String] {
+        let staying = try await site.cloud.groups(of: site.name).machines.map(\.name)
+        return record.controlPlanes.filter(staying.contains)
     }
 
     private func advance() async throws {
@@ -99,7 +104,7 @@ struct TakeoverSwitch {
         try await journal.renewing {
             var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
             request.isOfTakeover = true
-            if !changingCloud { _ = try await ClusterUpdate(request, in: world).plan() }
+            if !changingCloud { try await ClusterUpdate(request, in: world).plan().refuseRemovalOfMachines() }
             request.leavesMachines = !changingCloud
             let update = try ClusterUpdate(request, in: world)
             try await update.apply(update.plan(), progress: progress)
@@ -145,12 +150,22 @@ struct TakeoverSwitch {
 
     private func terminate() async throws {
         try await hold.requireUnchanged()
-        let running = try await site.cloud.machines(of: site.name).map(\.name).filter(record.controlPlanes.contains)
-        guard try await fence(running) else { return }
+        guard try await fence(remainingControlPlanes()) else { return }
         journal.progress("terminating kops' control planes")
         _ = try await site.cloud.terminate(record.controlPlanes, of: site.name)
         journal.heartbeat = {}
         try await journal.change { $0.step = .terminated }
+    }
+}
+
+extension UpdatePlan {
+    /// Nothing could be drained during a switch.
+    func refuseRemovalOfMachines() throws {
+        guard !removal.machines.isEmpty else { return }
+        throw CommandFailure(
+            "kops' specs have no room for the machines \(removal.machines.joined(separator: ", "))",
+            remedy: "under kops, raise maxSize of their groups, or remove them"
+        )
     }
 }
 

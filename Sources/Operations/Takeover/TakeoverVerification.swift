@@ -60,8 +60,8 @@ struct TakeoverVerification {
             return nil
         }
         guard let machine = controlPlanes.first(where: { !strays.contains($0.name) })?.name else {
-            let failures = try await (site.cloud as? any Autoscaling)?.groups(of: site.name).launchFailures
-            return "no control plane has been launched" + (failures?.values.min().map { "; \($0)" } ?? "")
+            let failures = try await site.cloud.groups(of: site.name).launchFailures
+            return "no control plane has been launched" + (failures.values.min().map { "; \($0)" } ?? "")
         }
         let board = try await StatusBoard.read(of: site.name, in: journal.repository.store, machine: machine)
         return "\(machine) has not restored the snapshot yet; \(board.summary(of: machine) ?? "it has not reported")"

@@ -18,9 +18,9 @@ package struct EC2Instance: Sendable, Equatable {
     /// The name of its instance profile.
     let profile: String?
 
-    /// Returns `nil` for an instance without the tag of a group, such as a bastion.
+    /// Returns `nil` for a bastion, and for an instance without the tag of a group.
     init?(_ answer: AWSAnswer, account: String) {
-        guard let group = answer.tags[AWSNames.groupTag] else { return nil }
+        guard let group = answer.tags[AWSNames.groupTag], answer.tags[AWSNames.bastionTag] == nil else { return nil }
         id = answer["instanceId"]
         self.account = account
         self.group = group

@@ -29,6 +29,19 @@ struct AWSTakeoverTests {
         }
     }
 
+    /// `KOPS_BUILT_CASES` names further folders of the corpus.
+    @Test(
+        .enabled(if: Seeded.isThorough, onRequest),
+        arguments: ProcessInfo.processInfo.environment["KOPS_BUILT_CASES"]?.split(separator: " ").map(String.init) ?? [
+            "privatecilium+nlb"
+        ]
+    )
+    func soIsOneWithAZoneAndABastion(name: String) async throws {
+        try await KopsAccount.with(name) { account in
+            try await account.trying { try await $0.takeOverAndDelete() }
+        }
+    }
+
     @Test(.enabled(if: Seeded.isThorough, onRequest)) func aClassicLoadBalancerIsRefused() async throws {
         try await KopsAccount.with("privatecilium") { account in
             try await account.trying { try await $0.expectRefusal(["its API has a classic load balancer"]) }
@@ -65,6 +78,8 @@ struct AWSTakeoverTests {
         try await KopsAccount.with("minimal-dns-none") { account in
             try await account.trying { try await damagedStoresAreRefused($0) }
             try await account.trying { try await aPendingRollingUpdateIsRefused($0) }
+            try await account.trying { try await whatWouldStrandPodsIsRefused($0) }
+            try await account.trying { try await blankVolumesOfKopsStopTheSwitch($0) }
             try await account.trying { try await aSnapshotThatDoesNotVerifyEndsTheFreeze($0) }
             try await account.trying { try await anUpdateByKopsStopsTheSwitch($0) }
             try await account.trying { try await aVanishedOperatorEndsTheFreeze($0) }
@@ -107,6 +122,42 @@ struct AWSTakeoverTests {
             ["AutoScalingGroupName": name, "LaunchTemplate": ["LaunchTemplateName": name, "Version": "2"]]
         )
         try await scene.expectRefusal(["a rolling update of the group nodes."])
+    }
+
+    @discardableResult
+    private func createVolume(tags: [String: String], in scene: KopsScene) async throws -> String {
+        let cluster = scene.account.cluster
+        let all = Tags(tags).adding(["KubernetesCluster": cluster, "kubernetes.io/cluster/\(cluster)": "owned"])
+        let volume: JSONValue = [
+            "AvailabilityZone": "us-east-1a", "Size": 1,
+            "TagSpecification": [["ResourceType": "volume", "Tag": all.list()]],
+        ]
+        return try await scene.bench.client.call(.ec2, "CreateVolume", volume)["volumeId"]
+    }
+
+    private func whatWouldStrandPodsIsRefused(_ scene: KopsScene) async throws {
+        let volume = try await createVolume(tags: ["kubernetes.io/created-for/pv/name": "old"], in: scene)
+        try await createVolume(tags: ["ebs.csi.aws.com/cluster": "true"], in: scene)
+        let group: JSONValue = [
+            "AutoScalingGroupName": "nodes.\(scene.account.cluster)", "MaxSize": 2, "DesiredCapacity": 2,
+        ]
+        try await scene.bench.client.call(.autoscaling, "UpdateAutoScalingGroup", group)
+        try await scene.kops["clusteraddons/default"].write(Array("kind: KubeSchedulerConfiguration".utf8))
+        try await scene.expectRefusal([
+            "--resources \(volume)\n", "no room for the machines", "KubeSchedulerConfiguration",
+        ])
+    }
+
+    private func blankVolumesOfKopsStopTheSwitch(_ scene: KopsScene) async throws {
+        let tags = [
+            "Name": "a.etcd-main.\(scene.account.cluster)", "k8s.io/etcd/main": "a/a", "k8s.io/role/master": "1",
+        ]
+        let result = await scene.run("\(scene.adopt) --yes") {
+            if $0 == "record parked" { try await createVolume(tags: tags, in: scene) }
+        }
+        #expect(result.code != 0 && result.text.contains("kops has made the volumes"), "\(result.text)")
+        try await scene.succeed("adopt cluster --abandon --yes")
+        #expect(try await scene.account.state().count { $0.hasSuffix(" k8s.io/etcd/main=a/a") } == 1)
     }
 
     private func aSnapshotThatDoesNotVerifyEndsTheFreeze(_ scene: KopsScene) async throws {

@@ -36,7 +36,7 @@ struct KopsAccount: Sendable {
                     whereSeparator: \.isWhitespace
                 )
                 let account = KopsAccount(
-                    cluster: name == "privatecilium" ? "privatecilium.example.com" : "minimal.example.com",
+                    cluster: String(words[2]),
                     snapshot: try [UInt8](Data(contentsOf: URL(filePath: "\(words[1])/snapshot.db"))),
                     endpoint: "http://127.0.0.1:\(words[0])"
                 )

@@ -32,7 +32,7 @@ extension KopsScene {
         #expect(try await succeed("adopt cluster --commit").contains("Must specify --yes"))
         let leftOfKops = try await succeed("adopt cluster --commit --yes")
         #expect(leftOfKops.contains("in clear"))
-        #expect(try await account.state().contains { $0.hasSuffix(" kubernetes.io/role/internal-elb=1") })
+        #expect(try await before.filter { $0.contains(" kubernetes.io/role/") }.isSubset(of: account.state()))
         try await expectCommitted()
         #expect(await run("adopt cluster --abandon --yes").text.contains("cannot be given back"))
 
@@ -46,7 +46,7 @@ extension KopsScene {
 
         try await succeed("delete cluster --yes")
         let left = try await bench.left(withParts: true)
-        #expect(left.count { $0.hasPrefix("vol-") } == 2, "kops' volumes stay")
+        #expect(left.count { $0.hasPrefix("vol-") } == objects.count { $0.hasPrefix("vol-") }, "kops' volumes stay")
         #expect(left.filter { !objects.contains($0) || !leftOfKops.contains($0) } == [])
     }
 

@@ -41,7 +41,13 @@ struct DNSRecord: AWSObject {
 
     static func of(_ balancer: LoadBalancer, in account: AWSAccount) async throws -> Self? {
         guard let parts = balancer.tags.values[tag]?.split(separator: "/"), parts.count == 2 else { return nil }
-        var record = Self(zone: String(parts[0]), host: String(parts[1]), balancer: balancer.name)
+        let record = Self(zone: String(parts[0]), host: String(parts[1]), balancer: balancer.name)
+        return try await record.found(leadingTo: balancer, in: account)
+    }
+
+    /// This record as its zone has it; `nil` unless it is an alias of the load balancer.
+    func found(leadingTo balancer: LoadBalancer, in account: AWSAccount) async throws -> Self? {
+        var record = self
         guard let alias = try await record.namesake(in: account)?.part("AliasTarget"),
             alias["DNSName"].lowercased().split(separator: ".")
                 == balancer.address.name.lowercased().split(separator: ".")

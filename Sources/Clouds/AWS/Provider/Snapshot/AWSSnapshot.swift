@@ -167,8 +167,10 @@ struct AWSSnapshot: CloudSnapshot {
         declared += model.untemplated
         try refuseDoubling(of: declared, namedIDs: declaration.cluster.cluster.document.texts)
         try await refuseForeignIssuer(in: model)
-        try await refuseTakenNames(of: declared, in: model.sharedResources.zone)
-        var found = try managed(besides: declared) + model.queueSurvey.overlooked
+        let aliases = try await kopsAliases(among: declared)
+        let new = declared.filter { object in !aliases.contains { $0.reference == object.reference } }
+        try await refuseTakenNames(of: new, in: model.sharedResources.zone)
+        var found = try managed(besides: declared) + model.queueSurvey.overlooked + aliases
         declared = declared.map { ($0 as? Subnet)?.keepingInternalRole(among: objects) ?? $0 }
         if account.adoptsFromKops {
             (declared, found) = try TakeoverScope(declaration.cluster.takeover, of: self).narrowing(declared, found)

@@ -126,6 +126,9 @@ extension AWSCloud: KopsAdopting {
         let volumes = state.volumes.sorted { $0.key < $1.key }.map {
             "the volume \($0.key) (\(Tags.parkedPrefix)\($0.value["Name"] ?? "")), with etcd's data from before the switch"
         }
-        return volumes + roles.sorted().map { "the IAM role \($0), which kopslite does not use" }
+        let aliases = found.objects.compactMap { $0 as? DNSRecord }.map {
+            "any other aliases of \($0.balancer) than the A record \($0.host), which stay when the cluster is deleted"
+        }
+        return volumes + aliases + roles.sorted().map { "the IAM role \($0), which kopslite does not use" }
     }
 }

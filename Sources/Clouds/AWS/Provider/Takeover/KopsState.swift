@@ -64,6 +64,19 @@ struct KopsState: Codable {
 }
 
 extension AWSSnapshot {
+    /// The declared records that already lead to the cluster's load balancers, which kops has not tagged with their names.
+    func kopsAliases(among declared: [Target.Object]) async throws -> [Target.Object] {
+        guard account.adoptsFromKops else { return [] }
+        var aliases: [Target.Object] = []
+        for case let record as DNSRecord in declared
+        where !objects.contains(where: { $0.reference == record.reference }) {
+            for case let balancer as LoadBalancer in objects where balancer.name == record.balancer {
+                if let found = try await record.found(leadingTo: balancer, in: account) { aliases.append(found) }
+            }
+        }
+        return aliases
+    }
+
     /// The volumes that etcd-manager would attach.
     var kopsVolumes: [TaggedResource] {
         tagged.filter {

@@ -23,6 +23,7 @@ extension KopsSurvey {
         obstacles += found.objects.compactMap { $0 as? DetachedInstance }.map {
             "a rolling update has detached \($0.name) from its group; finish it with kops rolling-update cluster --yes"
         }
+        obstacles += Self.obstacles(among: found.tagged, of: found.account.names)
         if let balancer = found.objects.lazy.compactMap({ $0 as? LoadBalancer }).first(where: {
             $0.name == BalancedService.api.balancer(of: name)
         }) {
@@ -55,6 +56,21 @@ extension KopsSurvey {
             )
         }
         return lines
+    }
+
+    /// Our role lets the storage driver move only volumes with its tag, which older and static ones lack.
+    private static func obstacles(among resources: [TaggedResource], of names: AWSNames) -> [String] {
+        let tag = "ebs.csi.aws.com/cluster"
+        let untagged = resources.filter { resource in
+            let tags = resource.found.tags
+            return resource.kind == EBSVolume.kind && tags[AWSNames.clusterTag] == names.cluster && tags[tag] != "true"
+                && tags[AWSNames.groupTag] == nil && !tags.keys.contains { $0.hasPrefix("k8s.io/") }
+        }
+        guard !untagged.isEmpty else { return [] }
+        return [
+            "some volumes lack the storage driver's tag, so it could not move them to new workers; add it with aws ec2 create-tags"
+                + " --tags Key=\(tag),Value=true --resources \(untagged.map(\.id).joined(separator: " "))"
+        ]
     }
 
     /// kops puts it into every zone, and its workers know its address in each.

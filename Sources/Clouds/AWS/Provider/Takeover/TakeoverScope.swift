@@ -24,10 +24,7 @@ struct TakeoverScope {
         guard takeover.stage != .committed else {
             return (declared.map(admittingWorkers), withoutOthersRoles(found, declared))
         }
-        // The issuer and the roles of pods stay as kops has them.
-        let existing = snapshot.objects.filter {
-            !($0 is OIDCProvider || $0 is DiscoveryStore) && ($0 as? IAMRole)?.provider == nil
-        }
+        let existing = snapshot.objects.filter { !staysWithKops($0) }
         let wanted = Dictionary(declared.map { ($0.reference, $0) }) { first, _ in first }
         let kept: [Object] = try existing.map { old in
             try wanted[old.reference].map { try switched(old, to: $0) } ?? old
@@ -40,11 +37,11 @@ struct TakeoverScope {
 
     private func switched(_ found: Object, to wanted: Object) throws -> Object {
         if wanted is KeySecret || wanted is EBSVolume { return wanted }
-        if var template = wanted as? LaunchTemplate, let old = found as? LaunchTemplate, !isOfBastion(template.tags) {
+        if var template = wanted as? LaunchTemplate, let old = found as? LaunchTemplate {
             template.tags = old.tags
             return template
         }
-        if var group = found as? AutoscalingGroup, let new = wanted as? AutoscalingGroup, !isOfBastion(new.tags) {
+        if var group = found as? AutoscalingGroup, let new = wanted as? AutoscalingGroup {
             group.tags = group.tags.adding(new.tags.values.filter { !$0.key.hasPrefix(LifecycleHook.tagPrefix) })
             (group.minSize, group.maxSize, group.version) = (new.minSize, new.maxSize, new.version)
             group.awaitsKeys = new.awaitsKeys
@@ -64,7 +61,12 @@ struct TakeoverScope {
         return found
     }
 
-    private func isOfBastion(_ tags: Tags) -> Bool { tags.values[AWSNames.bastionTag] != nil }
+    /// Our machines need neither the issuer, nor the roles of pods, nor the bastions.
+    private func staysWithKops(_ object: Object) -> Bool {
+        let tags = (object as? LaunchTemplate)?.tags ?? (object as? AutoscalingGroup)?.tags
+        return object is OIDCProvider || object is DiscoveryStore || (object as? IAMRole)?.provider != nil
+            || tags?.values[AWSNames.bastionTag] != nil
+    }
 
     private func claimed(_ tags: Tags, like wanted: Tags) -> Tags {
         tags.adding(wanted.values.filter { Ownership.keys.contains($0.key) })
