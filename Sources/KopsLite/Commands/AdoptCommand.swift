@@ -32,7 +32,7 @@ struct AdoptClusterCommand: ContextCommand {
         )
     )
     var from: String?
-    @Flag(name: [.short, .long], help: "Carry out the switch, or with --commit or --abandon, that.")
+    @Flag(name: [.short, .long], help: "Make the changes; without it, nothing is changed.")
     var yes = false
     @Flag(help: "Hand over the add-ons and delete kops' controllers; there is no way back.")
     var commit = false

@@ -178,7 +178,10 @@ package struct ClusterTakeover {
     private var existing: TakeoverRecord {
         get throws {
             guard let record else {
-                throw CommandFailure("\(repository.store.url) has no takeover of \(name)", remedy: "check --state")
+                throw CommandFailure(
+                    "\(repository.store.url) has no takeover of \(name)",
+                    remedy: "begin one with --from and --yes, or check --state"
+                )
             }
             return record
         }

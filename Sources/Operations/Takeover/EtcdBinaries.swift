@@ -31,7 +31,12 @@ extension EtcdTools {
         if let stated {
             folder = FilePath(FileManager.default.currentDirectoryPath).pushing(FilePath(stated))
         } else {
-            folder = try await Self.download(release, of: cluster, to: directory, world)
+            do { folder = try await Self.download(release, of: cluster, to: directory, world) } catch {
+                throw CommandFailure(
+                    "etcd \(release) cannot be downloaded to this host (\(CommandFailure.lines(of: error).joined(separator: "; ")))",
+                    remedy: "a directory with its programs can be passed as --etcd-binaries"
+                )
+            }
         }
         for program in ["etcd", "etcdctl", "etcdutl"]
         where !FileManager.default.isExecutableFile(atPath: folder.appending(program).string) {

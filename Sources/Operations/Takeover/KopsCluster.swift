@@ -47,13 +47,14 @@ struct KopsCluster: Sendable {
         guard let declared = try await folder["config"].bytes() else {
             throw CommandFailure(
                 "there is no \(folder["config"].place), so kops does not keep a cluster \(name) there",
-                remedy: "pass with --from what kops has as KOPS_STATE_STORE, and check the name with kops get clusters"
+                remedy:
+                    "pass with --from what kops has as KOPS_STATE_STORE, without the cluster's name, and check the name with kops get clusters"
             )
         }
         guard let applied = try await folder["cluster-completed.spec"].bytes() else {
             throw CommandFailure(
-                "there is no \(folder["cluster-completed.spec"].place), so kops has not finished building \(name)",
-                remedy: "run kops update cluster --yes, or create a new cluster from its files with kopslite create -f"
+                "there is no \(folder["cluster-completed.spec"].place), which kops writes when it builds \(name)",
+                remedy: "restore it from an earlier version in the bucket, or run kops update cluster --yes"
             )
         }
         config = try Self.document(declared, at: folder["config"], kind: "Cluster")
@@ -188,7 +189,8 @@ extension Keyset {
             else {
                 throw CommandFailure(
                     "keypair \(id) in \(place) has no certificate that can be read, or has fewer than 2,048 bits",
-                    remedy: "replace it with kops create keypair, and distrust it"
+                    remedy:
+                        "restore a damaged file from an earlier version in the bucket, and replace a short key with kops create keypair"
                 )
             }
             pairs.append(pair)

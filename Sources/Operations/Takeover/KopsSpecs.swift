@@ -107,7 +107,8 @@ struct KopsSpecs {
             "etcdClusters": .array((spec["etcdClusters"]?.array ?? []).map { $0["name"] ?? .null }),
         ]
         for path in [
-            "clusterDNSDomain", "karpenter.enabled", "kubeAPIServer.apiAudiences", "kubeAPIServer.serviceAccountIssuer",
+            "api.loadBalancer.class", "api.loadBalancer.type", "clusterDNSDomain", "karpenter.enabled",
+            "kubeAPIServer.apiAudiences", "kubeAPIServer.serviceAccountIssuer",
             "kubeDNS.serverIP", "podCIDR", "serviceAccountIssuerDiscovery.discoveryStore", "serviceClusterIPRange",
         ] {
             values[path] = spec.member(at: path)

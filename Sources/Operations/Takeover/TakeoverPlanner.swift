@@ -91,6 +91,10 @@ struct TakeoverPlanner {
             planner.obstacles += survey.obstacles
             planner.specs.add(survey.settings)
             (plan.volumes, plan.machines) = (survey.volumes, survey.machines)
+            let stored = planner.kops.groups.compactMap { $0["metadata"]?["name"]?.string }
+            planner.obstacles += Set(survey.machines.map(\.instanceGroup)).subtracting(stored).sorted().map {
+                "\(planner.kops.folder["instancegroup/\($0)"].place) is missing, but that group has machines; restore it from an earlier version in the bucket"
+            }
             if !survey.machines.isEmpty { try await planner.checkNodes(at: site, &plan) }
         }
         plan.warnings = try await specs.replaceTypes {

@@ -107,7 +107,7 @@ struct AWSTakeoverTests {
         try await scene.kops["config"].write(Array("kind: Clu".utf8))
         try await scene.expectRefusal(["config is damaged"])
         try await scene.kops.store.remove(scene.kops["cluster-completed.spec"].key, when: .always)
-        try await scene.expectRefusal(["kops has not finished building"])
+        try await scene.expectRefusal(["cluster-completed.spec, which kops writes"])
     }
 
     private func aPendingRollingUpdateIsRefused(_ scene: KopsScene) async throws {
