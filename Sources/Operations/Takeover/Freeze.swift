@@ -141,7 +141,9 @@ final class Freeze {
         return (pieces, taken["sha256"]?.string ?? "", taken["revision"]?.wholeNumber ?? .max)
     }
 
-    /// A pod that starts the helper as a unit of the machine. It runs the machine's own programs, so any image will do.
+    /// A pod that starts the helper as a unit of the machine.
+    ///
+    /// It runs the machine's own programs, so any image will do.
     private func pod(
         on machine: String,
         isARM: Bool,
