@@ -56,6 +56,11 @@ struct AWSTakeoverTests {
                 #expect(try await scene.killBeforeEachWrite(of: "adopt cluster --commit --yes") > 20)
                 try await scene.expectCommitted()
             }
+        }
+    }
+
+    @Test(.enabled(if: Seeded.isThorough, onRequest)) func soDoesGivingItBack() async throws {
+        try await KopsAccount.with("minimal-dns-none") { account in
             try await account.trying { scene in
                 let before = try await scene.account.state()
                 try await scene.succeed("\(scene.adopt) --yes")

@@ -98,7 +98,9 @@ extension KopsScene {
                 if fatal.withLock({ $0.insert("\(kind) \(number)").inserted }) { throw CancellationError() }
             }
             guard fatal.withLock({ $0.count }) == kills else { continue }
-            try #require(result.code == 0, "after \(kills) kills: \(result.text)")
+            // The last write of giving a cluster back finds nothing left to remove.
+            let isOver = try await stored() == [] && line.contains("--abandon")
+            try #require(result.code == 0 || isOver, "after \(kills) kills: \(result.text)")
             print(
                 "measured: \(line.split(separator: " ").filter { $0.contains(/^--(yes|commit|abandon)/) }) was killed \(kills) times"
             )
