@@ -77,7 +77,7 @@ package struct FileSecret {
             throw CommandFailure(
                 "without \(secret), the API servers could not read what they have encrypted with it",
                 remedy:
-                    "to change its keys, replace it with kopslite create secret \(secret) --for control-plane --force -f FILE"
+                    "to change its keys, replace it with kopslite create secret \(secret) --name \(cluster) --for control-plane --force -f FILE"
             )
         }
         // Noted first: a secret that merely vanishes counts as lost.

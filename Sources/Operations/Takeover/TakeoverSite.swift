@@ -23,7 +23,7 @@ struct TakeoverSite: Sendable {
         else {
             throw CommandFailure(
                 "a cluster in the cloud \(cluster.spec.cloudProvider) cannot be taken over",
-                remedy: "create a new one from its files with kopslite create -f"
+                remedy: "create a new one from its files with kopslite create -f FILE"
             )
         }
         (self.cluster, self.cloud, self.world) = (cluster, cloud, world)
