@@ -28,14 +28,6 @@ private typealias Graph = NodeTaskGraph
         }
     }
 
-    @Test func aControlPlaneImportsOneImageAtATimeAndTheAPIServersFirst() throws {
-        let tasks = try NodeGraph.tasks(for: Samples.inputs("1.30.0", .controlPlane))
-        let queued = tasks.filter { $0 is ImageTask && $0.lane != nil }
-        #expect(queued.prefix(2).map(\.id) == ["image:kube-apiserver", "image:kube-controller-manager"])
-        #expect(Set(queued.map(\.lane)).count == 1)
-        #expect(try NodeGraph.tasks(for: Samples.inputs("1.30.0", .node)).allSatisfy { $0.lane != "images" })
-    }
-
     @Test(arguments: InstanceRole.allCases)
     func anExternalNetworkFindsOnlyThePlugins(role: InstanceRole) throws {
         var inputs = Samples.inputs("1.30.0", role)

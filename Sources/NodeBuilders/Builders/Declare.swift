@@ -71,7 +71,7 @@ enum Declare {
     }
 
     /// A container image from a downloaded asset, imported once the runtime is running.
-    static func image(_ name: String, _ asset: Asset, in context: NodeContext) -> ImageTask {
+    static func image(_ name: String, _ asset: Asset, in context: NodeContext) -> any NodeTask {
         var task = ImageTask(
             cached(asset),
             sha256: asset.sha256,

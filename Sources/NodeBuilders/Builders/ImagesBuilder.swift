@@ -17,10 +17,7 @@ struct ImagesBuilder: NodeBuilder {
         let others = assets.filter { $0.value.image != nil }.keys.sorted()
             .filter { !named.contains($0) && !Self.controlPlane.contains($0) }
         return (named + others).compactMap { name in
-            guard var task = assets[name].map({ Declare.image(name, $0, in: context) }) else { return nil }
-            // Side by side, these imports would delay the API server's, and leave no task free to start kubelet.
-            if context.isControlPlane, name != "pause", named.contains(name) { task.lane = "images" }
-            return task
+            assets[name].map { Declare.image(name, $0, in: context) }
         }
     }
 

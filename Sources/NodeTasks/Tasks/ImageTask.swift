@@ -60,8 +60,6 @@ public struct ImageTask: DeclaredTask {
     public let ensure: Ensure
     /// Whether kubelet must not remove it as unused.
     package var isPinned = false
-    /// Imports with the same lane run one after the other.
-    public package(set) var lane: String?
 
     /// Declares an image.
     public init(
