@@ -53,6 +53,7 @@ struct DeleteClusterCommand: ContextCommand {
         let name = try nameOption.resolve(clusterName, in: context)
         let repository = try state.repository(in: context)
         let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
+        try await repository.refuseFolderOfKops(name)
         if keys.isEmpty, !external { _ = try await repository.existing(name) }
         if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
         if !external { try await repository.refuseDeletionDuringTakeover(of: name) }

@@ -103,7 +103,10 @@ struct DeclarationFile {
         if declaration.cluster == nil, try await !repository.hasSpec(declaration.clusterName) {
             throw CommandFailure(
                 "\(file): there is no cluster \(declaration.clusterName) in \(repository.store.url)",
-                remedy: "add the Cluster to the file"
+                remedy: declaration.isShared
+                    ? "add the Cluster to the file, or correct the label \(ObjectMeta.clusterLabel) of "
+                        + declaration.others.map(\.reference).joined(separator: ", ")
+                    : "add the Cluster to the file"
             )
         }
         let errors = try await declaration.errors(in: repository)

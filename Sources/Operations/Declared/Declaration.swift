@@ -15,7 +15,7 @@ package struct Declaration: Sendable {
     /// The files as command-line options name them, such as `demo.yaml` or `a.yaml -f b.yaml`; `nil` if there are none.
     let source: String?
     /// Whether the files also declare other clusters, which may exist already.
-    let isShared: Bool
+    package let isShared: Bool
     /// The `resourceVersion` of each object that has one, by its reference.
     let versions: [String: String]
 

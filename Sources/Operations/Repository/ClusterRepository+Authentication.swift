@@ -49,6 +49,7 @@ extension ClusterRepository {
 
     /// Creates the keyring of a cluster that is about to be declared, and returns what the operator has to know.
     package func beginKeyring(of cluster: String, now: Date) async throws -> [String] {
+        if try await !hasSpec(cluster) { try await refuseFolderOfKops(cluster) }
         let advice = try await keyringPlace(of: cluster).begin(now: now)
         await authenticated.keys.forget(cluster)
         // A keyring that was named with --keyring may have served an earlier cluster; an empty store alone does not show that.

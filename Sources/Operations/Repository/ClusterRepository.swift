@@ -51,6 +51,7 @@ public struct ClusterRepository: Sendable {
     public func existing(_ name: String) async throws -> Cluster {
         if let cluster = try await cluster(name) { return cluster }
         try await refuseLostDeclaration(of: name)
+        try await refuseFolderOfKops(name)
         let names = try await names()
         guard !names.isEmpty else { throw noClusters() }
         let near = Spelling.nearest(to: name, in: names)
