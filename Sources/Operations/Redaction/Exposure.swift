@@ -45,12 +45,27 @@ enum Exposure {
         guard let name = names.first, let field = Schema.kops.types[type]?[name] else { return .nothing }
         switch field.kind {
         case .object, .list: return ofSpec(names.dropFirst(), type: field.type)
+        case .anys where name == "tasks": return ofTask(names.dropFirst())
+        case .anys where name == "patches": return ofPatch(names.dropFirst())
         case .any, .anys: return .nothing
         case .bool, .int, .textOrInt, .duration, .quantity: return .word
         case .text, .texts, .map, .lists:
             if name == "sysctlParameters" { return .sysctl }
             return words.contains(name) ? .word : urls.contains(name) ? .url : .nothing
         }
+    }
+
+    /// The names are those of a task's kind and of its field.
+    private static func ofTask(_ names: ArraySlice<String>) -> Self {
+        names.count == 2 && set("ensure group mode name owner path").contains(names.last ?? "") ? .word : .nothing
+    }
+
+    /// What a patch does to which object is shown, and none of the values that it sets.
+    private static func ofPatch(_ names: ArraySlice<String>) -> Self {
+        let isShown =
+            names.first == "target" || names.last == "$patch"
+            || names.count == 2 && set("apiVersion from kind op path").contains(names.last ?? "")
+        return isShown ? .word : .nothing
     }
 
     private static func ofNodeConfig(_ names: [String]) -> Self {
@@ -60,7 +75,7 @@ enum Exposure {
         case "files": names.last == "path" || names.last == "mode" ? .word : .nothing
         case "podMTU", "upstreamNameservers", "cloudRegistries", "timeServers", "updatePolicy": .everything
         case "images": .word
-        case "tasks": names.count == 2 && names[1] != "task" ? .everything : .nothing
+        case "tasks": names.count == 2 && names[1] != "task" ? .everything : .ofTask(names.dropFirst(2))
         case "controlPlane" where names.dropFirst().first == "variables": .nothing
         case "sysctls": .numbers
         case "flags": names.count == 3 ? .ofFlag(names[2], of: names[1]) : .nothing
@@ -114,7 +129,7 @@ enum Exposure {
         serverIP serviceClusterIPRange serviceNodePortRange spotAllocationStrategy sshAccess sshKeyName subnets
         suspendProcesses systemReserved systemReservedCgroup taints target tenancy tlsCipherSuites tlsMinVersion
         topologyManagerPolicy type updatePolicy upstreamNameservers version volumeType zone zones
-        allocationId bucket bucketPrefix privateIPv4Address sslCertificate sslPolicy
+        allocationId before bucket bucketPrefix privateIPv4Address requires sslCertificate sslPolicy
         availabilityZoneHints clusterName dnsServers externalNetwork externalSubnet floatingNetwork floatingSubnet method
         vSphereDatacenter vSphereDatastore vSphereFolder vSphereNetwork vSphereResourcePool vSphereServer
         """

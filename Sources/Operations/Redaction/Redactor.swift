@@ -55,6 +55,10 @@ struct Redactor {
 
     /// Learns free text, and the words in it that may be secrets, since a shell or a program prints those alone.
     mutating func learn(withheld text: String) {
+        // An address or the name of a unit is no credential, and logs say little without them.
+        if IPv4Address(text) != nil || text.wholeMatch(of: /[a-z0-9-]+\.(?:service|socket|target|timer)/) != nil {
+            return
+        }
         let decoded = Data(base64Encoded: text).flatMap { String(data: $0, encoding: .utf8) }
         for form in Set([text, text.removingPercentEncoding, decoded].compactMap(\.self)) {
             let units = Array(form.utf16)
