@@ -88,7 +88,7 @@ struct AWSAddonTests {
     /// Files that name what AWS cannot have, and the reason for which their plans are refused.
     private static let contradictions = [
         "existing_sg.yaml": "a new VPC has no security group", "privatedns1.yaml": "is not in the hosted zone",
-        "privatedns2.yaml": "is not in the hosted zone",
+        "privatedns2.yaml": "is not in the hosted zone", "ngwspecified.yaml": "cannot serve a VPC that is new",
     ]
 
     /// Every fourteenth file, or all of them in a thorough run.

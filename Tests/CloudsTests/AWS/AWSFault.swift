@@ -12,9 +12,10 @@ struct AWSCall: Comparable {
 
     var permission: String { "\(service):\(action)" }
     var isWrite: Bool { AWSWire.isWrite(action) }
-    /// Whether it may belong to the check of permissions and quotas, which is skipped when it is denied.
+    /// Whether it may belong to the check of permissions and quotas, or to the search for a new cluster's zone.
+    /// Both are skipped when they are denied.
     var mayBeOptional: Bool {
-        ["GetCallerIdentity", "SimulatePrincipalPolicy"].contains(action)
+        ["GetCallerIdentity", "SimulatePrincipalPolicy", "ListHostedZonesByName"].contains(action)
             || ["DescribeVpcs", "DescribeAddresses"].contains(action) && number == 2
     }
 
