@@ -2,8 +2,10 @@
 import StateStore
 
 extension ClusterRepository {
-    /// Throws if kops keeps a cluster of that name in this store, which happens easily, since both tools read
-    /// `KOPS_STATE_STORE`. Deleting a cluster empties its folder, and would take kops' keys and backups with it.
+    /// Throws if kops keeps a cluster of that name in this store.
+    ///
+    /// That happens easily, since both tools read `KOPS_STATE_STORE`. Deleting a cluster empties its folder, and would take
+    /// kops' keys and backups with it.
     package func refuseFolderOfKops(_ name: String) async throws {
         let config = try StoreKey(parts: [name, "config"])
         guard try await authenticated.base.read(config) != nil else { return }
