@@ -28,6 +28,13 @@ extension KopsCluster {
                 "spec.authentication needs files that kops puts on its control planes; remove it under kops until the commit"
             )
         }
+        if has("nodeTerminationHandler.enabled") == true,
+            has("nodeTerminationHandler.enableSQSTerminationDraining") == false
+        {
+            lines.append(
+                "its termination handler has no queue, which protokube needs; set spec.nodeTerminationHandler.enableSQSTerminationDraining to true under kops first"
+            )
+        }
         if has("target.terraform") != nil {
             lines.append(
                 "Terraform manages it, and would undo the takeover; remove spec.target, and Terraform's state of it"

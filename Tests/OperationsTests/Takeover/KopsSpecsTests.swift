@@ -51,6 +51,10 @@ struct KopsSpecsTests {
             ("{target: {terraform: {}}}", "{role: Node}", "Terraform manages it"),
             ("{api: {loadBalancer: {type: Public}}}", "{role: Node}", "classic load balancer"),
             ("{networking: {cni: {}}}", "{iam: {profile: own}}", "the group nodes has a role of your own"),
+            (
+                "{nodeTerminationHandler: {enabled: true, enableSQSTerminationDraining: false}}", "{role: Node}",
+                "its termination handler has no queue"
+            ),
         ]
     )
     func limits(spec: String, group: String, reason: String) async throws {
