@@ -20,94 +20,22 @@ struct AWSSnapshot: CloudSnapshot {
     let inventory: CloudInventory
 
     init(of account: AWSAccount, in cloud: AWSCloud) async throws {
-        async let instances = account.client.instances(of: account.names.cluster)
-        async let roles = IAMRole.all(in: account)
-        async let profiles = InstanceProfile.all(in: account)
-        async let keyPairs = KeyPair.all(in: account)
-        async let secrets = KeySecret.all(in: account)
-        async let volumes = EBSVolume.all(in: account)
-        async let dhcp = DHCPOptions.all(in: account)
-        // Each step needs the names of what the one before has found.
-        async let addresses = ElasticIP.all(in: account)
-
-        let networks = try await VPC.all(in: account)
-        let blocks = await CIDRBlock.all(of: networks, in: account)
-        async let subnets = Subnet.all(in: account)
-        async let gateways = InternetGateway.all(in: account)
-        async let firewalls = SecurityGroup.all(in: account)
-        let groups = try await firewalls
-        let places = Set(networks.map(\.id) + groups.compactMap(\.vpc.sharedID))
-        try await account.listBalancingAhead(in: account.isForDeletion ? places : [])
-        async let targets = TargetGroup.all(in: account)
-        async let queueing = QueueSurvey.objects(markedOn: groups, in: account)
-        var objects: [Target.Object] = networks
-        objects += blocks as [Target.Object]
-        objects += groups as [Target.Object]
-        objects += try await subnets as [Target.Object]
-        objects += try await gateways as [Target.Object]
-        objects += try await addresses as [Target.Object]
-        objects += try await targets as [Target.Object]
-        async let templates = LaunchTemplate.all(in: account)
-        async let scaling = AutoscalingGroup.all(in: account)
-        async let balancing = Self.balancing(in: account)
-        objects += try await NATGateway.all(in: account) as [Target.Object]
-        async let tables = RouteTable.all(in: account)
-        objects += try await scaling as [Target.Object]
-        objects += try await balancing
-        objects += try await queueing
-        objects += await Ingress.all(of: groups, in: account) as [Target.Object]
-        objects += try await SharedIngress.all(markedOn: groups, in: account) as [Target.Object]
-        let routing = try await tables
-        objects += routing as [Target.Object]
-        objects += AdditionalRoute.all(of: routing) as [Target.Object]
-        objects += try await Self.ipv6(of: networks, with: routing, in: account)
-        objects += try await dhcp as [Target.Object]
-        objects += await DHCPAssociation.all(of: networks, in: account) as [Target.Object]
-        objects += try await templates as [Target.Object]
-        objects += try await roles as [Target.Object]
-        let (own, roleNames) = (try await profiles, try await roles.map(\.name))
-        let bare = roleNames.filter { name in !own.contains { $0.name == name } }
-        objects += try await own + InstanceProfile.fromKops(for: bare, in: account) as [Target.Object]
-        objects += try await keyPairs as [Target.Object]
-        objects += try await secrets as [Target.Object]
-        objects += try await Self.issuers(of: secrets, and: cloud.takeover?.cluster.discoveryLocation, in: account)
-        objects += try await volumes as [Target.Object]
-        objects += DetachedInstance.among(try await instances, account.names) as [Target.Object]
-        let pools = try await scaling.filter(\.mayHaveWarmed).map(\.name)
+        let found = try await AWSListings.all(in: account, of: cloud)
+        let pools = found.scaling.groups.filter(\.mayHaveWarmed).map(\.name)
         let warmed = try await account.client.warmedInstances(of: pools)
-        (self.cloud, self.account, self.objects) = (cloud, account, objects)
-        (tagged, networkIDs) = (await account.taggedResources, places)
         var inventory = CloudInventory(
-            machines: try await instances.filter { !warmed.contains($0.id) }.map { CloudInventory.Machine($0) },
-            volumes: try await volumes.map(\.name),
-            networks: networks.map(\.id)
+            machines: found.instances.filter { !warmed.contains($0.id) }.map { CloudInventory.Machine($0) },
+            volumes: found.volumes.map(\.name),
+            networks: found.network.vpcs.map(\.id)
         )
         // A template is deleted after its autoscaling group.
-        inventory.groups = try await templates.compactMap { $0.tags.values[AWSNames.groupTag] }
+        inventory.groups = found.scaling.templates.compactMap { $0.tags.values[AWSNames.groupTag] }
+        tagged = await account.taggedResources
+        self.cloud = cloud
+        self.account = account
         self.inventory = inventory
-    }
-
-    private static func balancing(in account: AWSAccount) async throws -> [Target.Object] {
-        let balancers = try await LoadBalancer.all(in: account)
-        async let records = DNSRecord.all(of: balancers, in: account)
-        var objects: [Target.Object] = balancers
-        objects += try await Listener.all(of: balancers.map(\.name), in: account) as [Target.Object]
-        objects += try await BalancerSettings.all(of: balancers, in: account) as [Target.Object]
-        objects += try await records as [Target.Object]
-        return objects
-    }
-
-    /// Costs no call unless the cluster's own VPC has IPv6.
-    private static func ipv6(
-        of networks: [VPC],
-        with tables: [RouteTable],
-        in account: AWSAccount
-    ) async throws -> [Target.Object] {
-        var objects: [Target.Object] = await IPv6Block.all(of: networks, in: account) as [Target.Object]
-        guard !objects.isEmpty else { return [] }
-        objects += try await EgressOnlyGateway.all(in: account) as [Target.Object]
-        objects += await IPv6Route.all(of: tables, in: account) as [Target.Object]
-        return objects
+        objects = found.objects
+        networkIDs = found.network.ids
     }
 
     var ownership: Ownership {
