@@ -12,8 +12,25 @@ package enum StoredFormat {
 
     /// Throws if an object has a newer format; whatever else may be wrong with it is left to its reader.
     package static func check(_ bytes: [UInt8], of what: some CustomStringConvertible) throws(Failure) {
-        guard bytes.firstRange(of: #""format""#.utf8) != nil else { return }
+        guard mentionsFormat(bytes) else { return }
         try check(format: (try? JSONDecoder().decode(Header.self, from: Data(bytes)))?.format, of: what)
+    }
+
+    /// The generic `firstRange(of:)` would take a sixth of a command's time.
+    private static func mentionsFormat(_ bytes: [UInt8]) -> Bool {
+        let key = Array(#""format""#.utf8)
+        let quote = key[0]
+        let last = key.count - 1
+        return bytes.withUnsafeBufferPointer { buffer in
+            guard let text = buffer.baseAddress else { return false }
+            var start = buffer.count - key.count
+            while start >= 0 {
+                let isQuoted = text[start] == quote && text[start + last] == quote
+                if isQuoted, buffer[start...start + last].elementsEqual(key) { return true }
+                start -= 1
+            }
+            return false
+        }
     }
 
     /// The same for what is not JSON.
