@@ -36,7 +36,7 @@ struct ScratchDirectory {
         defer { inUse.release(path) }
         let value: Value
         do {
-            try await node.makeDirectory(path, attributes: FileAttributes(mode: 0o700, uid: 0, gid: 0))
+            try await node.makeDirectory(path, attributes: FileAttributes(mode: 0o700))
             value = try await body(path)
         } catch {
             try? await node.remove(path)
