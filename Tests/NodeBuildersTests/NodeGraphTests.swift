@@ -136,7 +136,11 @@ private typealias Graph = NodeTaskGraph
                 .filter { $0.hasPrefix("kernelModule:") || $0.hasPrefix("sysctl:") }
         }
         let kubelets = KernelBuilder.kubeletDefaults.keys.map { "sysctl:\($0)" }
-        #expect(try Set(prefixes(true)).subtracting(kubelets) == ["sysctl:net.ipv4.ip_forward"])
+        #expect(
+            try Set(prefixes(true)).subtracting(kubelets) == [
+                "sysctl:net.ipv4.ip_forward", "sysctl:net.bridge.bridge-nf-call-iptables",
+            ]
+        )
         #expect(try prefixes(false).contains("kernelModule:br_netfilter"))
         var inputs = Samples.inputs("1.30.0", .node, isContainer: true)
         inputs.config.sysctls = ["net.core.somaxconn": "1024"]

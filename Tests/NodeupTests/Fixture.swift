@@ -42,6 +42,7 @@ struct Fixture {
         )
         machine.units["containerd.service"] = FakeMachine.Unit(vendorDefinition: "[Service]\n")
         machine.sysctls["net.ipv4.ip_forward"] = "0"
+        machine.sysctls["net.bridge.bridge-nf-call-iptables"] = "1"
         machine.sysctls.merge(KernelBuilder.kubeletDefaults) { $1 }
         return machine
     }

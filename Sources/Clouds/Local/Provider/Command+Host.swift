@@ -10,7 +10,7 @@ extension Command {
         "systemd-nspawn": "systemd-container", "ip": "iproute2", "iptables": "iptables", "nft": "nftables",
         "losetup": "mount", "nsenter": "util-linux", "setsid": "util-linux", "tar": "tar", "cp": "coreutils",
         "rm": "coreutils", "sha256sum": "coreutils", "mount": "mount", "umount": "mount", "systemd-run": "systemd",
-        "debootstrap": "debootstrap", "unshare": "util-linux",
+        "debootstrap": "debootstrap", "unshare": "util-linux", "modprobe": "kmod",
     ]
 
     /// A program and its arguments, practically without limits, since making an image takes long and prints much.

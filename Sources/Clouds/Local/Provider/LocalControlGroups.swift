@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Glibc
 import NodeOS
 import SystemPackage
@@ -71,6 +72,7 @@ struct LocalControlGroups: Sendable {
     /// Creates the group, unless systemd does that.
     func create(_ name: String) throws {
         guard !managedBySystemd else { return }
+        if hierarchies.count == 1 { try Self.enableControllers(of: hierarchies[0]) }
         for directory in directories(of: name) {
             try directory.makeDirectory()
             let parent = directory.removingLastComponent()
@@ -81,6 +83,23 @@ struct LocalControlGroups: Sendable {
                 else { continue }
                 try directory.appending(file).overwrite(with: all)
             }
+        }
+    }
+
+    /// With version 2 alone, a group only has the controllers that its parent passes on.
+    private static func enableControllers(of root: FilePath) throws {
+        guard let available = root.appending("cgroup.controllers").kernelText, !available.isEmpty else { return }
+        let changes = available.split(separator: " ").map { "+\($0)" }.joined(separator: " ")
+        do {
+            try root.appending("cgroup.subtree_control").overwrite(with: changes)
+        } catch let failure as Failure {
+            throw Failure(
+                .permanent,
+                code: "cgroups-not-delegated",
+                "the controllers of \(root) cannot be passed on to a machine",
+                hint: "if this is a container, start it with --privileged --cgroupns=host",
+                cause: failure
+            )
         }
     }
 

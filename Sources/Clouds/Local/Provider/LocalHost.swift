@@ -204,7 +204,7 @@ struct LocalHost: Sendable {
         if LocalHostReader.interface("vb-" + container).exists {
             _ = try await Command.onHost("ip", "link", "delete", "vb-" + container).result()
         }
-        try removeSupervisorFiles(container: container, root: layout.rootFileSystem(record.name))
+        try await removeSupervisorFiles(container: container, root: layout.rootFileSystem(record.name))
     }
 
     /// Detaches the machine's volumes, and loop devices that it attached to its own files.
@@ -219,8 +219,13 @@ struct LocalHost: Sendable {
     }
 
     /// Removes files that systemd-nspawn leaves behind if it was killed or `/run` is not a tmpfs.
-    private func removeSupervisorFiles(container: String, root: FilePath) throws {
+    private func removeSupervisorFiles(container: String, root: FilePath) async throws {
         let run: FilePath = "/run/systemd/nspawn"
+        // From systemd 256 on, it refuses to start while this mount exists.
+        for path in ["unix-export/\(container)", container].map({ run.appending($0) }) where path.exists {
+            try await LocalMounts.unmount(below: path)
+            try await LocalRootFileSystem.remove(path)
+        }
         run.appending("propagate").appending(container).removeIfEmpty()
         if let file = root.identity {
             try FileTree.host.remove(run.appending("locks").appending("inode-\(file.device):\(file.inode)"))

@@ -17,6 +17,7 @@ struct LocalHostReader: Sendable {
     var knownVolumes: [String: VolumeRecord]?
 
     static let forwarding: FilePath = "/proc/sys/net/ipv4/ip_forward"
+    private static let bridgeNetfilter: FilePath = "/proc/sys/net/bridge/bridge-nf-call-iptables"
     static let inotify: FilePath = "/proc/sys/fs/inotify/max_user_instances"
 
     static var isRoot: Bool { geteuid() == 0 }
@@ -35,6 +36,7 @@ struct LocalHostReader: Sendable {
         found.record = try networkRecord()
         found.hasBridge = hasBridge
         found.forwards = Self.forwarding.kernelText == "1"
+        found.hasBridgeNetfilter = Self.bridgeNetfilter.exists
         found.inotifyInstances = Self.inotify.kernelText.flatMap { Int($0) } ?? 0
         for interface in try await Self.interfaces() {
             if interface.name == names.bridge {

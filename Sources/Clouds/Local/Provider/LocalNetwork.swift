@@ -17,6 +17,8 @@ struct LocalNetwork: CloudObject {
     var hasBridge = true
     var hasAddress = true
     var forwards = true
+    /// Without this module, a Service does not answer between pods of one node; machines cannot load it themselves.
+    var hasBridgeNetfilter = true
     var inotifyInstances = Self.inotifyInstances
     var hasRules = true
     /// The address of another interface that is in the same network.
@@ -41,6 +43,7 @@ struct LocalNetwork: CloudObject {
         if let record, record.clusterName == name, record.bridge == names.bridge {
             all["network"] = .text(record.networkCIDR)
         }
+        if hasBridgeNetfilter { all["br_netfilter"] = .text("loaded") }
         if hasBridge { all["bridge"] = .text(names.bridge) }
         if hasAddress { all["address"] = .text(address) }
         if hasRules { all["masquerading"] = .text("on") }
@@ -70,6 +73,7 @@ struct LocalNetwork: CloudObject {
     func find(in host: LocalHostReader) async throws -> LocalNetwork? { try await host.network(subnet) }
 
     func write(_ changed: Set<String>, over found: LocalNetwork?, in host: LocalHost) async throws {
+        if changed.contains("br_netfilter") { try await Self.loadBridgeNetfilter() }
         if changed.contains("network"), let record {
             try host.layout.cluster.makeDirectory()
             try FileTree.host.write(LocalJSON.encode(record), to: host.layout.network)
@@ -88,6 +92,22 @@ struct LocalNetwork: CloudObject {
             try LocalHostReader.inotify.overwrite(with: String(inotifyInstances))
         }
         if changed.contains("masquerading") { try await LocalFirewall.ofHost().complete(names, subnet) }
+    }
+
+    private static func loadBridgeNetfilter() async throws {
+        try Command.require("modprobe")
+        do {
+            try await Command.onHost("modprobe", "br_netfilter").run()
+        } catch let failure as Failure {
+            throw Failure(
+                .permanent,
+                code: "host-module-missing",
+                "the local cloud needs the kernel module br_netfilter, which cannot be loaded",
+                hint:
+                    "run modprobe br_netfilter as root, outside any container; after an upgrade of the kernel, reboot first",
+                cause: failure
+            )
+        }
     }
 
     func delete(in host: LocalHost) throws {

@@ -32,6 +32,17 @@ enum LocalScripts {
             echo 0 >"$group/launcher/cgroup.procs"
         done
 
+        # A boot leaves its subgroups behind, and in version 2 the controllers that it has passed on to them.
+        reset() {
+            for group in $groups; do
+                find "$group" -mindepth 1 -depth -type d ! -path "$group/launcher" -delete || return
+                [ -e "$group/cgroup.subtree_control" ] || continue
+                for controller in $(cat "$group/cgroup.subtree_control"); do
+                    echo "-$controller" >"$group/cgroup.subtree_control" || return
+                done
+            done
+        }
+
         export SYSTEMD_NSPAWN_API_VFS_WRITABLE=1 SYSTEMD_NSPAWN_USE_CGNS=1
         machine= stopping=
         trap 'stopping=yes; [ -z "$machine" ] || kill -TERM "$machine" || :' TERM
@@ -43,6 +54,13 @@ enum LocalScripts {
             while wait "$machine" && status=0 || status=$?; kill -0 "$machine" 2>/dev/null; do :; done
             # systemd-nspawn returns 133 to request a reboot.
             [ "$status" -eq 133 ] || break
+            # A group is busy until its last process has gone.
+            attempts=0
+            until reset; do
+                attempts=$((attempts + 1))
+                [ "$attempts" -lt 30 ] || exit 1
+                sleep 1
+            done
         done
         exit "$status"
 
