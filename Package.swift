@@ -106,12 +106,20 @@ func tests(
 ) -> Target {
     .testTarget(
         name: name + "Tests",
-        dependencies: [.byName(name: name), "NodeTesting"] + dependencies,
+        dependencies: [.byName(name: name), "NodeTesting", "TestSupport"] + dependencies,
         exclude: exclude,
         resources: resources,
         swiftSettings: strict + testingSearchPath
     )
 }
+
+func testLibrary(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
+    .testTarget(name: name, dependencies: dependencies, path: path, swiftSettings: strict + testingSearchPath)
+}
+
+/// SwiftPM takes the file `XCTMain.swift` beside this target for the tests' entry point, which only `make` needs.
+let staticEntryPoint =
+    testingSearchPath.isEmpty ? [] : [testLibrary("StaticEntryPoint", [], path: "Tests/StaticEntryPoint/Sources")]
 
 /// What tests need to run commands.
 let commands: [Target.Dependency] =
@@ -242,11 +250,8 @@ let testTargets: [Target] = [
     ),
     library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"], path: "Tests/EtcdSimulation"),
     program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser], path: "Tests/SimulateEtcd"),
-    .testTarget(
-        name: "CommandTesting",
-        dependencies: commands + ["NodeTesting"],
-        swiftSettings: strict + testingSearchPath
-    ),
+    testLibrary("TestSupport", ["NodeTesting", subprocess, system]),
+    testLibrary("CommandTesting", commands + ["NodeTesting", "TestSupport"]),
     tests("ClusterAPI", ["Core", "Operations"], resources: [.copy("Golden")]),
     tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
     tests("PKI", [subprocess, system]),
@@ -329,6 +334,6 @@ let package = Package(
         // Its default trait adds Foundation, which the nodes' programs do not link.
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
-    targets: sourceTargets + testTargets + cloudTargets,
+    targets: sourceTargets + testTargets + staticEntryPoint + cloudTargets,
     swiftLanguageModes: [.v6]
 )

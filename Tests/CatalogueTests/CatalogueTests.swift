@@ -4,6 +4,7 @@ import Core
 import Foundation
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Catalogue
@@ -100,7 +101,7 @@ struct CatalogueTests {
             .first?["data"]
     }
 
-    @Test(.enabled(if: AddonCorpus.hasHelm, "helm is not installed; see packaging/test-helm"))
+    @Test(.tier(.integration), .enabled(if: AddonCorpus.hasHelm, "helm is not installed; see packaging/test-helm"))
     func aChartGetsItsValuesAndMustRenderAlikeTwice() async throws {
         let data = try await rendered(
             "{a: {{ quote .Values.a }}, b: {{ .Values.b }}, k: {{ .Capabilities.KubeVersion.Version }}}"

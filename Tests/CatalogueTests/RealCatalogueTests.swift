@@ -5,6 +5,7 @@ import Core
 import Foundation
 import KubeAPI
 import PKI
+import TestSupport
 import Testing
 
 @testable import Catalogue
@@ -12,7 +13,6 @@ import Testing
 @testable import Operations
 
 /// The projects' real manifests, patched from specs, on a real API server.
-@Suite(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
 struct RealCatalogueTests {
     private static let roles = """
         iam: {useServiceAccountExternalPermissions: true}, \
@@ -133,7 +133,8 @@ struct RealCatalogueTests {
         #expect(listed.sorted() == Catalogue.standard.entries.map(\.name).sorted())
     }
 
-    @Test func whatTheGuideCallsAppliedIsApplied() async throws {
+    @Test(.tier(.addons), .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
+    func whatTheGuideCallsAppliedIsApplied() async throws {
         try await RealAPIServer.run { server in
             try await eachIsAcceptedStaysAsItIsAndIsRemoved(Self.listed(asTried: true), on: server)
             try await flannelPrunesWhatItHasDropped(on: server)
@@ -141,15 +142,17 @@ struct RealCatalogueTests {
         }
     }
 
-    @Test(
-        .enabled(
-            if: AddonCorpus.further != nil,
-            "on request: set ADDON_FILES to a folder with the files of the add-ons that docs/catalogue.md calls not tried"
-        )
-    )
+    /// `make corpus` fetches these files too, but another corpus may lack them.
+    @Test(.tier(.addons), .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
     func soAreTheOthersGivenTheirFiles() async throws {
-        try await RealAPIServer.run {
-            try await eachIsAcceptedStaysAsItIsAndIsRemoved(Self.listed(asTried: false), on: $0)
+        let others = try Self.listed(asTried: false)
+        let missing = AddonCorpus.missing
+        #expect(Set(missing).isSubset(of: others), "the guide calls an add-on applied whose files are not at hand")
+        if !missing.isEmpty {
+            print("not run: the corpus is missing the files of \(missing.joined(separator: ", ")): run make corpus")
+        }
+        try await RealAPIServer.run { server in
+            try await eachIsAcceptedStaysAsItIsAndIsRemoved(others.filter { !missing.contains($0) }, on: server)
         }
     }
 

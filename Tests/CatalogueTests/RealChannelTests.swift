@@ -4,6 +4,7 @@ import Core
 import Foundation
 import HTTP
 import KubeAPI
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -55,7 +56,7 @@ struct RealChannelTests {
         }
     }
 
-    @Test func aChannelIsAppliedAndPruned() async throws {
+    @Test(.tier(.addons)) func aChannelIsAppliedAndPruned() async throws {
         try await RealAPIServer.run(callsWebhooks: true) { server in
             let scene = Scene(server: server, folder: NSTemporaryDirectory() + "channel-\(UUID())")
             try FileManager.default.createDirectory(atPath: scene.folder, withIntermediateDirectories: true)

@@ -5,6 +5,7 @@ import Core
 import Foundation
 import KubeAPI
 import PKI
+import TestSupport
 import Testing
 
 @testable import Catalogue
@@ -12,7 +13,7 @@ import Testing
 @testable import Operations
 
 /// Our add-ons in place of those that kops has rendered and applied, on a real API server.
-@Suite(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
+@Suite(.tier(.addons), .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
 struct RealHandOverTests {
     private static let fields = """
         networking: {amazonvpc: {}}, cloudControllerManager: {logLevel: 2}, cloudConfig: {awsEBSCSIDriver: {enabled: true}}, \

@@ -8,6 +8,7 @@ import StateStore
 import Subprocess
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import KopsLite
@@ -105,8 +106,7 @@ final class AWSWire: HTTPClient {
 
 /// A world with moto for AWS, and a bucket in memory.
 struct AWSBench: World {
-    static let tools = FilePath(ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite")
-        .appending("test-venv/bin")
+    static let tools = TestPaths.pythonPrograms
 
     let endpoint: String
     let wire = AWSWire()
@@ -135,25 +135,7 @@ struct AWSBench: World {
 
     /// Runs a test with a server of its own.
     static func run(_ body: @Sendable (AWSBench) async throws -> Void) async throws {
-        let script = FilePath(inRepository("Tests/servers/aws"))
-        _ = try await Subprocess.run(
-            .path(tools.appending("python")),
-            arguments: [script.string],
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { server in
-            let result: Result<Void, any Error>
-            do {
-                let line = try await server.standardOutput.strings().first { _ in true }
-                let port = try #require(line.flatMap { Int($0.prefix { $0.isNumber }) }, "moto did not start")
-                result = .success(try await body(AWSBench(endpoint: "http://127.0.0.1:\(port)")))
-            } catch {
-                result = .failure(error)
-            }
-            try await server.standardInputWriter.finish()
-            try result.get()
-        }
+        try await MotoFork.run { try await body(AWSBench(endpoint: $0)) }
     }
 
     func run(_ line: String, input: String = "") async -> Bench.Result {

@@ -3,6 +3,8 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
+import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Catalogue
@@ -13,15 +15,15 @@ enum AddonCorpus {
     private static let environment = ProcessInfo.processInfo.environment
     static let folder = environment["KOPS_CORPUS"].map { "\($0)/../manifests" }
     static let further = environment["ADDON_FILES"]
-    static let helm = "\(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite")/conda/helm/bin/helm"
+    static let helm = "\(TestPaths.cache.string)/conda/helm/bin/helm"
     static let hasHelm = FileManager.default.isExecutableFile(atPath: helm)
 
-    /// Their paths by their digests, and those in `ADDON_FILES` also by their names.
+    /// Their paths by their digests, and by their names for the files whose digest the catalogue does not know.
     private static let paths: [String: String] = [folder, further].compactMap(\.self).reduce(
         into: [:]) { paths, root in
             for name in (try? FileManager.default.subpathsOfDirectory(atPath: root)) ?? [] {
                 guard let data = FileManager.default.contents(atPath: "\(root)/\(name)") else { continue }
-                for key in [[UInt8](data).sha256] + (root == folder ? [] : [name]) { paths[key] = "\(root)/\(name)" }
+                for key in [[UInt8](data).sha256, name] { paths[key] = "\(root)/\(name)" }
             }
         }
 

@@ -4,5 +4,5 @@ import Testing
 /// Other projects' files, which tests read and the repository does not hold.
 enum Corpus {
     /// Why a test that needs them does not run.
-    static let remedy: Comment = "the corpus is missing: set KOPS_CORPUS, as CONTRIBUTING.md describes"
+    static let remedy: Comment = "the corpus is missing: run make corpus, or set KOPS_CORPUS"
 }

@@ -10,6 +10,7 @@ import NodeBuilders
 import StateStore
 import Testing
 
+@testable import LocalProvider
 @testable import Operations
 
 /// Simulated machines with their agents, and the Kubernetes on them; time passes in ticks.
@@ -137,7 +138,9 @@ actor Fleet: MachineControl, KubernetesAPI {
         // The others would be made for real.
         desired.machines.removeAll { $0.image?.hasPrefix("/") != true }
         if desired.machines.isEmpty { return [:] }
-        return try await LocalCloud().prepare(desired)
+        var cloud = LocalCloud()
+        cloud.tools = []
+        return try await cloud.prepare(desired)
     }
 
     func apply(_ desired: DesiredCloud, approved: [PlanEntry], progress: @Sendable (PlanEntry) -> Void) throws {

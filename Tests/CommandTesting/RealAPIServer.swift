@@ -2,8 +2,8 @@
 import Core
 import HTTP
 import KubeAPI
-import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Protokube
@@ -13,27 +13,10 @@ struct RealAPIServer: Sendable {
     let client: KubeClient
 
     static func run(callsWebhooks: Bool = false, _ body: @Sendable (RealAPIServer) async throws -> Void) async throws {
-        _ = try await Subprocess.run(
-            .path(FilePath(inRepository("Tests/servers/kube-api"))),
-            arguments: callsWebhooks ? ["--webhooks"] : [],
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { server in
-            let result: Result<Void, any Error>
-            do {
-                let line = try #require(
-                    await server.standardOutput.strings().first { _ in true },
-                    "run make assets first"
-                )
-                let path = FilePath(line.filter { !$0.isNewline })
-                let reader = KubeconfigReader(path: path, http: CurlClient(), parse: YAMLReader.documents)
-                result = .success(try await body(RealAPIServer(client: reader.client(context: nil))))
-            } catch {
-                result = .failure(error)
-            }
-            try await server.standardInputWriter.finish()
-            try result.get()
+        try await ServerProcess.run(TestPaths.server("kube-api") + (callsWebhooks ? ["--webhooks"] : [])) { server in
+            let path = FilePath(server.announcement)
+            let reader = KubeconfigReader(path: path, http: CurlClient(), parse: YAMLReader.documents)
+            try await body(RealAPIServer(client: reader.client(context: nil)))
         }
     }
 

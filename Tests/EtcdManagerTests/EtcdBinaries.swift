@@ -4,6 +4,7 @@ import FoundationEssentials
 import Glibc
 import NodeTesting
 import SystemPackage
+import TestSupport
 
 /// The etcd binaries of one release, as downloaded by `packaging/test-etcd`.
 struct EtcdBinaries: Sendable, Equatable, CustomStringConvertible {
@@ -19,14 +20,12 @@ struct EtcdBinaries: Sendable, Equatable, CustomStringConvertible {
 
     /// The minor releases of etcd 3 that the tests cover: that of new clusters, or all.
     static let minors = Seeded.isThorough ? [4, 5] : [5]
-    /// Why tests that need etcd are skipped.
+    /// How to get them.
     static let remedy = "etcd is not installed for tests: run packaging/test-etcd"
-    /// Whether to run tests that need etcd.
-    static var isEnabled: Bool { [4, 5].allSatisfy { (try? EtcdBinaries(minor: $0)) != nil } }
 
     /// The binaries of etcd 3.`minor`.
     init(minor: Int) throws {
-        let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
+        let cache = TestPaths.cache.string
         let etcd = FilePath(cache).appending("etcd")
         let names = (try? FileManager.default.contentsOfDirectory(atPath: etcd.string)) ?? []
         guard let version = names.filter({ $0.hasPrefix("3.\(minor).") && !$0.hasSuffix(".new") }).max() else {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
+import TestSupport
 import Testing
 
 /// Keys, leases and maintenance of real clusters through the gateway.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"), .timeLimit(.minutes(3)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(3)))
 struct EtcdKeysTests {
     @Test(arguments: EtcdBinaries.minors) func keysAreWrittenAndRead(minor: Int) async throws {
         try await RealEtcdCluster.run(EtcdBinaries(minor: minor), members: 1) { cluster in

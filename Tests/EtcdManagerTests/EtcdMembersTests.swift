@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
 import HTTP
+import TestSupport
 import Testing
 
 /// Adds and removes members of real clusters through the gateway.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"), .timeLimit(.minutes(3)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(3)))
 struct EtcdMembersTests {
     @Test(arguments: EtcdBinaries.minors) func aLearnerJoinsGetsItsVoteAndLeaves(minor: Int) async throws {
         try await RealEtcdCluster.run(EtcdBinaries(minor: minor)) { cluster in

@@ -2,12 +2,13 @@
 import Core
 import FoundationEssentials
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import EtcdManager
 
 /// Copies version 2 keys of a real etcd 3.4 to version 3.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"), .timeLimit(.minutes(10)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(10)))
 struct EtcdMigrationTests {
     /// The number of keys in the large migration, set by `ETCD_MIGRATION_KEYS`.
     static let keys = ProcessInfo.processInfo.environment["ETCD_MIGRATION_KEYS"].flatMap { Int($0) } ?? 2000

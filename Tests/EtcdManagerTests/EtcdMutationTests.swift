@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import EtcdManager
 @testable import EtcdSimulation
 
 /// Whatever happens to any one object below `etcd/` while agents run, etcd keeps serving every acknowledged write.
-@Suite struct EtcdMutationTests {
+@Suite(.tier(.integration)) struct EtcdMutationTests {
     /// Every value that each object has had, by path and version.
     private typealias History = [String: [Int: any Sendable]]
 

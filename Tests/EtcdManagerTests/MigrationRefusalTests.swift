@@ -2,12 +2,13 @@
 import Core
 import HTTP
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import EtcdManager
 
 /// A migration never loses foreign keys, and says why it does not continue.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"), .timeLimit(.minutes(5)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(5)))
 struct MigrationRefusalTests {
     @Test func keysOfOthersAreLeftAlone() async throws {
         try await MigrationScene.run { scene in

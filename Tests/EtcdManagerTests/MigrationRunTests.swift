@@ -3,12 +3,13 @@ import Core
 import NodeOS
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
 
 /// What people read during a migration, and its record in a file.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"), .timeLimit(.minutes(5)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(5)))
 struct MigrationRunTests {
     /// Collects lines until they are taken.
     private final class Said: Sendable {

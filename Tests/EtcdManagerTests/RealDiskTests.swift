@@ -4,12 +4,13 @@ import Glibc
 import NodeOS
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
 
 /// Real disks that grow, are full, are read-only, or hold something else.
-@Suite(.serialized, .enabled(if: geteuid() == 0, "only root has loop devices and mounts"), .timeLimit(.minutes(3)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(3)))
 struct RealDiskTests {
     typealias Bench = RealVolumeTests.Bench
 
@@ -64,7 +65,7 @@ struct RealDiskTests {
         }
     }
 
-    @Test(.enabled(if: hasXFS, "xfsprogs or the kernel's xfs support is missing: run packaging/prerequisites"))
+    @Test(.enabled(if: hasXFS, "xfsprogs or the kernel's xfs support is missing: install xfsprogs"))
     func xfsGrowsWithItsDiskWhileItIsMounted() async throws {
         try await Bench.run(size: "320M") { bench in
             try await Bench.tool("mkfs.xfs", "-q", "-L", "etcd-main", bench.device)

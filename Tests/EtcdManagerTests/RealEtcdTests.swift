@@ -4,10 +4,11 @@ import EtcdManager
 import HTTP
 import NodeOS
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Runs real etcd with the generated command line.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"), .timeLimit(.minutes(3)))
+@Suite(.serialized, .tier(.integration), .timeLimit(.minutes(3)))
 struct RealEtcdTests {
     @Test(arguments: EtcdBinaries.minors) func dataSurvivesARestart(minor: Int) async throws {
         try await RealEtcdCluster.run(EtcdBinaries(minor: minor), members: 1) { cluster in

@@ -5,10 +5,11 @@ import Glibc
 import NodeOS
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Volumes on a real loop device, with mkfs, mount and e2fsck.
-@Suite(.serialized, .enabled(if: geteuid() == 0, "only root has loop devices and mounts"), .timeLimit(.minutes(3)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(3)))
 struct RealVolumeTests {
     /// A loop device, an announcement and a mount point, all removed after the test.
     struct Bench: Sendable {

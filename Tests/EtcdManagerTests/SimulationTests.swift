@@ -2,12 +2,13 @@
 import EtcdManager
 import EtcdSimulation
 import NodeTesting
+import TestSupport
 import Testing
 
 /// Runs the manager on simulated machines with faults.
 ///
 /// `make rules` runs thousands of schedules in an optimised build, and leaves out each safety rule in turn.
-@Suite struct SimulationTests {
+@Suite(.tier(.integration)) struct SimulationTests {
     @Test func noPromiseIsBroken() async throws {
         let seeds = Seeded.seeds(40)
         let first = try #require(seeds.first)

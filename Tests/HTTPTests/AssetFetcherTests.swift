@@ -3,6 +3,7 @@ import Glibc
 import Subprocess
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import HTTP
@@ -37,7 +38,7 @@ final class EventLog: Sendable {
     var observer: AssetFetcher.Observer { { _, event in self.events.withLock { $0.append(event) } } }
 }
 
-@Suite struct AssetFetcherTests {
+@Suite(.tier(.integration)) struct AssetFetcherTests {
     let clock = ImmediateClock()
     let client = CurlClient()
 

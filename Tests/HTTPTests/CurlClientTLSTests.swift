@@ -2,9 +2,10 @@
 import FoundationEssentials
 import HTTP
 import PKI
+import TestSupport
 import Testing
 
-@Suite struct CurlClientTLSTests {
+@Suite(.tier(.integration)) struct CurlClientTLSTests {
     let authority: Keyset
     let server: IssuedCertificate
     let client: IssuedCertificate

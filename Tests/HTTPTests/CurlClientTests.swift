@@ -2,6 +2,7 @@
 import FoundationEssentials
 import HTTP
 import PKI
+import TestSupport
 import Testing
 
 struct Echo: Decodable {
@@ -27,7 +28,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
 }
 
 @Suite struct CurlClientTests {
-    @Test(arguments: ["GET", "POST", "PUT", "PATCH", "DELETE"], ["", "text \u{e9}"])
+    @Test(.tier(.integration), arguments: ["GET", "POST", "PUT", "PATCH", "DELETE"], ["", "text \u{e9}"])
     func requestsArriveAsTheyAre(_ method: String, _ body: String) async throws {
         try await TestServer.run { server in
             let bytes = body.unicodeScalars.map { UInt8($0.value) }
@@ -53,7 +54,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
     }
 
     /// Some servers compress anything that looks like text, such as a digest next to a file.
-    @Test func whatAServerCompressesUnaskedIsUndone() async throws {
+    @Test(.tier(.integration)) func whatAServerCompressesUnaskedIsUndone() async throws {
         try await TestServer.run { server in
             let text = try server.serve("kubelet.sha256", count: 65)
             let url = server.url + "/gzip/kubelet.sha256"
@@ -64,7 +65,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func everyStatusIsAnAnswer() async throws {
+    @Test(.tier(.integration)) func everyStatusIsAnAnswer() async throws {
         try await TestServer.run { server in
             for status in [404, 409, 500] {
                 let response = try await CurlClient().send(HTTPRequest(url: server.url + "/status/\(status)"))
@@ -76,7 +77,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func connectionsAreReused() async throws {
+    @Test(.tier(.integration)) func connectionsAreReused() async throws {
         try await TestServer.run { server in
             let client = CurlClient()
             var ports: Set<Int> = []
@@ -85,7 +86,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func manyRequestsAtOnceGetTheirOwnAnswers() async throws {
+    @Test(.tier(.integration)) func manyRequestsAtOnceGetTheirOwnAnswers() async throws {
         try await TestServer.run { server in
             let client = CurlClient()
             try await withThrowingTaskGroup(of: Void.self) { group in
@@ -103,7 +104,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func redirectsAreFollowedButNotForEver() async throws {
+    @Test(.tier(.integration)) func redirectsAreFollowedButNotForEver() async throws {
         try await TestServer.run { server in
             let client = CurlClient()
             let response = try await client.send(HTTPRequest(url: server.url + "/redirect?to=/status/201"))
@@ -118,7 +119,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func redirectsAreAnswersToWhomDoesNotFollow() async throws {
+    @Test(.tier(.integration)) func redirectsAreAnswersToWhomDoesNotFollow() async throws {
         try await TestServer.run { server in
             let url = server.url + "/redirect?to=/status/201"
             let response = try await CurlClient().send(HTTPRequest(url: url, followsRedirects: false))
@@ -127,7 +128,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func answersHaveTheLimitOfTheirRequest() async throws {
+    @Test(.tier(.integration)) func answersHaveTheLimitOfTheirRequest() async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("f", count: 100_000)
             let url = server.url + "/ok/f"
@@ -140,7 +141,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func silenceEndsInATimeout() async throws {
+    @Test(.tier(.integration)) func silenceEndsInATimeout() async throws {
         try await TestServer.run { server in
             for timeouts in [Timeouts(total: .milliseconds(200)), Timeouts(stall: .seconds(1))] {
                 await #expect {
@@ -150,7 +151,7 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
-    @Test func aCancelledTaskEndsItsTransfer() async throws {
+    @Test(.tier(.integration)) func aCancelledTaskEndsItsTransfer() async throws {
         try await TestServer.run { server in
             let client = CurlClient()
             let task = Task { try await client.send(HTTPRequest(url: server.url + "/stall")) }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import HTTP
@@ -8,7 +9,7 @@ import Testing
 @Suite struct DownloadTests {
     let client = CurlClient()
 
-    @Test(arguments: [0, 1, 100_000], ["ok", "norange"])
+    @Test(.tier(.integration), arguments: [0, 1, 100_000], ["ok", "norange"])
     func anyPartIsCompletedToTheWhole(_ count: Int, _ kind: String) async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("f", count: count)
@@ -24,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func aPartThatIsLongerIsStartedOver() async throws {
+    @Test(.tier(.integration)) func aPartThatIsLongerIsStartedOver() async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("f", count: 1000)
             let target = server.directory.appending("target")
@@ -36,7 +37,7 @@ import Testing
         }
     }
 
-    @Test func anErrorAnswerNeverReachesTheFile() async throws {
+    @Test(.tier(.integration)) func anErrorAnswerNeverReachesTheFile() async throws {
         try await TestServer.run { server in
             let target = server.directory.appending("target")
             try target.put([1, 2, 3])
@@ -52,7 +53,7 @@ import Testing
         }
     }
 
-    @Test func aBrokenTransferKeepsWhatArrived() async throws {
+    @Test(.tier(.integration)) func aBrokenTransferKeepsWhatArrived() async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("f", count: 5000)
             let target = server.directory.appending("target")
@@ -65,7 +66,7 @@ import Testing
         }
     }
 
-    @Test func filesAreCopiedAndResumed() async throws {
+    @Test(.tier(.integration)) func filesAreCopiedAndResumed() async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("with space", count: 3_000_000)
             let target = server.directory.appending("target")
@@ -83,7 +84,7 @@ import Testing
         }
     }
 
-    @Test func theWholeLengthIsTold() async throws {
+    @Test(.tier(.integration)) func theWholeLengthIsTold() async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("f", count: 300_000)
             for (url, total) in [
@@ -107,7 +108,7 @@ import Testing
         }
     }
 
-    @Test func anotherSizeIsRefusedAndChangesNothing() async throws {
+    @Test(.tier(.integration)) func anotherSizeIsRefusedAndChangesNothing() async throws {
         try await TestServer.run { server in
             _ = try server.serve("f", count: 5000)
             let target = server.directory.appending("target")
@@ -126,7 +127,7 @@ import Testing
         }
     }
 
-    @Test func anAnswerWithoutALengthMayHaveBeenCutShort() async throws {
+    @Test(.tier(.integration)) func anAnswerWithoutALengthMayHaveBeenCutShort() async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("f", count: 5000)
             let target = server.directory.appending("target")
@@ -140,7 +141,7 @@ import Testing
         }
     }
 
-    @Test func whoDoesNotFollowIsToldWhere() async throws {
+    @Test(.tier(.integration)) func whoDoesNotFollowIsToldWhere() async throws {
         try await TestServer.run { server in
             _ = try server.serve("f", count: 10)
             let target = server.directory.appending("target")

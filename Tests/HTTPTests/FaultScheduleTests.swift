@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import HTTP
 
 /// Random faults of random sources: every file that can be fetched is, and without unnecessary repetition.
-@Suite struct FaultScheduleTests {
+@Suite(.tier(.integration)) struct FaultScheduleTests {
     private static let rounds = 5
 
     /// How a source behaves once its faults are over.

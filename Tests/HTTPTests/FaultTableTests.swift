@@ -7,19 +7,21 @@ import NodeOS
 import NodeTesting
 import PKI
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Everything that can break during a download, with the expected class, code and remedy.
 @Suite struct FaultTableTests {
     static let rows = answers + connections + assets + files
 
-    @Test("each fault has the expected class, code and remedy", arguments: rows)
+    @Test("each fault has the expected class, code and remedy", .tier(.integration), arguments: rows)
     func fault(_ row: Fault<TestServer>) async throws {
         try await TestServer.run { try await row.check(on: $0) }
     }
 
     @Test(
         "each TLS fault has the expected class, code and remedy",
+        .tier(.integration),
         arguments: [
             Fault<TestServer>("an authority nobody knows", .permanent, "tls-untrusted", "trust the CA") {
                 server in
@@ -42,7 +44,7 @@ import Testing
         #expect(Self.rows.count >= 28 && Set(Self.rows.map(\.description)).count == Self.rows.count)
     }
 
-    @Test func aServerThatAsksToBeLeftAloneIs() async throws {
+    @Test(.tier(.integration)) func aServerThatAsksToBeLeftAloneIs() async throws {
         try await TestServer.run { server in
             for (asked, expected) in [("7", Duration.seconds(7)), ("3600", .seconds(30)), ("soon", .zero)] {
                 let clock = ImmediateClock()

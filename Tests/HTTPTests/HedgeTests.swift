@@ -2,6 +2,7 @@
 import NodeTesting
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import HTTP
@@ -258,7 +259,7 @@ private struct Gate: Sendable {
         }
     }
 
-    @Test func aSilentSourceIsOvertakenToo() async throws {
+    @Test(.tier(.integration)) func aSilentSourceIsOvertakenToo() async throws {
         try await TestServer.run { server in
             let bytes = try server.serve("f", count: 5000)
             let digest = sha256(bytes)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import HTTP
-import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 /// A real nginx, and a proxy in front of it that cuts connections short.
@@ -24,33 +24,11 @@ struct NginxServer {
     /// Runs nginx during the body; the proxy closes each connection after `cut` bytes.
     static func run(cut: Int = 100_000, _ body: @Sendable (NginxServer) async throws -> Void) async throws {
         try await withTemporaryDirectory { directory in
-            _ = try await Subprocess.run(
-                .name("python3"),
-                arguments: ["-c", script, directory.string, "\(cut)"],
-                input: .inputWriter,
-                output: .sequence,
-                error: .string(limit: 10_000)
-            ) { server in
-                // The script ends nginx and itself when its standard input is closed.
-                let result: Result<Void, any Error>
-                do {
-                    let line = try await server.standardOutput.strings().first { _ in true } ?? "nothing"
-                    let ports = line.split(separator: " ").compactMap { Int($0.filter { !$0.isNewline }) }
-                    try #require(ports.count == 2, "nginx did not start (packaging/prerequisites installs it): \(line)")
-                    result = .success(
-                        try await body(
-                            NginxServer(
-                                url: "http://127.0.0.1:\(ports[0])",
-                                cutURL: "http://127.0.0.1:\(ports[1])",
-                                directory: directory
-                            )
-                        )
-                    )
-                } catch {
-                    result = .failure(error)
-                }
-                try await server.standardInputWriter.finish()
-                try result.get()
+            let nginx = TestPaths.tools.appending("nginx").string
+            try await ServerProcess.run(["python3", "-c", script, directory.string, "\(cut)", nginx]) { server in
+                let urls = server.announcement.split(separator: " ").map { "http://127.0.0.1:\($0)" }
+                try #require(urls.count == 2)
+                try await body(NginxServer(url: urls[0], cutURL: urls[1], directory: directory))
             }
         }
     }
@@ -68,7 +46,7 @@ struct NginxServer {
     }
 
     private static let script = #"""
-        import os, shutil, socket, subprocess, sys, threading
+        import os, socket, subprocess, sys, threading
         prefix, cut = sys.argv[1], int(sys.argv[2])
 
         def listener():
@@ -79,9 +57,6 @@ struct NginxServer {
 
         nginx, port = listener()
         proxy, proxy_port = listener()
-        if not shutil.which('nginx', path=os.environ.get('PATH', '') + ':/usr/sbin'):
-            print('nginx is not installed')
-            sys.exit()
         with open(prefix + '/nginx.conf', 'w') as file:
             file.write('''
                 daemon off;
@@ -129,8 +104,8 @@ struct NginxServer {
 
         # nginx inherits the listening socket, so clients can connect before it is running.
         os.set_inheritable(nginx.fileno(), True)
-        environment = dict(os.environ, NGINX='%d;' % nginx.fileno(), PATH=os.environ.get('PATH', '') + ':/usr/sbin')
-        child = subprocess.Popen(['nginx', '-p', prefix + '/', '-c', prefix + '/nginx.conf'], env=environment,
+        environment = dict(os.environ, NGINX='%d;' % nginx.fileno())
+        child = subprocess.Popen([sys.argv[3], '-p', prefix + '/', '-c', prefix + '/nginx.conf'], env=environment,
                                  close_fds=False, stdout=subprocess.DEVNULL)
         nginx.close()
         threading.Thread(target=serve, daemon=True).start()

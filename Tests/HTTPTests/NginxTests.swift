@@ -3,10 +3,11 @@ import Glibc
 import HTTP
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Tests against a real server.
-@Suite struct NginxTests {
+@Suite(.tier(.integration)) struct NginxTests {
     private let clock = SimulatedClock()
     private let bytes = pattern("f", count: 1_000_000)
     private let digest: String

@@ -6,6 +6,7 @@ import Glibc
 import PKI
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 /// A real HTTP/1.1 server in a separate process that can simulate network faults.
@@ -42,24 +43,8 @@ struct TestServer {
         in directory: FilePath,
         _ body: @Sendable (TestServer) async throws -> Void
     ) async throws {
-        _ = try await Subprocess.run(
-            .name("python3"),
-            arguments: Arguments(arguments),
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { server in
-            // The server ends when its standard input is closed, so it does not outlive a crashed test.
-            let result: Result<Void, any Error>
-            do {
-                let line = try await server.standardOutput.strings().first { _ in true }
-                let port = try #require(line.flatMap { Int($0.prefix { $0.isNumber }) })
-                result = .success(try await body(TestServer(port: port, directory: directory)))
-            } catch {
-                result = .failure(error)
-            }
-            try await server.standardInputWriter.finish()
-            try result.get()
+        try await ServerProcess.run(["python3"] + arguments) {
+            try await body(TestServer(port: $0.port, directory: directory))
         }
     }
 

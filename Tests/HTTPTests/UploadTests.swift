@@ -2,6 +2,7 @@
 import FoundationEssentials
 import Glibc
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import HTTP
@@ -9,7 +10,9 @@ import Testing
 @Suite struct UploadTests {
     let client = CurlClient()
 
-    @Test(arguments: [0, 1, 65_536, 300_000]) func aFileArrivesWholeWithItsHeaders(_ count: Int) async throws {
+    @Test(.tier(.integration), arguments: [0, 1, 65_536, 300_000]) func aFileArrivesWholeWithItsHeaders(
+        _ count: Int
+    ) async throws {
         try await TestServer.run { server in
             let source = server.directory.appending("source")
             let bytes = (0..<count).map { UInt8(ascii: "a") + UInt8($0 % 23) }
@@ -22,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func aLargeFileIsNeverWholeInMemory() async throws {
+    @Test(.tier(.integration)) func aLargeFileIsNeverWholeInMemory() async throws {
         try await TestServer.run { server in
             let source = server.directory.appending("source")
             try source.put([])
@@ -34,7 +37,7 @@ import Testing
         }
     }
 
-    @Test func anyStatusIsAnAnswerAndNoRedirectIsFollowed() async throws {
+    @Test(.tier(.integration)) func anyStatusIsAnAnswerAndNoRedirectIsFollowed() async throws {
         try await TestServer.run { server in
             let source = server.directory.appending("source")
             try source.put([1, 2, 3])
@@ -44,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func whatCannotBeSentIsClassified() async throws {
+    @Test(.tier(.integration)) func whatCannotBeSentIsClassified() async throws {
         try await TestServer.run { server in
             let source = server.directory.appending("source")
             try source.put([UInt8](repeating: 1, count: 100_000))
@@ -62,7 +65,7 @@ import Testing
         }
     }
 
-    @Test func aFileThatShrinksIsNotPassedOffAsWhole() async throws {
+    @Test(.tier(.integration)) func aFileThatShrinksIsNotPassedOffAsWhole() async throws {
         try await TestServer.run { server in
             let path = server.directory.appending("source")
             try path.put([UInt8](repeating: 1, count: 1000))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -115,7 +116,7 @@ struct CreateTests {
         "export kubeconfig demo.example.com --admin",
     ]
 
-    @Test("invalid input results in one line with the remedy, and nothing is written")
+    @Test("invalid input results in one line with the remedy, and nothing is written", .tier(.integration))
     func badInput() async throws {
         var text = ""
         for line in Self.badLines {

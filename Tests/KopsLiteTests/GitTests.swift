@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -9,7 +10,7 @@ import Testing
 @testable import Operations
 
 /// A cluster that is declared in files, by several people.
-@Suite struct GitTests {
+@Suite(.tier(.integration)) struct GitTests {
     private let named = "--name demo.example.com"
     private let replace = "replace -f all.yaml"
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -7,7 +8,7 @@ import Testing
 @testable import Operations
 
 /// Checks that every kopslite command in this project's messages can be run as it is printed.
-@Suite("hints") struct HintTests {
+@Suite("hints", .tier(.integration)) struct HintTests {
     /// A command in a source file, with a value for each interpolation.
     struct Hint: Sendable, CustomTestStringConvertible {
         let file: String

@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import Foundation
 import PKI
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -20,7 +21,7 @@ private let create =
     + " \(RepositoryHTTP.url)"
 
 /// The printed commands that no other suite runs. A file that stands for `FILE` has that name.
-@Suite("printed commands work where they are printed") struct PrintedCommandTests {
+@Suite("printed commands work where they are printed", .tier(.integration)) struct PrintedCommandTests {
     @Test func withoutACluster() async throws {
         var bench = Bench()
         bench.environment["EDITOR"] = "true"

@@ -7,10 +7,11 @@ import KubeAPI
 import PKI
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Tests the real thing: our certificates, libcurl, TLS, and a server that requires a client certificate.
-@Suite struct KubeClientTLSTests {
+@Suite(.tier(.integration)) struct KubeClientTLSTests {
     static let script = #"""
         import http.server, json, ssl, sys, threading, os
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -77,42 +78,27 @@ import Testing
         let directory = FilePath(platformString: try #require(mkdtemp(&template)))
         let server = try put(certificate.certificate + certificate.privateKey, directory.appending("server.pem"))
         let root = try put(authority.bundle, directory.appending("ca.pem"))
-        _ = try await run(
-            .name("python3"),
-            arguments: ["-c", Self.script, server, root],
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { process in
-            let result: Result<Void, any Error>
-            do {
-                let line = try await process.standardOutput.strings().first { _ in true }
-                let port = try #require(line.flatMap { Int($0.prefix { $0.isNumber }) })
-                func client(_ mine: IssuedCertificate) -> KubeClient {
-                    KubeClient(
-                        endpoint: "https://kubernetes",
-                        address: "127.0.0.1:\(port)",
-                        identity: TLSIdentity(
-                            authorities: authority.bundle,
-                            certificate: mine.certificate,
-                            privateKey: mine.privateKey
-                        ),
-                        http: CurlClient()
-                    )
-                }
-                try await client(admin).healthz()
-                let node: JSONValue = ["apiVersion": "v1", "kind": "Node", "metadata": ["name": "n"]]
-                let applied = try await client(admin).apply(node, fieldManager: "kopslite")
-                #expect(applied == .created)
-                await #expect { try await client(stranger).healthz() } throws: {
-                    ($0 as? KubeError)?.reason == "Forbidden"
-                }
-                result = .success(())
-            } catch {
-                result = .failure(error)
+        try await ServerProcess.run(["python3", "-c", Self.script, server, root]) { process in
+            let port = try process.port
+            func client(_ mine: IssuedCertificate) -> KubeClient {
+                KubeClient(
+                    endpoint: "https://kubernetes",
+                    address: "127.0.0.1:\(port)",
+                    identity: TLSIdentity(
+                        authorities: authority.bundle,
+                        certificate: mine.certificate,
+                        privateKey: mine.privateKey
+                    ),
+                    http: CurlClient()
+                )
             }
-            try await process.standardInputWriter.finish()
-            try result.get()
+            try await client(admin).healthz()
+            let node: JSONValue = ["apiVersion": "v1", "kind": "Node", "metadata": ["name": "n"]]
+            let applied = try await client(admin).apply(node, fieldManager: "kopslite")
+            #expect(applied == .created)
+            await #expect { try await client(stranger).healthz() } throws: {
+                ($0 as? KubeError)?.reason == "Forbidden"
+            }
         }
         _ = try await run(.name("rm"), arguments: ["-rf", directory.string], output: .discarded)
     }

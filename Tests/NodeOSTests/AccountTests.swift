@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -62,7 +63,7 @@ import Testing
         #expect(changed.group(named: "adm")?.members == ["etcd", "root"])
     }
 
-    @Test func usersAndGroupsAreMadeBelowARoot() async throws {
+    @Test(.tier(.tasks)) func usersAndGroupsAreMadeBelowARoot() async throws {
         try await withTemporaryDirectory { root in
             let node = LiveNode(
                 root: root,

@@ -2,6 +2,7 @@
 import Glibc
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -50,7 +51,7 @@ import Testing
         _ = DeviceEvent(message: bytes)
     }
 
-    @Test(.enabled(if: geteuid() == 0, "only root has loop devices"))
+    @Test(.tier(.tasks))
     func aLoopDeviceIsHeardOfWhenItComesAndWhenItGrows() async throws {
         try await FaultBench.using { bench in
             let image = try await bench.image(4 << 20)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -105,7 +106,7 @@ import Testing
     }
 
     /// Compares every package of this machine with dpkg's own output.
-    @Test func theHostsRecordsAreReadAsDpkgReadsThem() async throws {
+    @Test(.tier(.integration)) func theHostsRecordsAreReadAsDpkgReadsThem() async throws {
         let format = "${binary:Package}\t${Version}\t${db:Status-Status}\n"
         let text = try await SubprocessRunner().run(
             Command("dpkg-query", ["--show", "--showformat=\(format)"], outputLimit: 1 << 24)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -8,7 +9,7 @@ import Testing
 @Suite struct FaultTableTests {
     static let rows = units + packages + images + accounts + mounts + disks + kernel + programs
 
-    @Test("each fault has its class, code and remedy", arguments: rows)
+    @Test("each fault has its class, code and remedy", .tier(.tasks), arguments: rows)
     func fault(_ row: Fault<FaultBench>) async throws {
         try await FaultBench.using { try await row.check(on: $0) }
     }

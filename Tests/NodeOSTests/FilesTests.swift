@@ -2,12 +2,13 @@
 import Core
 import Glibc
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
 
 @Suite struct FilesTests {
-    @Test(arguments: [nil, "root"])
+    @Test(.tier(.tasks), arguments: [nil, "root"])
     func whatIsWrittenIsReadBack(below: String?) async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode(root: below == nil ? "/" : directory)
@@ -22,7 +23,7 @@ import Testing
         }
     }
 
-    @Test func attributesThatAreLeftOutStay() async throws {
+    @Test(.tier(.tasks)) func attributesThatAreLeftOutStay() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let path = directory.appending("a")
@@ -40,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func directoriesComeWithTheirParents() async throws {
+    @Test(.tier(.tasks)) func directoriesComeWithTheirParents() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode(root: directory)
             try await node.makeDirectory("/a/b/c", attributes: FileAttributes(mode: 0o2700, uid: 3, gid: 4))
@@ -183,7 +184,7 @@ import Testing
         }
     }
 
-    @Test func removingStopsAtMounts() async throws {
+    @Test(.tier(.tasks)) func removingStopsAtMounts() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let source = directory.appending("source")
@@ -212,7 +213,7 @@ import Testing
         }
     }
 
-    @Test func aFullDiskLeavesTheOldFile() async throws {
+    @Test(.tier(.tasks)) func aFullDiskLeavesTheOldFile() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             try await node.mount(

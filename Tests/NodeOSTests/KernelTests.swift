@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
 
 @Suite struct KernelTests {
-    @Test func settingsAreReadAndWritten() async throws {
+    @Test(.tier(.tasks)) func settingsAreReadAndWritten() async throws {
         let node = LiveNode()
         #expect(try await node.sysctl("kernel.ostype") == "Linux")
         #expect(try await node.sysctl("kernel/ostype") == "Linux")

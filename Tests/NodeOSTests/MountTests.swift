@@ -2,6 +2,7 @@
 import Core
 import Glibc
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -105,7 +106,7 @@ import Testing
         #expect(MountFlags(shown: flags.words) == flags)
     }
 
-    @Test func aRemountKeepsTheFlagsItDoesNotName() async throws {
+    @Test(.tier(.tasks)) func aRemountKeepsTheFlagsItDoesNotName() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let source = directory.appending("a source")
@@ -152,7 +153,7 @@ import Testing
         }
     }
 
-    @Test func oneMountIsReadOnlyAndTheOtherIsNot() async throws {
+    @Test(.tier(.tasks)) func oneMountIsReadOnlyAndTheOtherIsNot() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let (source, target) = (directory.appending("source"), directory.appending("target"))
@@ -176,7 +177,7 @@ import Testing
         }
     }
 
-    @Test func whatCannotBeMountedSaysWhy() async throws {
+    @Test(.tier(.tasks)) func whatCannotBeMountedSaysWhy() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let unknown = MountEntry(source: "none", path: directory, filesystem: "nosuchfs")
@@ -187,7 +188,7 @@ import Testing
         }
     }
 
-    @Test func aBlankImageIsFormattedOnceAndMounted() async throws {
+    @Test(.tier(.tasks)) func aBlankImageIsFormattedOnceAndMounted() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let image = directory.appending("image")
@@ -241,7 +242,7 @@ import Testing
     }
 
     /// After being killed while formatting, the device is known to be half formatted until something else is on it.
-    @Test func whatWasLeftHalfMadeIsMadeAgain() async throws {
+    @Test(.tier(.tasks)) func whatWasLeftHalfMadeIsMadeAgain() async throws {
         try await withTemporaryDirectory { root in
             let node = LiveNode(root: root)
             try await node.write([UInt8](repeating: 0, count: 8 << 20), to: "/image", attributes: FileAttributes())

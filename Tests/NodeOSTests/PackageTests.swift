@@ -3,6 +3,7 @@ import Core
 import Glibc
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -138,7 +139,7 @@ import Testing
         }
     }
 
-    @Test func whoeverHoldsTheLockIsNamedAtOnce() async throws {
+    @Test(.tier(.integration)) func whoeverHoldsTheLockIsNamedAtOnce() async throws {
         try await withDpkg("Package: b\nStatus: install ok installed\nVersion: 1\n") { directory, _ in
             let lock = directory.appending("lock-frontend")
             try await LiveNode().write([], to: lock, attributes: FileAttributes())

@@ -2,6 +2,7 @@
 import Core
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -26,7 +27,7 @@ import Testing
         }
     }
 
-    @Test func aCarriageReturnHidesNoAccount() async throws {
+    @Test(.tier(.tasks)) func aCarriageReturnHidesNoAccount() async throws {
         try await withAccounts { node in
             #expect(try await node.user(named: "backup")?.uid == 34)
             // login(1) sees the same, so that this user cannot log in.
@@ -39,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func systemAccountsGetTheNumbersThatTheMachineReserves() async throws {
+    @Test(.tier(.tasks)) func systemAccountsGetTheNumbersThatTheMachineReserves() async throws {
         try await withAccounts { node in
             let text = "#SYS_UID_MAX 9\nUID_MIN\t500\r\nSYS_GID_MAX 300\n"
             try await node.write(text.bytes, to: "/etc/login.defs", attributes: FileAttributes())
@@ -50,7 +51,7 @@ import Testing
         }
     }
 
-    @Test func aUserWithANewNumberKeepsTheHome() async throws {
+    @Test(.tier(.tasks)) func aUserWithANewNumberKeepsTheHome() async throws {
         try await withAccounts { node in
             try await node.makeDirectory("/home/ops", attributes: FileAttributes(uid: 1000))
             try await node.write([], to: "/home/ops/own", attributes: FileAttributes(uid: 1000))
@@ -83,7 +84,7 @@ import Testing
         #expect(table.gshadow?.bytes == "app:!::\n".bytes)
     }
 
-    @Test func onlyTheLineThatIsMeantChanges() async throws {
+    @Test(.tier(.tasks)) func onlyTheLineThatIsMeantChanges() async throws {
         try await withAccounts { node in
             try await node.setUser(UserEntry(name: "etcd", uid: 700), groups: ["adm"])
             try await node.removeUser("etcd")
@@ -94,7 +95,7 @@ import Testing
     }
 
     /// As with groupmod(8), so that no user is left with a nameless primary group.
-    @Test func aGroupsNewNumberIsItsUsersToo() async throws {
+    @Test(.tier(.tasks)) func aGroupsNewNumberIsItsUsersToo() async throws {
         try await withAccounts { node in
             try await node.setGroup("ops", gid: 1005)
             #expect(try await node.user(named: "ops")?.gid == 1005)
@@ -102,7 +103,7 @@ import Testing
         }
     }
 
-    @Test func aLinkStaysAndAListIsMendedWhereItIsChanged() async throws {
+    @Test(.tier(.tasks)) func aLinkStaysAndAListIsMendedWhereItIsChanged() async throws {
         try await withAccounts { node in
             try await node.write("web:x:9:ops,backup\r\n".bytes, to: "/etc/real", attributes: FileAttributes())
             try await node.write("web:!:ops:ops,backup\n".bytes, to: "/etc/gshadow", attributes: FileAttributes())
@@ -117,7 +118,7 @@ import Testing
     }
 
     /// grpck(8) expects every group in both files, with the same members.
-    @Test func bothFilesOfGroupsSayTheSame() async throws {
+    @Test(.tier(.tasks)) func bothFilesOfGroupsSayTheSame() async throws {
         try await withAccounts { node in
             try await node.setGroup("web", gid: 800)
             #expect(try await node.text("/etc/gshadow") == "adm:*::\nstaff:*:root:ops,backup\nweb:!::\n")

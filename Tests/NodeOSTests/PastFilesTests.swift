@@ -2,6 +2,7 @@
 import Glibc
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -26,7 +27,7 @@ import Testing
         }
     }
 
-    @Test func aFileThatIsReplacedKeepsItsAttributes() async throws {
+    @Test(.tier(.tasks)) func aFileThatIsReplacedKeepsItsAttributes() async throws {
         try await withOldFile { node, path in
             try await node.write("two\n".bytes, to: path, attributes: FileAttributes(mode: 0o640))
             #expect(RealAttributes.value(RealAttributes.accessList, of: path) == Self.list)
@@ -39,7 +40,7 @@ import Testing
     }
 
     /// With an access control list, the group bits of the mode are its mask and must not become rights of the group.
-    @Test(arguments: [nil, 0o600, 0o664] as [UInt16?])
+    @Test(.tier(.tasks), arguments: [nil, 0o600, 0o664] as [UInt16?])
     func aModeIsSetAsChmodWould(mode: UInt16?) async throws {
         try await withOldFile { node, path in
             let other = path.removingLastComponent().appending("g")
@@ -67,7 +68,7 @@ import Testing
         }
     }
 
-    @Test func anotherOwnerTakesNothingElse() async throws {
+    @Test(.tier(.tasks)) func anotherOwnerTakesNothingElse() async throws {
         try await withOldFile { node, path in
             chmod(path.string, 0o4750)
             try await node.setAttributes(FileAttributes(uid: 7), of: path)
@@ -95,7 +96,7 @@ import Testing
         }
     }
 
-    @Test func aLinkPointsWhereItsBytesSay() async throws {
+    @Test(.tier(.tasks)) func aLinkPointsWhereItsBytesSay() async throws {
         try await withTemporaryDirectory { directory in
             let path = directory.appending("link")
             try await LiveNode().link(path, to: "cafe\u{301}")
@@ -108,7 +109,7 @@ import Testing
     }
 
     /// Like `/etc/hosts` in a container: a mount point cannot be replaced.
-    @Test func aFileThatIsMountedIsWrittenInPlace() async throws {
+    @Test(.tier(.tasks)) func aFileThatIsMountedIsWrittenInPlace() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let (source, path) = (directory.appending("source"), directory.appending("hosts"))
@@ -131,7 +132,7 @@ import Testing
     }
 
     /// Like `/etc/hosts` in a container whose root is read-only.
-    @Test func aFileThatIsMountedIsWrittenInAReadOnlyDirectory() async throws {
+    @Test(.tier(.tasks)) func aFileThatIsMountedIsWrittenInAReadOnlyDirectory() async throws {
         try await withTemporaryDirectory { directory in
             let node = LiveNode()
             let (source, etc) = (directory.appending("source"), directory.appending("etc"))
@@ -156,7 +157,7 @@ import Testing
         }
     }
 
-    @Test func aProgramThatIsMountedKeepsItsCapabilities() async throws {
+    @Test(.tier(.tasks)) func aProgramThatIsMountedKeepsItsCapabilities() async throws {
         try await withOldFile { node, source in
             let path = source.removingLastComponent().appending("program")
             try await node.write([], to: path, attributes: FileAttributes())

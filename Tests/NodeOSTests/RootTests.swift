@@ -2,6 +2,7 @@
 import Core
 import Glibc
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeOS
@@ -98,7 +99,7 @@ import Testing
         }
     }
 
-    @Test func archivesStayBelowTheirDirectory() async throws {
+    @Test(.tier(.tasks)) func archivesStayBelowTheirDirectory() async throws {
         try await withRoot { node, outside in
             try await node.makeDirectory("/tree/sub", attributes: FileAttributes())
             try await node.write(

@@ -6,10 +6,11 @@ import NodeOS
 import NodeTasks
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Bad input must not be applied partially: it meets a real tree, which must stay unchanged.
-@Suite(.enabled(if: isRoot, "owners need root"))
+@Suite(.tier(.tasks))
 struct BadInputTests {
     /// A bad file: its bytes, the location of the error, and the reason.
     struct Input: Sendable, CustomTestStringConvertible {

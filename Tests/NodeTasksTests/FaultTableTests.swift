@@ -6,12 +6,13 @@ import NodeOS
 import NodeTasks
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Injects faults into a real tree and checks the class, code and remedy that a run reports.
 ///
 /// NodeOSTests has the tables for systemd, packages, images and mounts, HTTPTests the one for downloads.
-@Suite(.enabled(if: isRoot, "mounts and owners need root"))
+@Suite(.tier(.tasks))
 struct FaultTableTests {
     static let rows = disks + obstacles + links + sources + contents + kernel + accounts
 

@@ -4,10 +4,11 @@ import Glibc
 import NodeOS
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 /// The injected faults must affect the intended thread and no other.
-@Suite(.enabled(if: isRoot, "filters and other users need root"))
+@Suite(.tier(.tasks))
 struct FaultyThreadTests {
     @Test func theFaultEndsWithItsThread() async throws {
         try await FaultBench.using { bench in

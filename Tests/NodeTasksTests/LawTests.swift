@@ -4,6 +4,7 @@ import Core
 import NodeOS
 import NodeTasks
 import NodeTesting
+import TestSupport
 import Testing
 
 /// Checks the laws for every kind of task and every state it can encounter.
@@ -17,7 +18,11 @@ struct LawTests {
     @Test("3: a plan changes nothing", arguments: KindCase.all)
     func planChangesNothing(_ kind: KindCase) async throws { try await kind.contract.planChangesNothing() }
 
-    @Test("4: after being killed at any write, the next run gives the same machine", arguments: KindCase.all)
+    @Test(
+        "4: after being killed at any write, the next run gives the same machine",
+        .tier(.integration),
+        arguments: KindCase.all
+    )
     func survivesCrashes(_ kind: KindCase) async throws { try await kind.contract.survivesCrashes() }
 
     @Test("5: equal input gives an equal plan", arguments: KindCase.all)

@@ -7,10 +7,11 @@ import NodeOS
 import NodeTasks
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 /// The same laws on real files in temporary directories; needs root to change owners.
-@Suite(.enabled(if: isRoot, "changing owners needs root"))
+@Suite(.tier(.tasks))
 struct LiveLawTests {
     static let kinds = ["file", "directory", "symlink", "hostsBlock", "user", "group", "certificate"]
     static let cases = KindCase.all.filter { kind in kinds.contains { kind.name.hasPrefix("\($0),") } }
@@ -75,8 +76,6 @@ struct LiveLawTests {
         return archive + [UInt8](repeating: 0, count: 1024)
     }
 }
-
-let isRoot = (try? FileManager.default.attributesOfItem(atPath: "/proc/self")[.ownerAccountID]) as? UInt == 0
 
 /// Temporary directories that are removed when the test ends.
 struct TemporaryRoots {

@@ -5,13 +5,14 @@ import NodeOS
 import NodeTasks
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Mounts are found by their resolved paths, not by spelling.
 struct MountLinkTests {
     @Test func inMemory() async throws { try await check(FakeNode(), "/") }
 
-    @Test(.enabled(if: isRoot, "mounting needs root")) func onARealMachine() async throws {
+    @Test(.tier(.tasks)) func onARealMachine() async throws {
         try await FaultBench.using { bench in try await check(LiveNode(), bench.directory) }
     }
 

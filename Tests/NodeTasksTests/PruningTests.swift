@@ -3,6 +3,7 @@ import NodeOS
 import NodeTesting
 import PKI
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Convergence
@@ -285,7 +286,7 @@ struct PruningTests {
     }
 
     /// userdel(8) removes the group of the same name as well.
-    @Test(.enabled(if: isRoot, "the journal's owner needs root"), arguments: [false, true])
+    @Test(.tier(.tasks), arguments: [false, true])
     func aGroupThatIsStillDeclaredOutlivesItsUser(isPruned: Bool) async throws {
         try await FaultBench.using { bench in
             func run(_ tasks: [any NodeTask]) async throws -> ConvergeReport {

@@ -3,6 +3,7 @@ import Convergence
 import NodeTasks
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Random tasks on random machines: a plan must show exactly what a single run does.
@@ -35,7 +36,11 @@ struct RandomMachineTests {
         #expect(await node.snapshot() == before, "\(random)")
     }
 
-    @Test("all five laws hold with each kind of history", arguments: RandomMachine.History.allCases)
+    @Test(
+        "all five laws hold with each kind of history",
+        .tier(.integration),
+        arguments: RandomMachine.History.allCases
+    )
     func laws(with kind: RandomMachine.History) async throws {
         let found = (1...UInt64(500)).first { RandomMachine(seed: $0).history.contains(kind) }
         let seed = try #require(found)
@@ -43,7 +48,7 @@ struct RandomMachineTests {
         try await laws(seed: seed)
     }
 
-    @Test("laws 4 and 5 hold on random machines", arguments: Seeded.seeds(100, sample: 2))
+    @Test("laws 4 and 5 hold on random machines", .tier(.integration), arguments: Seeded.seeds(100, sample: 2))
     func laws(seed: UInt64) async throws {
         let state = RandomMachine(seed: seed)
         let contract = TaskContract("TEST_SEED=\(seed)", tasks: state.tasks) { FakeNode(state.machine) }
@@ -53,7 +58,7 @@ struct RandomMachineTests {
     }
 
     /// The same on real files, for the kinds of task that work on a directory tree.
-    @Test(.enabled(if: isRoot, "changing owners needs root"), arguments: Seeded.seeds(12, sample: 6))
+    @Test(.tier(.tasks), arguments: Seeded.seeds(12, sample: 6))
     func onARealTree(seed: UInt64) async throws {
         let state = RandomMachine(seed: seed)
         let tasks = state.tasks.filter { LiveLawTests.kinds.contains(String($0.id.name.prefix { $0 != ":" })) }

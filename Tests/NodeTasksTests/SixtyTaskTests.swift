@@ -2,6 +2,7 @@
 import NodeOS
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Convergence
@@ -40,7 +41,7 @@ import Testing
         try await killEverywhere(every: Seeded.isThorough ? 1 : 7) { FakeNode(Self.machine) }
     }
 
-    @Test(.enabled(if: isRoot, "changing owners needs root"))
+    @Test(.tier(.tasks))
     func onARealTree() async throws {
         try await TemporaryRoots.using { roots in
             try await killEverywhere(every: Seeded.isThorough ? 1 : 19) { try await roots.make(Self.machine) }

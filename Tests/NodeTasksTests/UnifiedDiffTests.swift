@@ -3,6 +3,7 @@ import Convergence
 import NodeOS
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeTasks
@@ -13,7 +14,7 @@ import Testing
         #expect(diff?.utf8.elementsEqual("--- f\n+++ f\n@@ -1,2 +1,2 @@\n a\n-\u{E9}\n+e\u{301}\n".utf8) == true)
     }
 
-    @Test("random texts: patch(1) turns the old one into the new one", arguments: Seeded.seeds(30))
+    @Test("random texts: patch(1) turns the old one into the new one", .tier(.integration), arguments: Seeded.seeds(30))
     func patchAgrees(seed: UInt64) async throws {
         var random = Seeded(seed)
         let old = text(using: &random)

@@ -3,16 +3,14 @@ import FoundationEssentials
 import Subprocess
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 /// The Python environment created by `packaging/test-servers`.
 enum TestEnvironment {
-    static let root = FilePath(#filePath).removingLastComponent().removingLastComponent().removingLastComponent()
-
     /// The path of its interpreter.
     static func python() throws -> FilePath {
-        let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
-        let python = FilePath(cache).appending("test-venv/bin/python")
+        let python = TestPaths.pythonPrograms.appending("python")
         try #require(
             FileManager.default.isExecutableFile(atPath: python.string),
             "\(python) does not exist: run packaging/test-servers"
@@ -38,23 +36,6 @@ enum TestEnvironment {
         _ arguments: [String] = [],
         _ body: @Sendable (Int) async throws -> Void
     ) async throws {
-        _ = try await Subprocess.run(
-            .path(python()),
-            arguments: Arguments([root.pushing("Tests/servers").appending(script).string] + arguments),
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { server in
-            let result: Result<Void, any Error>
-            do {
-                let line = try await server.standardOutput.strings().first { _ in true }
-                let port = try #require(line.flatMap { Int($0.prefix { $0.isNumber }) }, "\(script) did not start")
-                result = .success(try await body(port))
-            } catch {
-                result = .failure(error)
-            }
-            try await server.standardInputWriter.finish()
-            try result.get()
-        }
+        try await ServerProcess.run(TestPaths.server(script) + arguments) { try await body($0.port) }
     }
 }

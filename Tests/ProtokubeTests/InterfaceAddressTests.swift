@@ -2,6 +2,7 @@
 import Core
 import Glibc
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Protokube
@@ -33,7 +34,7 @@ import Testing
 }
 
 /// Tests against the real kernel, in a network namespace of their own.
-@Suite(.serialized, .enabled(if: geteuid() == 0, "only root may create network namespaces"), .timeLimit(.minutes(10)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(10)))
 struct RealInterfaceAddressTests {
     /// Runs `body` with two connected interfaces, one of which has an address.
     private static func onWire(_ body: @escaping @Sendable () throws -> Void) async throws {

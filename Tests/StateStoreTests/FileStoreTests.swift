@@ -3,6 +3,7 @@ import Glibc
 import StateStore
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @Suite struct FileStoreTests {
@@ -140,7 +141,7 @@ import Testing
     }
 
     /// Like the host's store as a machine mounts it: read-only except for the machine's own status.
-    @Test(.enabled(if: geteuid() == 0, "only root can mount"))
+    @Test(.tier(.store))
     func statusIsWrittenWhereOnlyItsDirectoryIsWritable() async throws {
         try await withTemporaryDirectory { directory in
             let real = directory.appending("real")

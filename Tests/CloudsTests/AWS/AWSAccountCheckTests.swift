@@ -2,12 +2,14 @@
 import Core
 import HTTP
 import ObjectStores
+import TestSupport
 import Testing
 
 @testable import AWSMachine
 @testable import CommandTesting
 
 /// Permissions and quotas in the plan, against moto, which does not enforce them here.
+@Suite(.tier(.aws))
 struct AWSAccountCheckTests {
     private static let allButPassing = #"{"Effect": "Allow", "NotAction": "iam:PassRole", "Resource": "*"}"#
     private static let limited =

@@ -5,6 +5,7 @@ import Foundation
 import HTTP
 import NodeTesting
 import StateStore
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -14,7 +15,7 @@ import Testing
 @testable import Operations
 
 /// What add-ons and service accounts get on AWS, and kops' own files that ask for them.
-@Suite(.serialized, .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
+@Suite(.tier(.aws), .serialized, .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
 struct AWSAddonTests {
     private func policy(of role: String, in bench: AWSBench) async throws -> String {
         try await bench.client.call(.iam, "GetRolePolicy", ["RoleName": .string(role), "PolicyName": .string(role)])

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -8,6 +9,7 @@ import Testing
 @testable import CommandTesting
 
 /// The certificate, attributes and subnets of the API's load balancer, against moto.
+@Suite(.tier(.aws))
 struct AWSBalancerTests {
     private static let certificate = "arn:aws:iam::123456789012:server-certificate/api"
     private static let fields = """

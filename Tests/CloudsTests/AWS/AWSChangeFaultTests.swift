@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -31,7 +32,9 @@ struct AWSChangeFaultTests {
         "route53": ["ChangeResourceRecordSets"],
     ]
 
-    @Test("lost responses do not stop an update, and a killed one is finished by a second") func sample() async throws {
+    @Test("lost responses do not stop an update, and a killed one is finished by a second", .tier(.aws)) func sample()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await Self.createCluster(bench)
             var faults = Self.sampledWrites.flatMap { service, actions in
@@ -46,7 +49,7 @@ struct AWSChangeFaultTests {
         }
     }
 
-    @Test("whichever call fails, reruns converge", .enabled(if: Seeded.isThorough, "on request: make soak-swift"))
+    @Test("whichever call fails, reruns converge", .tier(.soak))
     func everyFault() async throws {
         try await AWSBench.run { bench in
             try await Self.createCluster(bench)

@@ -3,11 +3,13 @@ import Foundation
 import HTTP
 import NodeTesting
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 
 /// The law that whatever an update writes is compared by the next plan.
+@Suite(.tier(.aws))
 struct AWSComparisonTests {
     /// Notes the fields that are written, and answers later listings from memory, with one field changed.
     private final class Forger: HTTPClient {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
 import HTTP
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 
 /// A private cluster is created while the next three listings miss each change.
+@Suite(.tier(.aws))
 struct AWSConsistencyTests {
     private static let create = "create cluster --zones us-east-1a,us-east-1b --topology private --bastion"
     private static let update = "update cluster --yes"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import StateStore
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -84,6 +85,6 @@ struct AWSContractTests {
         }
     }
 
-    @Test func life() async throws { try await check { try await $0.checkLife() } }
-    @Test func faults() async throws { try await check { try await $0.checkFaults() } }
+    @Test(.tier(.integration)) func life() async throws { try await check { try await $0.checkLife() } }
+    @Test(.tier(.aws)) func faults() async throws { try await check { try await $0.checkFaults() } }
 }

@@ -3,6 +3,7 @@ import AWSMachine
 import Core
 import Discovery
 import Platform
+import TestSupport
 import Testing
 
 @testable import AWSProvider
@@ -11,7 +12,7 @@ import Testing
 
 /// The names that control planes keep in Route 53.
 struct AWSDNSTests {
-    @Test func contract() async throws {
+    @Test(.tier(.aws)) func contract() async throws {
         try await AWSBench.run { bench in
             let contract = DNSZoneContract(
                 zone: Route53Zone(
@@ -27,6 +28,7 @@ struct AWSDNSTests {
 
     @Test(
         "a zone needs no load balancer, only control planes may change it, and its records end with their use",
+        .tier(.aws),
         arguments: ["unset cluster spec.dnsZone", "delete cluster --yes"]
     )
     func life(ending: String) async throws {

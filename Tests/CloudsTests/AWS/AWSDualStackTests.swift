@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -13,7 +14,9 @@ import Testing
 struct AWSDualStackTests {
     private static let create = "create cluster --zones us-east-1a --topology private"
 
-    @Test("an existing cluster gains IPv6 with every target, and cannot change it") func gaining() async throws {
+    @Test("an existing cluster gains IPv6 with every target, and cannot change it", .tier(.aws)) func gaining()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             let plain = try await bench.succeed("get cluster -o yaml")
@@ -40,7 +43,9 @@ struct AWSDualStackTests {
         }
     }
 
-    @Test("IPv6 that the spec lacks may be an operator's, so it stays as long as the VPC") func losing() async throws {
+    @Test("IPv6 that the spec lacks may be an operator's, so it stays as long as the VPC", .tier(.aws)) func losing()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             let plain = try await bench.succeed("get cluster -o yaml")

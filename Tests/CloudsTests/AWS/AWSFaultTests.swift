@@ -4,6 +4,7 @@ import Foundation
 import HTTP
 import NodeTesting
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -25,7 +26,7 @@ struct AWSFaultTests {
     private static let replayed = ProcessInfo.processInfo.environment["TEST_FAULT"]
     private static let (update, delete) = ("update cluster --yes", "delete cluster --yes")
 
-    @Test("after one fault, a second run converges, and nothing is doubled or left", arguments: shapes)
+    @Test("after one fault, a second run converges, and nothing is doubled or left", .tier(.aws), arguments: shapes)
     func singleFaults(options: String) async throws {
         try await AWSBench.run { server in
             let whole = try await life(options, on: server.endpoint)
@@ -42,7 +43,7 @@ struct AWSFaultTests {
     /// A life for each fault would take hours. Here each rerun meets the next fault, until none is left.
     @Test(
         "whichever call fails, reruns converge",
-        .enabled(if: Seeded.isThorough, "on request: make soak-swift"),
+        .tier(.soak),
         arguments: shapes + [extras]
     )
     func everyFault(options: String) async throws {

@@ -2,12 +2,14 @@
 import ClusterAPI
 import Core
 import Foundation
+import TestSupport
 import Testing
 
 @testable import AWSMachine
 @testable import AWSProvider
 @testable import Clouds
 @testable import CommandTesting
+@testable import Operations
 
 /// kops' flags, and what scripts read.
 struct AWSFlagTests {
@@ -15,6 +17,13 @@ struct AWSFlagTests {
 
     private func specs(_ options: String) async throws -> String {
         try await bench.succeed("create cluster \(options) --dry-run -o yaml")
+    }
+
+    /// What the model makes of some specs, without any call.
+    private func resources(of specs: String) throws -> [Any] {
+        var documents = try YamlDocument.all(in: specs, file: "specs").map(\.value)
+        documents[0]["spec"]?["configBase"] = nil
+        return try ClusterOutput(documents[0], Array(documents.dropFirst())).awsModel().resources()
     }
 
     @Test(arguments: [
@@ -47,11 +56,14 @@ struct AWSFlagTests {
         #expect(await bench.run("create cluster --zones us-east-1a \(flag)").notes.contains("is not supported; use "))
     }
 
-    @Test func aClassicLoadBalancerBecomesANetworkOne() async {
+    @Test func aClassicLoadBalancerBecomesANetworkOne() async throws {
         let result = await bench.run(
             "create cluster --zones us-east-1a --api-loadbalancer-class classic --dry-run -o yaml"
         )
-        #expect(result.output.contains("loadBalancer:") && result.notes.contains("warning: "), "\(result.text)")
+        #expect(result.notes.contains("warning: --api-loadbalancer-class: the cluster gets a Network load balancer"))
+        #expect(try await result.output == specs("--zones us-east-1a --api-loadbalancer-class network"))
+        let balancers = try resources(of: result.output).compactMap { $0 as? LoadBalancer }
+        #expect(balancers.count == 1)
     }
 
     @Test func tagsThatAWSRefusesAreRefusedWhenTheyAreWritten() async throws {
@@ -86,13 +98,9 @@ struct AWSFlagTests {
         #expect(try await bench.succeed("get sshpublickeys") == "ID\n65:96:2d:fc:e8:d5:a9:11:64:0c:0f:ea:00:6e:5b:bd\n")
     }
 
-    @Test func aScriptReadsAPlanAndApprovesIt() async throws {
+    @Test(.tier(.aws)) func aScriptReadsAPlanAndApprovesIt() async throws {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a")
-            try #require(
-                await bench.edit("ig nodes", "role: Node", "role: Node\n  taints: [gpu=yes:NoSchedule, a:NoExecute]")
-                    .code == 0
-            )
             let shown = await bench.run("update cluster -o json --detailed-exitcode")
             let plan = try JSONValue(parsing: Array(shown.output.utf8))
             #expect(shown.code == 2 && plan["account"] == "123456789012" && plan["region"] == "us-east-1")
@@ -105,22 +113,21 @@ struct AWSFlagTests {
             let after = try await bench.succeed("update cluster -o json --detailed-exitcode")
             #expect(try JSONValue(parsing: Array(after.utf8))["changes"] == [])
 
-            let groups = try await bench.client.list(
-                "AutoScalingGroups",
-                .autoscaling,
-                "DescribeAutoScalingGroups",
-                [:]
-            )
-            let tags = try #require(groups.first { $0["AutoScalingGroupName"] == "nodes.demo.example.com" }).tags
-            let described = [
-                "taint/gpu": "yes:NoSchedule", "taint/a": ":NoExecute", "label/kops.k8s.io/instancegroup": "nodes",
-            ]
-            for (key, value) in described { #expect(tags["k8s.io/cluster-autoscaler/node-template/\(key)"] == value) }
-
             try await bench.succeed("create ig more --edit=false")
             try await bench.succeed("update cluster --yes")
             #expect(try await !bench.succeed("delete ig more --cloudonly --yes").contains("drain"))
         }
+    }
+
+    @Test func aGroupsTagsDescribeItsNodesToTheAutoscaler() async throws {
+        let tainted = try await specs("--zones us-east-1a")
+            .replacing("role: Node", with: "role: Node\n  taints: [gpu=yes:NoSchedule, a:NoExecute]")
+        let groups = try resources(of: tainted).compactMap { $0 as? AutoscalingGroup }
+        let tags = try #require(groups.first { $0.name == "nodes.demo.example.com" }).tags.values
+        let described = [
+            "taint/gpu": "yes:NoSchedule", "taint/a": ":NoExecute", "label/kops.k8s.io/instancegroup": "nodes",
+        ]
+        for (key, value) in described { #expect(tags["k8s.io/cluster-autoscaler/node-template/\(key)"] == value) }
     }
 
     @Test func aCloudWithoutTemplatesRefusesTheTargetBeforeAnythingIsWritten() async {
@@ -128,7 +135,7 @@ struct AWSFlagTests {
         #expect(await bench.run("get clusters").notes.contains("no clusters found"))
     }
 
-    @Test func createWritesATemplate() async throws {
+    @Test(.tier(.aws)) func createWritesATemplate() async throws {
         try await AWSBench.run { bench in
             let out = NSTemporaryDirectory() + "terraform-\(UUID())"
             defer { try? FileManager.default.removeItem(atPath: out) }

@@ -5,6 +5,7 @@ import Foundation
 import HTTP
 import PKI
 import StateStore
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -14,6 +15,7 @@ import Testing
 @testable import Operations
 
 /// Discovery stores and their providers in IAM, against moto.
+@Suite(.tier(.aws))
 struct AWSIssuerTests {
     private static let name = "demo.example.com"
     private static let account = "123456789012"

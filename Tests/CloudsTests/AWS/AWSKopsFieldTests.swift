@@ -3,6 +3,7 @@ import CloudObjects
 import ClusterAPI
 import Core
 import Platform
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -13,7 +14,7 @@ import Testing
 
 /// Fields that people's files for kops have, against moto.
 struct AWSKopsFieldTests {
-    @Test func theyTakeEffectInANewCluster() async throws {
+    @Test(.tier(.aws)) func theyTakeEffectInANewCluster() async throws {
         try await AWSBench.run { bench in
             _ = try await bench.createHostedZone("example.com")
             let shown = try await bench.succeed(
@@ -61,7 +62,7 @@ struct AWSKopsFieldTests {
         #expect(AWSClient.region(ofRegistry: host) == region)
     }
 
-    @Test func aGatewayWithoutItsVPCIsOnlyRefusedByThePlan() async throws {
+    @Test(.tier(.aws)) func aGatewayWithoutItsVPCIsOnlyRefusedByThePlan() async throws {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a --topology private")
             let edited = try await bench.edit("cluster", "type: Private", "type: Private\n    egress: nat-1")

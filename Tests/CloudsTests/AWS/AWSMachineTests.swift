@@ -7,6 +7,7 @@ import ObjectStores
 import Platform
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -154,7 +155,9 @@ struct AWSMachineTests {
         #expect(missing == [], "\(text)")
     }
 
-    @Test("every field reaches every target, converges, and can be taken out again") func fields() async throws {
+    @Test("every field reaches every target, converges, and can be taken out again", .tier(.aws)) func fields()
+        async throws
+    {
         try await AWSBench.run { bench in
             let script = FilePath(inRepository("Tests/servers/aws-others"))
             let rounds = Self.rounds(targetGroup: try await tool("python", [script.string, bench.endpoint]))

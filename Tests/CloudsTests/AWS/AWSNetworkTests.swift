@@ -6,6 +6,7 @@ import HTTP
 import ObjectStores
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -26,7 +27,9 @@ struct AWSNetworkTests {
         #expect(BalancedService.bastion.targetGroup(of: "private.kopslite.local") == "bastion-private-kopslite-abbhpi")
     }
 
-    @Test("a private cluster with a bastion takes no more calls than its budget") func budget() async throws {
+    @Test("a private cluster with a bastion takes no more calls than its budget", .tier(.aws)) func budget()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a --topology private --bastion")
             try await bench.counted("update cluster --yes", atMost: 128)
@@ -47,7 +50,9 @@ struct AWSNetworkTests {
         }
     }
 
-    @Test("a private hosted zone turns on the VPC's DNS host names, also later") func hostNames() async throws {
+    @Test("a private hosted zone turns on the VPC's DNS host names, also later", .tier(.aws)) func hostNames()
+        async throws
+    {
         try await AWSBench.run { bench in
             let (theirs, _, _) = try await bench.createNetwork()
             _ = try await bench.createHostedZone("example.com", privateTo: theirs)
@@ -63,7 +68,8 @@ struct AWSNetworkTests {
         }
     }
 
-    @Test("a private cluster in three zones is created, changed and deleted with exact plans") func life() async throws
+    @Test("a private cluster in three zones is created, changed and deleted with exact plans", .tier(.aws)) func life()
+        async throws
     {
         try await AWSBench.run { bench in
             let zone = try await bench.createHostedZone("example.com")
@@ -167,7 +173,9 @@ struct AWSNetworkTests {
         ("cluster", "team: a", "owner: b"),
     ]
 
-    @Test("what others own is checked before anything is created, and never changed") func shared() async throws {
+    @Test("what others own is checked before anything is created, and never changed", .tier(.aws)) func shared()
+        async throws
+    {
         try await AWSBench.run { bench in
             let (vpc, subnets, nat) = try await bench.createNetwork()
             let zone = try await bench.createHostedZone("example.com")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import Core
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -12,7 +13,7 @@ import Testing
 struct AWSOverrideTests {
     private static let theirs = ["tcp:22 from 192.0.2.0/24", "tcp:80 from 192.0.2.0/24"]
 
-    @Test("somebody else's groups get the cluster's rules, and keep their own") func life() async throws {
+    @Test("somebody else's groups get the cluster's rules, and keep their own", .tier(.aws)) func life() async throws {
         try await AWSBench.run { bench in
             let (vpc, _, _) = try await bench.createNetwork()
             let workers = try await Self.createGroup("workers", in: vpc, bench)

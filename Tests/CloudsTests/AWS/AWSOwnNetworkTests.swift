@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import Core
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -10,7 +11,9 @@ import Testing
 
 /// What belongs to a cluster's own VPC, against moto.
 struct AWSOwnNetworkTests {
-    @Test("DHCP options are associated again, and deleted even if their VPC has gone") func dhcp() async throws {
+    @Test("DHCP options are associated again, and deleted even if their VPC has gone", .tier(.aws)) func dhcp()
+        async throws
+    {
         #expect(DHCPOptions.domain(in: "eu-west-1") == "eu-west-1.compute.internal")
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a")
@@ -42,7 +45,8 @@ struct AWSOwnNetworkTests {
         #expect(notes(kind: DHCPOptions.kind, over: "dopt-1").isEmpty)
     }
 
-    @Test("additional networks come and go with their subnets, and an operator's own stays") func blocks() async throws
+    @Test("additional networks come and go with their subnets, and an operator's own stays", .tier(.aws)) func blocks()
+        async throws
     {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a")
@@ -90,7 +94,9 @@ struct AWSOwnNetworkTests {
         #expect(outside.notes.contains("or of one of additionalNetworkCIDRs"), "\(outside.text)")
     }
 
-    @Test("an egress-only gateway is deleted although the VPC has no IPv6 block") func gateway() async throws {
+    @Test("an egress-only gateway is deleted although the VPC has no IPv6 block", .tier(.aws)) func gateway()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a")
             try await bench.succeed("update cluster --yes")

@@ -2,11 +2,13 @@
 import Clouds
 import ClusterAPI
 import Foundation
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 
 /// Rolling updates against moto, of a ``Fleet`` that checks that neither its pods nor etcd get hurt.
+@Suite(.tier(.aws))
 struct AWSRollingUpdateTests {
     /// Each look at a cluster that does not get ready costs real calls.
     private static let patience = "--validation-timeout 20s --drain-timeout 20s"

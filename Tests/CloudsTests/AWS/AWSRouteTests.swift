@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -12,7 +13,9 @@ import Testing
 struct AWSRouteTests {
     private static let create = "create cluster --zones us-east-1a --topology private"
 
-    @Test("routes and sources are created, changed and removed, and others' routes stay") func life() async throws {
+    @Test("routes and sources are created, changed and removed, and others' routes stay", .tier(.aws)) func life()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             let plain = try await bench.succeed("get cluster -o yaml")

@@ -2,13 +2,14 @@
 import Core
 import Foundation
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import AWSMachine
 @testable import CommandTesting
 
 /// Clusters of many shapes and sizes on AWS, against moto; one at a time, since each has a server of its own.
-@Suite(.serialized, .enabled(if: Seeded.isThorough, "on request: make soak-swift"))
+@Suite(.serialized, .tier(.soak))
 struct AWSShapeTests {
     struct Shape: Sendable, CustomTestStringConvertible {
         let testDescription: String

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -9,6 +10,7 @@ import Testing
 @testable import CommandTesting
 
 /// A cluster among the people and the controllers who work in the same account.
+@Suite(.tier(.aws))
 struct AWSSharedAccountTests {
     private static let volume = "a.etcd-main.demo.example.com"
     private static let named = [

@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -29,7 +30,9 @@ struct AWSTerminationTests {
         return answer.list("LifecycleHooks").map { $0["LifecycleHookName"] }
     }
 
-    @Test("they cost nothing until they are declared, converge, deliver, and go again") func life() async throws {
+    @Test("they cost nothing until they are declared, converge, deliver, and go again", .tier(.aws)) func life()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             try await bench.converge()
@@ -95,7 +98,7 @@ struct AWSTerminationTests {
         #expect(counts?["ApproximateNumberOfMessagesNotVisible"]?.string == "0")
     }
 
-    @Test("what a failed update has created is still deleted") func interrupted() async throws {
+    @Test("what a failed update has created is still deleted", .tier(.aws)) func interrupted() async throws {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             try await bench.succeed("\(Self.field).enabled=true")
@@ -108,7 +111,8 @@ struct AWSTerminationTests {
         }
     }
 
-    @Test("templates have them, and somebody else's rule is not overwritten") func templates() async throws {
+    @Test("templates have them, and somebody else's rule is not overwritten", .tier(.aws)) func templates() async throws
+    {
         try await AWSBench.run { bench in
             let out = NSTemporaryDirectory() + "templates-\(UUID())"
             defer { try? FileManager.default.removeItem(atPath: out) }

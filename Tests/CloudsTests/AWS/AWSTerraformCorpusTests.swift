@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -10,7 +11,7 @@ import Testing
 @testable import Operations
 
 /// Compares the Terraform that is written for two of kops' own test clusters with what kops writes for them.
-@Suite(.serialized) struct AWSTerraformCorpusTests {
+@Suite(.tier(.aws), .serialized) struct AWSTerraformCorpusTests {
     private static let corpus = ProcessInfo.processInfo.environment["KOPS_CORPUS"].map { "\($0)/../terraform" }
 
     /// What only kops writes, by the start of `TYPE.NAME`, with the reasons.

@@ -7,6 +7,7 @@ import ObjectStores
 import Platform
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -20,7 +21,9 @@ struct AWSTests {
     /// machines and the two disks that moto gives each.
     private static let resourceCount = 23
 
-    @Test("a cluster is created, changed and deleted with exact plans and few calls") func life() async throws {
+    @Test("a cluster is created, changed and deleted with exact plans and few calls", .tier(.aws)) func life()
+        async throws
+    {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             try await bench.succeed("set cluster spec.cloudLabels.team=a")
@@ -115,7 +118,10 @@ struct AWSTests {
         #expect(refused.notes.contains("was not written for this cluster"))
     }
 
-    @Test("throttling, lost responses and late listings double nothing, and a worker's proof is good for nothing else")
+    @Test(
+        "throttling, lost responses and late listings double nothing, and a worker's proof is good for nothing else",
+        .tier(.aws)
+    )
     func faults() async throws {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)

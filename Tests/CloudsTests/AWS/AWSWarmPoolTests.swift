@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -40,7 +41,7 @@ struct AWSWarmPoolTests {
         return Set(bench.wire.takeCalls().filter { $0.contains("WarmPool") || $0.contains("Hook") })
     }
 
-    @Test("a pool is created, changed and removed, and goes with its cluster") func life() async throws {
+    @Test("a pool is created, changed and removed, and goes with its cluster", .tier(.aws)) func life() async throws {
         try await AWSBench.run { bench in
             try await bench.succeed(Self.create)
             let base = try await bench.succeed("get all -o yaml")
@@ -71,7 +72,8 @@ struct AWSWarmPoolTests {
         }
     }
 
-    @Test("pool and hook go before all else, and mixed instances wait until the pool has gone") func removal()
+    @Test("pool and hook go before all else, and mixed instances wait until the pool has gone", .tier(.aws))
+    func removal()
         async throws
     {
         try await AWSBench.run { bench in
@@ -101,7 +103,9 @@ struct AWSWarmPoolTests {
         }
     }
 
-    @Test("templates have the pool, its hook, and user-data that outlasts a stop") func templates() async throws {
+    @Test("templates have the pool, its hook, and user-data that outlasts a stop", .tier(.aws)) func templates()
+        async throws
+    {
         try await AWSBench.run { bench in
             let out = NSTemporaryDirectory() + "warm-pool-\(UUID())"
             defer { try? FileManager.default.removeItem(atPath: out) }
@@ -128,7 +132,9 @@ struct AWSWarmPoolTests {
         }
     }
 
-    @Test("warmed instances are no machines, and outdated ones go before any machine") func rolling() async throws {
+    @Test("warmed instances are no machines, and outdated ones go before any machine", .tier(.aws)) func rolling()
+        async throws
+    {
         try await AWSBench.run { bench in
             let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 1)
             let patience = "--validation-timeout 20s --drain-timeout 20s"
@@ -149,7 +155,9 @@ struct AWSWarmPoolTests {
         }
     }
 
-    @Test("a plan's digest approves the deletion of the warmed instances that it names") func approval() async throws {
+    @Test("a plan's digest approves the deletion of the warmed instances that it names", .tier(.aws)) func approval()
+        async throws
+    {
         try await AWSBench.run { bench in
             let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 1)
             func digest() async throws -> String {

@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import AWSProvider
@@ -41,7 +42,7 @@ struct CloudArchitectureTests {
         }
     }
 
-    @Test func aws() async throws {
+    @Test(.tier(.aws)) func aws() async throws {
         try await AWSBench.run { bench in
             let (controlPlane, image) = ("control-plane-us-east-1c", "ami-00000000000000023")
             try await bench.succeed("create cluster --zones us-east-1c --node-size m7g.large")
@@ -65,7 +66,7 @@ struct CloudArchitectureTests {
         }
     }
 
-    @Test func gceWithTerraform() async throws {
+    @Test(.tier(.gce)) func gceWithTerraform() async throws {
         try await GCEBench.run { bench in
             try await bench.world.run("create cluster \(GCEBench.place) --node-size t2a-standard-2")
             let text = try await terraform { try await bench.world.run($0) }.values.joined()
@@ -73,7 +74,7 @@ struct CloudArchitectureTests {
         }
     }
 
-    @Test func gce() async throws {
+    @Test(.tier(.gce)) func gce() async throws {
         try await GCEBench.run { bench in
             try await bench.create("--node-size t2a-standard-2")
             try await expectMixed(bench.world.store, controlPlane: "control-plane-us-central1-a")
@@ -91,7 +92,7 @@ struct CloudArchitectureTests {
         }
     }
 
-    @Test func openStack() async throws {
+    @Test(.tier(.tickets)) func openStack() async throws {
         try await TicketBench.run(.openStack) { bench in
             try await bench.create("--node-image debian-12-ampere")
             #expect(try await bench.repository.downloadedArchitectures(of: "nodes") == [["arm64"]])

@@ -7,18 +7,30 @@ import NodeOS
 import NodeTesting
 import Platform
 import StateStore
+import SystemPackage
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 
 /// Dynamic updates of a real BIND.
+@Suite(.tier(.integration))
 struct RealNameServerTests {
+    /// Finds BIND's programs in the cache, since they are not installed.
+    private struct UnpackedTools: CommandRunner {
+        func result(of command: Command) async throws -> CommandResult {
+            var command = command
+            command.environment["PATH"] = "\(TestPaths.tools):/usr/bin:/bin"
+            return try await SubprocessRunner().result(of: command)
+        }
+    }
+
     private struct Server {
         let folder = NSTemporaryDirectory() + "bind-\(UUID())"
 
         @discardableResult
         func run(_ command: String) async throws -> String {
-            try await SubprocessRunner().run(
+            try await UnpackedTools().run(
                 Command(inRepository("examples/name-server"), [command, folder, "example.com", "127.0.0.1"])
             )
             .trimmingCharacters(in: .newlines)
@@ -38,7 +50,7 @@ struct RealNameServerTests {
                     "example.com",
                     on: await server.run("up"),
                     key: Array(server.key.utf8),
-                    runner: SubprocessRunner()
+                    runner: UnpackedTools()
                 )
             )
         } catch { Issue.record(error) }

@@ -7,6 +7,7 @@ import HTTP
 import NodeTesting
 import ObjectStores
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudClients
@@ -76,7 +77,7 @@ extension TicketBench {
 
 struct DigitalOceanTests {
     /// Without the corpus, the fake has no description, and the other tests pass without that check.
-    @Test(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
+    @Test(.tier(.tickets), .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
     func callsAreCheckedAgainstTheOpenAPIDescription() async throws {
         try await TicketBench.run(.digitalOcean) { bench in
             try await bench.declare()
@@ -86,7 +87,7 @@ struct DigitalOceanTests {
         }
     }
 
-    @Test func whatDoesNotExistIsNamed() async throws {
+    @Test(.tier(.tickets)) func whatDoesNotExistIsNamed() async throws {
         try await TicketBench.run(.digitalOcean) { plain in
             var bench = plain
             for (options, words) in [
@@ -104,7 +105,7 @@ struct DigitalOceanTests {
         }
     }
 
-    @Test func anExistingVPCIsUsedAndStaysAsItIs() async throws {
+    @Test(.tier(.tickets)) func anExistingVPCIsUsedAndStaysAsItIs() async throws {
         try await TicketBench.run(.digitalOcean) { bench in
             try await bench.declare()
             let body: JSONValue = ["name": "theirs", "region": "nyc1", "ip_range": "10.7.0.0/20"]
@@ -114,7 +115,7 @@ struct DigitalOceanTests {
         }
     }
 
-    @Test func tenTimesTheDropletsTakeAtMostTenTimesTheCalls() async throws {
+    @Test(.tier(.tickets)) func tenTimesTheDropletsTakeAtMostTenTimesTheCalls() async throws {
         try await TicketBench.run(.digitalOcean) { plain in
             var (bench, calls) = (plain, [Int]())
             for count in Seeded.isThorough ? [5, 50] : [2, 20] {
@@ -140,7 +141,7 @@ struct DigitalOceanTests {
         #expect(zip(times, times.dropFirst(7)).map { $0.duration(to: $1) }.min() == .seconds(60))
     }
 
-    @Test func aRerunConvergesAfterALimitAndAnErrorAndPydoSeesItAll() async throws {
+    @Test(.tier(.tickets)) func aRerunConvergesAfterALimitAndAnErrorAndPydoSeesItAll() async throws {
         try await TicketBench.run(.digitalOcean) { bench in
             try await bench.world.run(
                 "create cluster \(bench.options) --control-plane-count 3 --dns-zone example.com --set spec.api.dns={} --unset spec.api.loadBalancer"

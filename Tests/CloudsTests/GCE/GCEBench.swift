@@ -7,8 +7,8 @@ import Foundation
 import HTTP
 import ObjectStores
 import StateStore
-import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -46,28 +46,10 @@ struct GCEBench: Sendable {
 
     /// Runs a test with a server of its own, which must have no complaint about any request or answer.
     static func run(_ body: @Sendable (GCEBench) async throws -> Void) async throws {
-        let python = Executable.path(AWSBench.tools.appending("python"))
-        _ = try await Subprocess.run(
-            python,
-            arguments: [inRepository("Tests/servers/gce")],
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { server in
-            let result: Result<Void, any Error>
-            do {
-                let line = try await server.standardOutput.strings().first { _ in true }
-                let bench = GCEBench(
-                    endpoint: "http://127.0.0.1:\(try #require(line.flatMap { Int($0.prefix { $0.isNumber }) }))"
-                )
-                try await body(bench)
-                #expect(try await bench.fake("complaints") == [])
-                result = .success(())
-            } catch {
-                result = .failure(error)
-            }
-            try await server.standardInputWriter.finish()
-            try result.get()
+        try await ServerProcess.run(TestPaths.server("gce")) { server in
+            let bench = GCEBench(endpoint: try server.url)
+            try await body(bench)
+            #expect(try await bench.fake("complaints") == [])
         }
     }
 

@@ -8,6 +8,7 @@ import HTTP
 import NodeTesting
 import ObjectStores
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -198,6 +199,6 @@ struct GCEContractTests {
         }
     }
 
-    @Test func life() async throws { try await check { try await $0.checkLife() } }
-    @Test func faults() async throws { try await check { try await $0.checkFaults() } }
+    @Test(.tier(.integration)) func life() async throws { try await check { try await $0.checkLife() } }
+    @Test(.tier(.gce)) func faults() async throws { try await check { try await $0.checkFaults() } }
 }

@@ -8,6 +8,7 @@ import HTTP
 import ObjectStores
 import Platform
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -17,6 +18,7 @@ import Testing
 @testable import Operations
 
 /// Single machines: what a rolling update does with them, and what they may do themselves.
+@Suite(.tier(.gce))
 struct GCEMachineTests {
     private let cluster = CloudWorld.cluster
 

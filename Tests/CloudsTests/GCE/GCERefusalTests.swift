@@ -7,6 +7,7 @@ import Foundation
 import HTTP
 import ObjectStores
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -16,6 +17,7 @@ import Testing
 @testable import Operations
 
 /// What GCE would not take is refused before anything is made.
+@Suite(.tier(.gce))
 struct GCERefusalTests {
     @Test func beforeTheFirstUpdate() async throws {
         try await GCEBench.run { bench in

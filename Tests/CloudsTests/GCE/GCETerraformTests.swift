@@ -7,6 +7,7 @@ import Foundation
 import HTTP
 import ObjectStores
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -17,6 +18,7 @@ import Testing
 @testable import Operations
 
 /// Compares the Terraform that is written for kops' own test clusters with what kops writes for them.
+@Suite(.tier(.gce))
 struct GCETerraformTests {
     private static let corpus = ProcessInfo.processInfo.environment["KOPS_CORPUS"].map { "\($0)/../terraform" }
 

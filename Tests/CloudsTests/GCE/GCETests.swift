@@ -10,6 +10,7 @@ import ObjectStores
 import StateStore
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -19,6 +20,7 @@ import Testing
 @testable import Operations
 
 /// The everyday commands on GCE.
+@Suite(.tier(.gce))
 struct GCETests {
     @Test(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
     func theDefaultAddonsGetTheirRights() async throws {

@@ -5,12 +5,13 @@ import Core
 import FoundationEssentials
 import NodeOS
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Clouds
 @testable import LocalProvider
 
-@Suite("A real machine", .serialized)
+@Suite("A real machine", .tier(.host), .serialized)
 struct LocalMachineTests {
     @Test(
         "runs user-data, writes its status, keeps its volumes when recreated, and leaves no trace",
@@ -177,7 +178,7 @@ struct LocalBench: Sendable {
 
     /// `nil` if machines cannot run here; `Tests/swift-test` reports that.
     static func make() async throws -> LocalBench? {
-        let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
+        let cache = TestPaths.cache.string
         let repository = FilePath(cache).appending("assets")
         var missing = ["systemd-nspawn", "ip", "losetup", "iptables"].filter { !Command.isInstalled($0) }
         if !repository.pushing("rootfs/trixie.tar").exists {

@@ -4,6 +4,7 @@ import ClusterAPI
 import Core
 import NodeOS
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Clouds
@@ -30,7 +31,7 @@ struct LocalPlanTests {
         )
     }
 
-    @Test("lists everything if nothing exists, is deterministic, and changes nothing")
+    @Test("lists everything if nothing exists, is deterministic, and changes nothing", .tier(.host))
     func absent() async throws {
         try await withTemporaryDirectory { root in
             let cloud = LocalCloud(root: root.appending("cloud"))
@@ -47,7 +48,7 @@ struct LocalPlanTests {
         }
     }
 
-    @Test("looks at each machine once")
+    @Test("looks at each machine once", .tier(.host))
     func once() async throws {
         try await withTemporaryDirectory { root in
             let cloud = LocalCloud(root: root)
@@ -61,7 +62,7 @@ struct LocalPlanTests {
         }
     }
 
-    @Test("assigns addresses in order, keeps them, and reuses them only after a deletion")
+    @Test("assigns addresses in order, keeps them, and reuses them only after a deletion", .tier(.host))
     func addresses() async throws {
         try await withTemporaryDirectory { root in
             let cloud = LocalCloud(root: root)
@@ -74,7 +75,7 @@ struct LocalPlanTests {
         }
     }
 
-    @Test("attaches only new volumes to a running machine")
+    @Test("attaches only new volumes to a running machine", .tier(.host))
     func addedVolumes() async throws {
         try await withTemporaryDirectory { root in
             let cloud = LocalCloud(root: root)
@@ -98,7 +99,7 @@ struct LocalPlanTests {
         }
     }
 
-    @Test("completes an incomplete machine, and deletes one that is not desired")
+    @Test("completes an incomplete machine, and deletes one that is not desired", .tier(.host))
     func halfMade() async throws {
         try await withTemporaryDirectory { root in
             let cloud = LocalCloud(root: root)
@@ -126,7 +127,7 @@ struct LocalPlanTests {
         }
     }
 
-    @Test("refuses invalid values")
+    @Test("refuses invalid values", .tier(.host))
     func refused() async throws {
         try await withTemporaryDirectory { root in
             let cloud = LocalCloud(root: root)

@@ -5,6 +5,7 @@ import Core
 import Glibc
 import NodeOS
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Clouds
@@ -100,7 +101,7 @@ struct LocalVolumeTests {
 
     @Test(
         "resizes the loop device along with the image",
-        .enabled(if: geteuid() == 0, "only root has loop devices")
+        .tier(.host)
     )
     func growingDevice() async throws {
         try await withTemporaryDirectory { root in

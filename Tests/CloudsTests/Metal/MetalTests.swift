@@ -4,12 +4,13 @@ import ClusterAPI
 import Core
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Operations
 
-@Suite("bare metal") struct MetalTests {
+@Suite("bare metal", .tier(.integration)) struct MetalTests {
     @Test(arguments: [
         "ig nodes spec.machineType=big", "ig nodes spec.maxPrice=1", "cluster spec.subnets[0].publicIP=a",
     ])

@@ -7,6 +7,7 @@ import Foundation
 import HTTP
 import ObjectStores
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -149,7 +150,7 @@ extension TicketBench {
 }
 
 struct OpenStackTests {
-    @Test func whatDoesNotExistIsNamed() async throws {
+    @Test(.tier(.tickets)) func whatDoesNotExistIsNamed() async throws {
         try await TicketBench.run(.openStack) { bench in
             for (options, words) in [
                 ("--node-size m9", "spec.machineType: there is no flavor m9"),
@@ -164,7 +165,7 @@ struct OpenStackTests {
         }
     }
 
-    @Test func aRerunConvergesAfterAQuotaAndAnError() async throws {
+    @Test(.tier(.tickets)) func aRerunConvergesAfterAQuotaAndAnError() async throws {
         try await TicketBench.run(.openStack) { bench in
             try await bench.world.run(
                 "create cluster \(bench.options) --zones nova,zone-b --topology private --node-volume-size 30"
@@ -187,7 +188,7 @@ struct OpenStackTests {
         }
     }
 
-    @Test func anExistingNetworkIsUsedAndStaysAsItIs() async throws {
+    @Test(.tier(.tickets)) func anExistingNetworkIsUsedAndStaysAsItIs() async throws {
         try await TicketBench.run(.openStack) { bench in
             let client = try await bench.project().client
             let id =
@@ -215,7 +216,10 @@ struct OpenStackTests {
         }
     }
 
-    @Test("a cloud whose only provider is OVN gets a load balancer, and a cell that is down costs no server")
+    @Test(
+        "a cloud whose only provider is OVN gets a load balancer, and a cell that is down costs no server",
+        .tier(.tickets)
+    )
     func ovnAndCells() async throws {
         try await TicketBench.run(.openStack) { bench in
             try await bench.fake("settings", ["provider": "ovn"])
@@ -232,7 +236,7 @@ struct OpenStackTests {
         }
     }
 
-    @Test func aListingStartsAgainIfThePageBeforeHasLostItsLastMember() async throws {
+    @Test(.tier(.tickets)) func aListingStartsAgainIfThePageBeforeHasLostItsLastMember() async throws {
         try await TicketBench.run(.openStack) { bench in
             try await bench.fake("settings", ["pageSize": 1, "lostMarkers": 1])
             let flavors = try await bench.project().client.list("flavors", .compute, "flavors/detail")
@@ -260,7 +264,7 @@ struct OpenStackTests {
         )
     }
 
-    @Test func credentialsComeFromAFileOrFromVariables() async throws {
+    @Test(.tier(.tickets)) func credentialsComeFromAFileOrFromVariables() async throws {
         try await TicketBench.run(.openStack) { plain in
             var bench = plain
             try await bench.declare()

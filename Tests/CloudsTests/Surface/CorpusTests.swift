@@ -43,18 +43,16 @@ struct CorpusTests {
         }
     }
 
-    private static let table = directory.flatMap {
-        try? String(contentsOfFile: "\($0)/../../reference/kops-surface.tsv", encoding: .utf8)
-    }
+    private static let table = ProcessInfo.processInfo.environment["KOPS_SURFACE"]
 
-    @Test(.enabled(if: table != nil, Corpus.remedy))
+    @Test(.enabled(if: table != nil, "on request: set KOPS_SURFACE to a table of kops' fields"))
     func surfaceTestsSetEveryRowOfTheTable() throws {
         var known: Set<String> = []
         let types = ["Cluster": "cluster", "InstanceGroup": "instanceGroup", "SSHCredential": "sshCredential"]
         for (kind, type) in types {
             for field in SurfaceTests.fields(of: type, below: ["spec"]) { known.insert("\(kind):spec.\(field.name)") }
         }
-        let rows = try #require(Self.table).split(separator: "\n").dropFirst()
+        let rows = try String(contentsOfFile: #require(Self.table), encoding: .utf8).split(separator: "\n").dropFirst()
         #expect(rows.count > 1300)
         for row in rows {
             let name = String(row.prefix { $0 != "\t" }).replacing("[]", with: ".[]")

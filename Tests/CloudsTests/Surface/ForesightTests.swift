@@ -76,6 +76,8 @@ struct ForesightTests {
     @Test(arguments: KnownClouds.supported.all.filter { $0.has(.machineTypes) }.map(\.name))
     func adviceNamesNoCommandThatNeedsAWayIntoAMachine(cloud: String) throws {
         let advice = try resolved(in: cloud).advice
-        #expect(!(advice.starting("a") + advice.running("nodeup plan", on: "a")).contains("toolbox"))
+        #expect(advice.running("nodeup plan", on: "a") == "nodeup plan on a")
+        #expect(advice.starting("a").hasPrefix("start it in the cloud, or replace it with kopslite rolling-update "))
+        #expect(!advice.starting("a").contains("toolbox"))
     }
 }

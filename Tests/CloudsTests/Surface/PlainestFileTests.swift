@@ -4,6 +4,7 @@ import ClusterAPI
 import Core
 import NodeTesting
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -60,7 +61,7 @@ struct PlainestFileTests {
         try await Self.check(in: world, options)
     }
 
-    @Test func aws() async throws {
+    @Test(.tier(.aws)) func aws() async throws {
         try await AWSBench.run { bench in
             let world = CloudWorld(
                 wire: CloudWire { _ in ("", false) },
@@ -71,9 +72,11 @@ struct PlainestFileTests {
         }
     }
 
-    @Test func gce() async throws { try await GCEBench.run { try await Self.check(in: $0.world, GCEBench.place) } }
+    @Test(.tier(.gce)) func gce() async throws {
+        try await GCEBench.run { try await Self.check(in: $0.world, GCEBench.place) }
+    }
 
-    @Test(arguments: TicketJudge.all) func withTickets(judge: TicketJudge) async throws {
+    @Test(.tier(.tickets), arguments: TicketJudge.all) func withTickets(judge: TicketJudge) async throws {
         try await TicketBench.run(judge) { try await Self.check(in: $0.world, $0.options) }
     }
 }

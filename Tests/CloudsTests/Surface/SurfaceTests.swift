@@ -3,6 +3,7 @@ import Core
 import Foundation
 import NodeTesting
 import Operations
+import TestSupport
 import Testing
 
 @testable import ClusterAPI
@@ -10,6 +11,7 @@ import Testing
 
 /// Sets every field of kops' API in a valid cluster of each cloud: each one changes an output, gets a warning or is
 /// refused as unsupported, except for those that ``SurfaceExamples`` names.
+@Suite(.tier(.integration))
 struct SurfaceTests {
     /// Valid values for fields whose type is not enough to choose one.
     private static let examples: [String: [JSONValue]] = [

@@ -9,6 +9,7 @@ import ObjectStores
 import StateStore
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -66,26 +67,11 @@ struct TicketBench: CommandJudge {
 
     /// Runs a test with a server of its own, which must have no complaint about any request or answer.
     static func run(_ judge: TicketJudge, _ body: @Sendable (TicketBench) async throws -> Void) async throws {
-        let command = try await judge.server()
-        _ = try await Subprocess.run(
-            .path(FilePath(command[0])),
-            arguments: Arguments(Array(command.dropFirst())),
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { server in
-            let result: Result<Void, any Error>
-            do {
-                let line = try await server.standardOutput.strings().first { _ in true }
-                let endpoint = "http://127.0.0.1:\(try #require(line.flatMap { Int($0.prefix { $0.isNumber }) }))"
-                try await run(judge, at: endpoint, with: judge.variables(endpoint)) { bench in
-                    try await body(bench)
-                    #expect(try await bench.fake("complaints") == [])
-                }
-                result = .success(())
-            } catch { result = .failure(error) }
-            try await server.standardInputWriter.finish()
-            try result.get()
+        try await ServerProcess.run(judge.server()) { server in
+            try await run(judge, at: server.url, with: judge.variables(server.url)) { bench in
+                try await body(bench)
+                #expect(try await bench.fake("complaints") == [])
+            }
         }
     }
 

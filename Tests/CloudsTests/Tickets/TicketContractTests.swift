@@ -7,6 +7,7 @@ import Foundation
 import HTTP
 import ObjectStores
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -28,10 +29,10 @@ struct TicketContractTests {
         }
     }
 
-    @Test(arguments: TicketJudge.all) func life(_ judge: TicketJudge) async throws {
+    @Test(.tier(.integration), arguments: TicketJudge.all) func life(_ judge: TicketJudge) async throws {
         try await check(judge) { try await $0.checkLife() }
     }
-    @Test(arguments: TicketJudge.all) func faults(_ judge: TicketJudge) async throws {
+    @Test(.tier(.tickets), arguments: TicketJudge.all) func faults(_ judge: TicketJudge) async throws {
         try await check(judge) { try await $0.checkFaults() }
     }
 }

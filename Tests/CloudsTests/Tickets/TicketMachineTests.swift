@@ -9,6 +9,7 @@ import NodeTesting
 import ObjectStores
 import StateStore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -16,6 +17,7 @@ import Testing
 @testable import Operations
 
 /// Machines that an update launches, in each cloud that has it do so.
+@Suite(.tier(.tickets))
 struct TicketMachineTests {
     private func document(in userData: String) throws -> JoinDocument {
         let text = try #require(userData.firstMatch(of: /(?s)<<'JOIN_DOCUMENT'\n(.*?)\nJOIN_DOCUMENT/)?.1)

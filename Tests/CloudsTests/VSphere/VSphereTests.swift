@@ -7,6 +7,7 @@ import Foundation
 import HTTP
 import ObjectStores
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CloudObjects
@@ -75,6 +76,7 @@ extension TicketJudge {
     )
 }
 
+@Suite(.tier(.tickets))
 struct VSphereTests {
     @Test func whatDoesNotExistIsNamed() async throws {
         try await TicketBench.run(.vSphere) { plain in

@@ -4,6 +4,7 @@ import FoundationEssentials
 import NodeOS
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
@@ -164,7 +165,7 @@ import Testing
     }
 
     /// If a test is cancelled while its etcd is running, it stops that etcd and leaves nothing behind.
-    @Test(.enabled(if: SourceEtcd.isThere, "etcd is not installed for tests: run packaging/test-etcd"))
+    @Test(.tier(.etcd))
     func aCancelledTrialLeavesNothing() async throws {
         try await RealBackup.run("3.4.23") { it in
             let record = try await it.take()

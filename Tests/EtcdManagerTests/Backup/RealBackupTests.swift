@@ -5,6 +5,7 @@ import HTTP
 import NodeOS
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
@@ -12,7 +13,7 @@ import Testing
 /// Takes backups of real etcd, and restores them to real etcd.
 @Suite(
     .serialized,
-    .enabled(if: SourceEtcd.isThere, "etcd with etcdutl is not installed for tests: run packaging/test-etcd"),
+    .tier(.integration),
     .timeLimit(.minutes(5))
 )
 struct RealBackupTests {
@@ -60,7 +61,7 @@ struct RealBackupTests {
     }
 
     /// etcd counts revisions from 1, but its file from 0.
-    @Test(arguments: SourceEtcd.releases.map(\.release))
+    @Test(arguments: SourceEtcd.names)
     func anEtcdThatHoldsNothingIsProvenAsWell(_ release: String) async throws {
         try await RealBackup.run(release, filled: false) { it in
             let record = try await it.take()

@@ -4,6 +4,7 @@ import FoundationEssentials
 import NodeTesting
 import StateStore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import EtcdManager
@@ -109,8 +110,8 @@ import Testing
     }
 
     @Test(
-        .enabled(if: SourceEtcd.isThere, "etcd with etcdutl is not installed for tests: run packaging/test-etcd"),
-        arguments: SourceEtcd.releases.map(\.release)
+        .tier(.etcd),
+        arguments: SourceEtcd.names
     ) func aRealEtcdAnswersAndSaysByWhichRequest(_ release: String) async throws {
         let requests = requests
         try await RealBackup.run(release) { it in

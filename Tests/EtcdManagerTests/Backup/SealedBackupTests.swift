@@ -3,6 +3,7 @@ import FoundationEssentials
 import NodeOS
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
@@ -10,7 +11,7 @@ import Testing
 /// An encrypted backup of a real etcd, for people with access to the store and some key.
 @Suite(
     .serialized,
-    .enabled(if: SourceEtcd.isThere, "etcd with etcdutl is not installed for tests: run packaging/test-etcd"),
+    .tier(.etcd),
     .timeLimit(.minutes(5))
 )
 struct SealedBackupTests {

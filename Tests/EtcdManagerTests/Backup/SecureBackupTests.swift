@@ -3,6 +3,7 @@ import Core
 import FoundationEssentials
 import NodeOS
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
@@ -10,7 +11,7 @@ import Testing
 /// A member as run by protokube, which requires client certificates.
 @Suite(
     .serialized,
-    .enabled(if: SourceEtcd.isThere && EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"),
+    .tier(.etcd),
     .timeLimit(.minutes(2))
 )
 struct SecureBackupTests {

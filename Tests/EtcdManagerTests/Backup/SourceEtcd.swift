@@ -5,6 +5,7 @@ import Glibc
 import NodeOS
 import NodeTesting
 import SystemPackage
+import TestSupport
 
 @testable import EtcdManager
 
@@ -14,14 +15,14 @@ struct SourceEtcd: Sendable {
     let directory: FilePath
     let ports: [UInt16]
 
+    /// The names of all releases; never none, since a test without arguments would pass.
+    static let names = releases.isEmpty ? ["missing"] : releases.map(\.release)
     /// The releases to test with: the newest, or all.
-    static let sample = releases.map(\.release).suffix(Seeded.isThorough ? .max : 1).map(\.self)
+    static let sample = Array(names.suffix(Seeded.isThorough ? .max : 1))
 
     /// The releases in `$KOPSLITE_CACHE/etcd`, as installed by `packaging/test-etcd`.
     static let releases: [EtcdTools] = {
-        let root = FilePath(getenv("KOPSLITE_CACHE").map { String(cString: $0) } ?? "/var/cache/kopslite").appending(
-            "etcd"
-        )
+        let root = TestPaths.cache.appending("etcd")
         let names = (try? LiveFiles.names(in: root)) ?? []
         return names.filter { (try? EtcdRelease($0)) != nil }.sorted().compactMap { name in
             let folder = root.appending(name)
@@ -35,7 +36,6 @@ struct SourceEtcd: Sendable {
     }()
     /// The binaries that can move revisions.
     static var restorer: EtcdTools? { releases.last { $0.etcdutl != nil } }
-    static var isThere: Bool { restorer != nil }
 
     init(_ tools: EtcdTools, in directory: FilePath) throws {
         self.tools = tools

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import EtcdManager
 
 /// Reclaims space in real clusters.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"), .timeLimit(.minutes(3)))
+@Suite(.serialized, .tier(.etcd), .timeLimit(.minutes(3)))
 struct RealSpaceTests {
     /// Simulates time between passes, and records the defragmented members.
     private final class Diary: Sendable {

@@ -7,10 +7,11 @@ import NodeTesting
 import PKI
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Changes certificates and CAs under three real members and a client that keeps writing.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"))
+@Suite(.serialized, .tier(.etcd))
 struct StormRotationTests {
     private let names = ["a", "b", "c"]
 
@@ -34,7 +35,7 @@ struct StormRotationTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, "on request: make soak-swift"))
+    @Test(.tier(.soak))
     func anAuthorityIsReplacedWhileMembersAndAgentsAreStruck() async throws {
         try await StormScene.run(EtcdBinaries(minor: 5)) { scene in
             try await scene.growToThree()

@@ -5,13 +5,14 @@ import NodeOS
 import NodeTesting
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Runs the manager with real etcd: it grows, members are killed, a disk is lost, and etcd is upgraded, while a client
 /// keeps writing.
 ///
 /// `ETCD_STORM_SECONDS` sets how long members are killed.
-@Suite(.serialized, .enabled(if: EtcdBinaries.isEnabled, "\(EtcdBinaries.remedy)"))
+@Suite(.serialized, .tier(.etcd))
 struct StormTests {
     static let seconds = ProcessInfo.processInfo.environment["ETCD_STORM_SECONDS"].flatMap { Int($0) } ?? 6
 
@@ -30,7 +31,7 @@ struct StormTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, "on request: make soak-swift"))
+    @Test(.tier(.soak))
     func itBecomesFiveAndThreeAgain() async throws {
         try await StormScene.run(EtcdBinaries(minor: 5), machines: 5) { scene in
             for count in [3, 5, 3] {

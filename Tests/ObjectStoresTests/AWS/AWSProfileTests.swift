@@ -3,11 +3,13 @@ import FoundationEssentials
 import HTTP
 import StateStore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ObjectStores
 
 /// Profiles of the shapes that operators have, against an STS whose keys say how they were obtained.
+@Suite(.tier(.integration))
 struct AWSProfileTests {
     private struct Shape {
         /// The access key that signs; `nil` if there is to be an error.

@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import FoundationEssentials
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import ObjectStores
@@ -103,7 +104,9 @@ import Testing
         var region: String
     }
 
-    @Test(arguments: Seeded.seeds(1)) func randomRequestsAreSignedAsBotocoreSignsThem(_ seed: UInt64) async throws {
+    @Test(.tier(.integration), arguments: Seeded.seeds(1)) func randomRequestsAreSignedAsBotocoreSignsThem(
+        _ seed: UInt64
+    ) async throws {
         var random = Seeded(seed)
         var lines: [Line] = []
         var signed: [String] = []

@@ -3,11 +3,12 @@ import FoundationEssentials
 import HTTP
 import NodeTesting
 import StateStore
+import TestSupport
 import Testing
 
 @testable import ObjectStores
 
-@Suite struct GCSStoreTests {
+@Suite(.tier(.integration)) struct GCSStoreTests {
     private func store(_ port: Int, _ prefix: String = "", bucket: String = "state") throws -> GCSStore {
         try GCSStore(
             url: "gs://\(bucket)\(prefix.isEmpty ? "" : "/")\(prefix)",

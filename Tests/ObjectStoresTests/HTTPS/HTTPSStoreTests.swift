@@ -3,6 +3,8 @@ import FoundationEssentials
 import HTTP
 import NodeTesting
 import StateStore
+import SystemPackage
+import TestSupport
 import Testing
 
 @testable import ObjectStores
@@ -14,7 +16,9 @@ import Testing
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: directory) }
         let files = try FileStore(url: "file://\(directory.path())")
-        try await TestEnvironment.serve("nginx", [directory.path()]) { try await body($0, files) }
+        try await TestEnvironment.serve("nginx", [TestPaths.tools.appending("nginx").string, directory.path()]) {
+            try await body($0, files)
+        }
     }
 
     private func store(_ port: Int, _ path: String = "") throws -> HTTPSStore {
@@ -24,7 +28,7 @@ import Testing
         )
     }
 
-    @Test func aGenerationIsReadThroughAWebServer() async throws {
+    @Test(.tier(.integration)) func aGenerationIsReadThroughAWebServer() async throws {
         try await serve { port, files in
             let layout = ClusterLayout(clusterName: "a.example.com")
             let key = SigningKey(notAfter: .distantFuture)
@@ -38,7 +42,7 @@ import Testing
         }
     }
 
-    @Test func listsAreWhatAnIndexSays() async throws {
+    @Test(.tier(.integration)) func listsAreWhatAnIndexSays() async throws {
         try await serve { port, files in
             let store = try store(port)
             let missing = await #expect(throws: StoreError.self) { try await store.list(StoreKey("dir")) }
@@ -62,7 +66,10 @@ import Testing
         #expect(written?.code == "store-read-only" && removed?.code == "store-read-only")
     }
 
-    @Test(arguments: [("/denied", "store-denied"), ("/busy", "store-unreadable"), ("/reset", "store-unreadable")])
+    @Test(
+        .tier(.integration),
+        arguments: [("/denied", "store-denied"), ("/busy", "store-unreadable"), ("/reset", "store-unreadable")]
+    )
     func faultsOfARealServerAreNamed(_ path: String, _ code: String) async throws {
         try await serve { port, _ in
             let error = await #expect(throws: StoreError.self) { try await store(port, path).read(StoreKey("a")) }
@@ -70,7 +77,7 @@ import Testing
         }
     }
 
-    @Test func aThrottledAnswerIsWhole() async throws {
+    @Test(.tier(.integration)) func aThrottledAnswerIsWhole() async throws {
         try await serve { port, files in
             let bytes = [UInt8](repeating: 7, count: 120_000)
             try await files.write(bytes, to: StoreKey("big"), when: .absent)

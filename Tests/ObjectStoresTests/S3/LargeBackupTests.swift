@@ -6,12 +6,13 @@ import HTTP
 import NodeTesting
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
 @testable import ObjectStores
 
-@Suite struct LargeBackupTests {
+@Suite(.tier(.integration)) struct LargeBackupTests {
     @Test func aSealedBackupComesBackFromS3() async throws {
         try await MotoServer.run { try await send(through: $0.store()) }
     }

@@ -3,12 +3,13 @@ import FoundationEssentials
 import NodeTesting
 import StateStore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ObjectStores
 
 /// Two operators who compete on a real server, many times.
-@Suite struct S3RaceTests {
+@Suite(.tier(.integration)) struct S3RaceTests {
     private static let layout = ClusterLayout(clusterName: "a.example.com")
     private static let key = SigningKey(notAfter: .distantFuture)
     private static let races = Seeded.isThorough ? 200 : 15

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import NodeTesting
 import StateStore
+import TestSupport
 import Testing
 
 @testable import ObjectStores
 
-@Suite struct S3StoreTests {
+@Suite(.tier(.integration)) struct S3StoreTests {
     @Test func aRealServerKeepsTheLawsOfStores() async throws {
         try await MotoServer.run { server in
             for law in StoreContract.Law.allCases {

@@ -3,12 +3,14 @@ import ClusterAPI
 import Core
 import Foundation
 import KubeAPI
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Nodeup
 
 /// A machine's conditions on a real API server.
+@Suite(.tier(.addons))
 struct RealConditionTests {
     private static let path = "/api/v1/nodes/a"
     private static let node: JSONValue = [

@@ -10,6 +10,7 @@ import Testing
 @testable import CommandTesting
 @testable import NodeBuilders
 @testable import NodeTasks
+@testable import Nodeup
 @testable import Operations
 
 struct OperatorTaskTests {
@@ -114,10 +115,43 @@ struct OperatorTaskTests {
         await scene.refused(UpgradeScene.update, saying: "nodeup that is too old")
 
         try await scene.follow()
-        let before = try await scene.published().nodes["nodes"]?.kubeletSettings
+        let before = try #require(await scene.published().nodes["nodes"])
         let plan = try await scene.bench.succeed("update cluster \(UpgradeScene.cluster)")
         #expect(plan.contains("service:tune.service"), "\(plan)")
         try await scene.bench.succeed(UpgradeScene.update)
-        #expect(try await scene.published().nodes["nodes"]?.kubeletSettings != before)
+        let after = try #require(await scene.published().nodes["nodes"])
+
+        let nodes = Nodes()
+        var objections: [String?] = []
+        for name in ["a", "b"] {
+            var boot = try SampleNode(.node, of: SampleSpecs.resolved("")).inputs.boot
+            boot.instance = name
+            let machine = FakeNode()
+            await machine.change { $0.putDirectory("/var/lib/kopslite") }
+            let canary = KubeletCanary(boot: boot, node: machine, registry: Registry(all: nodes, name: name))
+            objections.append(try await canary.admit(from: before, to: after, isUrged: false)?.message)
+        }
+        #expect(objections[0] == nil)
+        #expect(objections[1]?.hasSuffix("a tries them first") == true)
+    }
+
+    private actor Nodes {
+        private(set) var byName: [String: JSONValue] = [:]
+
+        func annotate(_ name: String, with annotations: [String: JSONValue]) {
+            byName[name] = ["metadata": ["name": .string(name), "annotations": .object(annotations)]]
+        }
+    }
+
+    /// An API server that has not seen any label yet.
+    private struct Registry: NodeRegistry {
+        let all: Nodes
+        let name: String
+
+        func nodes() async -> [JSONValue] { Array(await all.byName.values) }
+        func nodes(labelled name: String, _ value: String) -> [JSONValue] { [] }
+        func own() async -> JSONValue? { await all.byName[name] }
+        func annotate(_ key: String, _ value: String) async { await all.annotate(name, with: [key: .string(value)]) }
+        func label(_ key: String, _ value: String) {}
     }
 }

@@ -4,6 +4,7 @@ import Foundation
 import NodeTesting
 import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import ClusterAPI
@@ -11,12 +12,12 @@ import Testing
 
 /// The real programs read every flag and key of the tables; each ends before it would begin its work.
 struct RealComponentTests {
-    private static let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
+    private static let cache = TestPaths.cache.string
 
-    @Test func theCurrentReleaseTakesThem() async throws { try await check("1.34.3") }
+    @Test(.tier(.addons)) func theCurrentReleaseTakesThem() async throws { try await check("1.34.3") }
 
     @Test(
-        .enabled(if: Seeded.isThorough, "on request: make soak-swift"),
+        .tier(.soak),
         arguments: ["1.20.3", "1.31.4", "1.32.3", "1.33.4"]
     )
     func soDoOlderOnes(version: String) async throws { try await check(version) }

@@ -3,12 +3,14 @@ import ClusterAPI
 import Core
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Operations
 
 /// Specs that an earlier release has accepted, and scripts that edit them.
+@Suite(.tier(.integration))
 struct EarlierSpecTests {
     private let name = "demo.example.com"
 

@@ -3,6 +3,7 @@ import ClusterAPI
 import Foundation
 import PKI
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -10,7 +11,7 @@ import Testing
 @testable import Operations
 
 /// Objects missing from the store: running the suggested commands repairs the cluster without harming its machines.
-@Suite("lost objects") struct LossTests {
+@Suite("lost objects", .tier(.integration)) struct LossTests {
     private static let name = "demo.example.com"
     private static let update = "update cluster \(name) --yes"
 

@@ -3,13 +3,14 @@ import ClusterAPI
 import Foundation
 import PKI
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import KopsLite
 @testable import Operations
 
-@Suite struct KeypairTests {
+@Suite(.tier(.integration)) struct KeypairTests {
     static let name = "--name demo.example.com"
 
     /// Reports that every machine has converged to a generation.

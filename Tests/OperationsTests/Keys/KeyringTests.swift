@@ -2,13 +2,14 @@
 import ClusterAPI
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Operations
 
 /// The keyring on an operator's machine, and what that machine remembers.
-@Suite("the keyring") struct KeyringTests {
+@Suite("the keyring", .tier(.integration)) struct KeyringTests {
     private let name = "demo.example.com"
     private let update = "update cluster demo.example.com --yes"
     private let layout = ClusterLayout(clusterName: "demo.example.com")

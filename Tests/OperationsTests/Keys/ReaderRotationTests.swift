@@ -3,13 +3,14 @@ import ClusterAPI
 import Foundation
 import NodeBuilders
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Operations
 
 /// The rotation of the control plane's and the operators' reader keys, beside machines that keep running.
-@Suite("rotation of reader keys") struct ReaderRotationTests {
+@Suite("rotation of reader keys", .tier(.store)) struct ReaderRotationTests {
     private let layout = KeyedCluster.layout
 
     private func expectRefusal(_ line: String, _ words: String, in cluster: KeyedCluster) async {

@@ -4,6 +4,7 @@ import Core
 import Foundation
 import NodeBuilders
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -11,7 +12,7 @@ import Testing
 @testable import Operations
 
 /// Rolling updates of a ``Fleet``, which also checks that neither its pods nor etcd get hurt.
-@Suite struct RollingUpdateTests {
+@Suite(.tier(.integration)) struct RollingUpdateTests {
     private static let roll = "rolling-update cluster demo.example.com"
     private static let reconcile = "reconcile cluster demo.example.com"
     private static let update = "update cluster demo.example.com"

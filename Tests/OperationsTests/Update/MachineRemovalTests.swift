@@ -5,6 +5,7 @@ import Core
 import EtcdManager
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -12,7 +13,7 @@ import Testing
 @testable import Operations
 
 /// Deleting machines, whose etcd members leave first.
-@Suite struct MachineRemovalTests {
+@Suite(.tier(.integration)) struct MachineRemovalTests {
     /// Shrinks the control plane from three machines to one, by changing the specs or by deleting groups.
     @Test(arguments: [
         "update cluster demo.example.com",

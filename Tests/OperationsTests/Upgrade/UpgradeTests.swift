@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -12,7 +13,7 @@ private let upgrade = UpgradeScene.upgrade
 private let update = UpgradeScene.update
 private func silent(_: String) {}
 
-@Suite("upgrade cluster") struct UpgradeTests {
+@Suite("upgrade cluster", .tier(.integration)) struct UpgradeTests {
     @Test("only the spec changes, with what the next minor needs, and only once") func declaration() async throws {
         let scene = try await UpgradeScene("1.23.5")
         let text = await scene.transcript(upgrade, "\(upgrade) --yes", "\(upgrade) --yes")

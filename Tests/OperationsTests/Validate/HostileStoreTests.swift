@@ -3,13 +3,14 @@ import ClusterAPI
 import Foundation
 import PKI
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Operations
 
 /// Somebody who can write to the store or to a mirror, but has no keyring, gets nothing signed.
-@Suite("a hostile store") struct HostileStoreTests {
+@Suite("a hostile store", .tier(.integration)) struct HostileStoreTests {
     private let name = "demo.example.com"
     private let update = "update cluster demo.example.com --yes"
     private let layout = ClusterLayout(clusterName: "demo.example.com")

@@ -2,13 +2,14 @@
 import ClusterAPI
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Operations
 
 /// `validate` names what an operator has written and the store has taken back, but not what a colleague has changed.
-@Suite struct RollbackAuditTests {
+@Suite(.tier(.integration)) struct RollbackAuditTests {
     private let name = "demo.example.com"
     private let layout = ClusterLayout(clusterName: "demo.example.com")
 

@@ -6,6 +6,7 @@ import NodeBuilders
 import NodeTesting
 import PKI
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -220,7 +221,7 @@ import Testing
         #expect(outcome.inputs == sealed && outcome.obstacle?.code == "secret-unpublished")
     }
 
-    @Test(arguments: Mutation.allCases) func everyObject(_ mutation: Mutation) async throws {
+    @Test(.tier(.store), arguments: Mutation.allCases) func everyObject(_ mutation: Mutation) async throws {
         var others: Objects = [:]
         if mutation == .swap {
             try await Bench.withOwnKeyring { other in
@@ -395,7 +396,7 @@ import Testing
     }
 
     /// Only clusters on AWS have one.
-    @Test func anSSHCredential() async throws {
+    @Test(.tier(.store)) func anSSHCredential() async throws {
         let key = try ClusterLayout(clusterName: name).sshCredential("admin")
         let create = "create cluster --zones us-east-1c --ssh-public-key key"
         let first = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICmGj6DSTnixhIZp/KJ88vaV+GbHofYLZEpM8usqTFIi\n"

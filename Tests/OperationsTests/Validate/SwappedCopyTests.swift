@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
 @testable import Operations
 
 /// Old, authentic copies that are in the store for only some of a command's reads.
-@Suite struct SwappedCopyTests {
+@Suite(.tier(.store)) struct SwappedCopyTests {
     private typealias Objects = [StoreKey: StoredObject]
 
     private let name = "demo.example.com"

@@ -9,19 +9,19 @@ import NodeOS
 import StateStore
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 /// Machines that run `protokube etcd run`: real processes on loopback addresses that share a store in a directory.
 final class MachineCluster: Sendable {
-    static let remedy = "root or etcd's programs are missing: run packaging/test-etcd as root"
+    static let remedy = "etcd's programs are missing: run packaging/test-etcd"
     /// The directory of etcd 3.`minor`; `nil` if it was not downloaded.
     static func programs(_ minor: Int) -> FilePath? {
-        let cache = ProcessInfo.processInfo.environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite"
+        let cache = TestPaths.cache.string
         let names = (try? FileManager.default.contentsOfDirectory(atPath: cache + "/etcd")) ?? []
         return names.filter { $0.hasPrefix("3.\(minor).") && !$0.hasSuffix(".new") }.max()
             .map { FilePath(cache).appending("etcd").appending($0) }
     }
-    static var isEnabled: Bool { geteuid() == 0 && programs(4) != nil && programs(5) != nil }
 
     /// Runs its arguments in a mount namespace without systemd, under which a machine has only one member, as a unit.
     private static let withoutSystemd =

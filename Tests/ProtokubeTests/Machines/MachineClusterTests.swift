@@ -4,12 +4,13 @@ import EtcdManager
 import Glibc
 import NodeOS
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Protokube
 
 /// Tests `protokube etcd run` from the outside.
-@Suite(.enabled(if: MachineCluster.isEnabled, "\(MachineCluster.remedy)"), .timeLimit(.minutes(10)))
+@Suite(.tier(.etcd), .timeLimit(.minutes(10)))
 struct MachineClusterTests {
     static let three = ["a", "b", "c"]
 

@@ -3,6 +3,7 @@ import Core
 import Foundation
 import NodeTesting
 import StateStore
+import TestSupport
 import Testing
 
 @testable import AWSMachine
@@ -11,10 +12,8 @@ import Testing
 @testable import Operations
 
 /// Takeovers of the clusters that kops' own Terraform builds in moto. A build takes two minutes, so one serves many trials.
-@Suite(.enabled(if: KopsAccount.isAvailable, KopsAccount.remedy))
+@Suite(.tier(.takeover), .enabled(if: KopsAccount.isAvailable, KopsAccount.remedy))
 struct AWSTakeoverTests {
-    private static let onRequest: Comment = "on request: make soak runs it"
-
     @Test func aPlainClusterIsTakenOver() async throws {
         try await KopsAccount.with("minimal-dns-none") { account in
             try await account.trying { try await $0.takeOverAndDelete() }
@@ -22,7 +21,7 @@ struct AWSTakeoverTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, onRequest)) func soIsOneWithAddonsAndRolesForPods() async throws {
+    @Test(.tier(.soak)) func soIsOneWithAddonsAndRolesForPods() async throws {
         try await KopsAccount.with("many-addons-ccm-irsa") { account in
             try await account.trying { try await $0.takeOverAndDelete() }
             try await account.trying { try await $0.abandon(killedBefore: nil) }
@@ -31,7 +30,7 @@ struct AWSTakeoverTests {
 
     /// `KOPS_BUILT_CASES` names further folders of the corpus.
     @Test(
-        .enabled(if: Seeded.isThorough, onRequest),
+        .tier(.soak),
         arguments: ProcessInfo.processInfo.environment["KOPS_BUILT_CASES"]?.split(separator: " ").map(String.init) ?? [
             "privatecilium+nlb"
         ]
@@ -42,13 +41,13 @@ struct AWSTakeoverTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, onRequest)) func aClassicLoadBalancerIsRefused() async throws {
+    @Test(.tier(.soak)) func aClassicLoadBalancerIsRefused() async throws {
         try await KopsAccount.with("privatecilium") { account in
             try await account.trying { try await $0.expectRefusal(["its API has a classic load balancer"]) }
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, onRequest)) func killedBeforeEachWriteItResumes() async throws {
+    @Test(.tier(.soak)) func killedBeforeEachWriteItResumes() async throws {
         try await KopsAccount.with("minimal-dns-none") { account in
             try await account.trying { scene in
                 #expect(try await scene.killBeforeEachWrite(of: "\(scene.adopt) --yes") > 50)
@@ -59,7 +58,7 @@ struct AWSTakeoverTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, onRequest)) func soDoesGivingItBack() async throws {
+    @Test(.tier(.soak)) func soDoesGivingItBack() async throws {
         try await KopsAccount.with("minimal-dns-none") { account in
             try await account.trying { scene in
                 let before = try await scene.account.state()
@@ -70,7 +69,7 @@ struct AWSTakeoverTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, onRequest)) func fromEachStepItIsGivenBack() async throws {
+    @Test(.tier(.soak)) func fromEachStepItIsGivenBack() async throws {
         try await KopsAccount.with("minimal-dns-none") { account in
             for step in TakeoverRecord.Step.allCases where step > .planned && step < .switched {
                 try await account.trying { try await $0.abandon(killedBefore: "record \(step)") }
@@ -79,7 +78,7 @@ struct AWSTakeoverTests {
         }
     }
 
-    @Test(.enabled(if: Seeded.isThorough, onRequest)) func badInputLeavesKopsServing() async throws {
+    @Test(.tier(.soak)) func badInputLeavesKopsServing() async throws {
         try await KopsAccount.with("minimal-dns-none") { account in
             try await account.trying { try await damagedStoresAreRefused($0) }
             try await account.trying { try await aPendingRollingUpdateIsRefused($0) }

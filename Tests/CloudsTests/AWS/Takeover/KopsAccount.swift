@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
 import HTTP
-import Subprocess
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -22,39 +22,24 @@ struct KopsAccount: Sendable {
     private(set) var endpoint: String
 
     static func with(_ name: String, _ body: @Sendable (KopsAccount) async throws -> Void) async throws {
-        _ = try await Subprocess.run(
-            .path(AWSBench.tools.appending("python")),
-            arguments: [inRepository("Tests/servers/kops"), "serve", name],
-            input: .inputWriter,
-            output: .sequence,
-            error: .discarded
-        ) { server in
-            let result: Result<Void, any Error>
-            do {
-                let line = try await server.standardOutput.strings().first { _ in true }
-                let words = try #require(line, "Tests/servers/kops serve \(name) has failed").split(
-                    whereSeparator: \.isWhitespace
-                )
-                let account = KopsAccount(
-                    cluster: String(words[2]),
-                    snapshot: try [UInt8](Data(contentsOf: URL(filePath: "\(words[1])/snapshot.db"))),
-                    endpoint: "http://127.0.0.1:\(words[0])"
-                )
-                result = .success(try await body(account))
-            } catch {
-                result = .failure(error)
-            }
-            try await server.standardInputWriter.finish()
-            try result.get()
+        try await ServerProcess.run(TestPaths.server("kops") + ["serve", name]) { server in
+            let words = server.announcement.split(separator: " ")
+            let account = KopsAccount(
+                cluster: String(words[2]),
+                snapshot: try [UInt8](Data(contentsOf: URL(filePath: "\(words[1])/snapshot.db"))),
+                endpoint: try server.url
+            )
+            try await body(account)
         }
     }
 
     /// Runs a trial on a copy of the account.
     func trying(_ body: (KopsScene) async throws -> Void) async throws {
-        var copy = self
-        copy.endpoint = "http://127.0.0.1:\(try await ask("fork"))"
-        try await AddonCorpus.withRepository { try await body(KopsScene(copy, addons: $0)) }
-        _ = try await copy.ask("end")
+        try await MotoFork.run(of: endpoint) { address in
+            var copy = self
+            copy.endpoint = address
+            try await AddonCorpus.withRepository { try await body(KopsScene(copy, addons: $0)) }
+        }
     }
 
     /// All that a takeover may change, by moto's own account.

@@ -165,13 +165,16 @@ import Testing
     @Test func cancelledAtAnyRequestItLeavesNothing() async throws {
         for last in 1...12 {
             let count = Mutex(0)
+            // A request may come from a child task, whose cancellation would not be the command's.
+            let command = Mutex<Task<Checks, any Error>?>(nil)
             var faults = ProbedCluster.Faults()
             faults.before = { _ in
                 let number = count.withLock { exchange(&$0, with: $0 + 1) } + 1
-                if number == last { withUnsafeCurrentTask { $0?.cancel() } }
+                if number == last { command.withLock { $0 }?.cancel() }
             }
             let api = ProbedCluster(nodes: Self.three, faults: faults)
-            expect(try await Task { try await run(on: api) }.value[.pods], is: .unchecked)
+            command.withLock { $0 = Task { try await run(on: api) } }
+            expect(try await command.withLock { $0 }?.value[.pods], is: .unchecked)
         }
     }
 
