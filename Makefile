@@ -1,24 +1,34 @@
-# One word per chore. `make demo` and `make test` are all a newcomer needs; both install what is missing.
+# One word per chore. `make demo` and `make test` are all a newcomer needs; each fetches what it lacks.
 SHELL := /bin/bash
-KOPSLITE_CACHE ?= /var/cache/kopslite
-export KOPSLITE_CACHE
+MAKEFLAGS += --no-print-directory
+environment = $(shell KOPSLITE_CACHE='$(KOPSLITE_CACHE)'; . packaging/environment && echo "$$$(1)")
+override KOPSLITE_CACHE := $(call environment,KOPSLITE_CACHE)
+PATH := $(call environment,PATH)
+export KOPSLITE_CACHE PATH
 
-# Other projects' files, which some tests read; CONTRIBUTING.md describes them.
-ifneq ($(wildcard ../shared/corpus/kops),)
-export KOPS_CORPUS ?= $(abspath ../shared/corpus/kops)
+# Other projects' files, which some tests read, once `make corpus` has fetched them.
+FETCHED_CORPUS := $(KOPSLITE_CACHE)/corpus/kops
+ifneq ($(wildcard $(FETCHED_CORPUS)),)
+export KOPS_CORPUS ?= $(FETCHED_CORPUS)
 endif
+
+# For the remedies that repeat the command.
+GOALS := $(or $(GOALS),$(MAKECMDGOALS)$(if $(AREA), AREA=$(AREA)))
+export GOALS
+
+LAST_RELEASE := $(file < Tests/releases/last)
 
 export KOPSLITE_COMMIT ?= $(shell git rev-parse --short=12 HEAD 2> /dev/null || echo unknown)
 
 SCHEDULES ?= 100000
-NICENESS := 0
 # Debug information takes long to compile; for a debugger, set DEBUG_INFO=-g.
 DEBUG_INFO ?= -gnone
-STRICT := -Xswiftc -warnings-as-errors -Xswiftc $(DEBUG_INFO)
+# Another toolchain or a newer package may warn, so only .ci/run sets WARNINGS=errors.
+STRICT := $(if $(filter errors,$(WARNINGS)),-Xswiftc -warnings-as-errors)
 # Both builds link the Swift runtime statically, so that machines can run their programs.
-STATIC := --static-swift-stdlib --disable-index-store -Xswiftc -use-ld=lld $(STRICT)
+STATIC := --static-swift-stdlib --disable-index-store -Xswiftc -use-ld=lld $(STRICT) -Xswiftc $(DEBUG_INFO)
 # The one build of `make demo` and `make test`. The tests are linked dynamically, but name libraries that only exist as archives.
-SWIFT_RESOURCES := $(shell swiftc -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
+SWIFT_RESOURCES := $(shell swiftc -print-target-info 2> /dev/null | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
 export SWIFT_SHARED_MODULES := $(SWIFT_RESOURCES)/linux
 # Unoptimised, the C code of swift-crypto would take a tenth of the tests' time.
 DEBUG := $(STATIC) -Xcc -O1 -Xlinker -L$(SWIFT_RESOURCES)_static/linux
@@ -28,6 +38,8 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -znow -Xlinker -s
 PREFIX ?= /usr/local
+# Only bash expands a tilde in PREFIX=~/…
+override PREFIX := $(patsubst ~/%,$(HOME)/%,$(PREFIX))
 # With ARCH=arm64 on the command line, `release`, `install`, `deb` and `apt-repo` cross-compile on amd64.
 HOST_ARCH := $(if $(filter aarch64,$(shell uname -m)),arm64,amd64)
 ARCH := $(HOST_ARCH)
@@ -42,12 +54,12 @@ COMPILE_OPTIMISED := SWIFT_BUILD=packaging/cross/swift-build packaging/compile "
 else
 $(error ARCH=$(ARCH) cannot be built on $(HOST_ARCH); use ARCH=arm64, or leave it out for this host)
 endif
-COMPONENT = \.($(shell grep -v '^\#' Tests/component | paste -s -d '|'))/
 
 SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 
 .PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
 	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages corpus \
+	smoke e2e-changed test-tools disk-tools host demo-fetch \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
@@ -59,11 +71,13 @@ release: prerequisites
 
 # It publishes nothing to the cache, so that a prefix of one's own needs no root.
 install: prerequisites
+	@packaging/install --check "$(DESTDIR)$(PREFIX)"
 	@$(COMPILE_OPTIMISED)
 	@packaging/install $(OPTIMISED) "$(DESTDIR)$(PREFIX)"
 
 # The packages for the other architecture stay, so that one repository can have both.
 deb: release
+	@packaging/tools python3 jq xz
 	@mkdir -p .build/dist && find .build/dist -type f ! -name '*$(filter-out $(ARCH),amd64 arm64)*' -delete
 	@packaging/deb/build $(OPTIMISED) .build/dist
 	@packaging/tarball $(OPTIMISED) .build/dist
@@ -73,62 +87,80 @@ deb: release
 apt-repo: deb
 	@packaging/apt-repo .build/dist
 
-assets: prerequisites
+assets:
 	@packaging/assets/build
 
-all-assets: prerequisites
+all-assets:
 	@packaging/assets/build --all
 
-# Downloads and long stretches of the build use one core at most, so they run side by side. The end-to-end cases mostly wait,
-# so the Swift tests are compiled in the time that they leave.
+# Downloads and long stretches of the build use one core at most, so they run side by side.
 test: export NOT_RUN_LOG = $(CURDIR)/.build/not-run
-test: corpus prerequisites
+test: prerequisites
+	@Tests/corpus
 	@mkdir -p .build && : > $(NOT_RUN_LOG)
-	@packaging/timed "build, checks and assets" $(MAKE) --no-print-directory --jobs 2 build check test-servers assets
-	@packaging/timed "end to end, and scripts" $(MAKE) --no-print-directory --jobs 2 NICENESS=19 \
-		$(addprefix --assume-old=,build test-servers assets) e2e test-scripts
-	@packaging/timed "Swift tests" Tests/swift-test
-	@cat $(NOT_RUN_LOG)
+	@$(MAKE) test-tools
+	@packaging/timed "build, servers and checks" $(MAKE) --jobs 2 test-build test-servers check
+	@packaging/timed "scripts and Swift tests" $(MAKE) --jobs 2 --assume-old=test-build --assume-old=test-servers test-scripts swift-tests
+	@sort -u $(NOT_RUN_LOG)
+
+smoke: host
+	@packaging/timed "build and assets" $(MAKE) --jobs 2 build assets
+	@KOPSLITE_BUILD=debug packaging/timed "smoke test" Tests/e2e/run 010-demo 017-deep 050-offline-no-op 174-worker-replaced 900-no-trace
 
 corpus:
-	@Tests/corpus
+	@Tests/corpus --fetch
 
 test-build: prerequisites
-	@nice -n $(NICENESS) packaging/compile "the programs and their tests" --build-tests $(DEBUG)
+	@packaging/compile "the programs and their tests" --build-tests $(DEBUG)
 
-test-scripts: test-build test-servers assets
+test-scripts: test-build test-servers
 	@Tests/packaging/units
 	@Tests/packaging/user-data
 	@Tests/packaging/soak
-	@Tests/packaging/official-site
+	@Tests/packaging/check-host
 	@Tests/packaging/demo-release .build/debug/kopslite
 	@Tests/packaging/alerts .build/debug/kopslite
 	@Tests/releases/commands .build/debug
-	@Tests/releases/open-fixture e8c1977 .build/debug
-	@Tests/releases/open-fixture 40a3f054 .build/debug
-	@Tests/releases/open-fixture 112755e7 .build/debug
+	@for release in $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))); do \
+		Tests/releases/open-fixture $$release .build/debug || exit; done
 
-test-servers: prerequisites
+test-tools:
+	@packaging/tools python3 curl ip jq openssl patch xz shellcheck systemd-analyze nginx bind
+
+# The tests of real volumes find these in the system's folders, as nodeup does.
+disk-tools:
+	@packaging/prerequisites e2fsprogs xfsprogs
+
+test-servers: test-tools
 	@packaging/test-servers > /dev/null
 	@packaging/test-helm
 	@packaging/test-prometheus > /dev/null
 	@packaging/test-vcsim > /dev/null
 
-unit: test-servers test-build
-	Tests/swift-test --skip '$(COMPONENT)'
+# The tests of plain `swift test`, with make's build.
+unit: test-build
+	@packaging/tools python3
+	@Tests/swift-test
 
-component: test-servers test-build assets
-	Tests/swift-test --filter '$(COMPONENT)'
+component swift-tests: test-servers test-build
+	@TEST_TIERS=integration Tests/swift-test
 
-# Both in one run, in which some compute while others wait for their servers.
-swift-tests: test-servers test-build assets
-	Tests/swift-test
-
-test-packages: release
+test-packages: release test-tools
 	@Tests/packaging/run
 
-e2e: build assets
+# Without AREA, the quick cases of all areas.
+e2e:
+ifeq ($(AREA),)
+	@$(MAKE) host build assets
 	@KOPSLITE_BUILD=debug Tests/e2e/run
+else
+	@packaging/tools python3
+	@Tests/soak areas $(AREA)
+endif
+
+e2e-changed:
+	@packaging/tools python3
+	@Tests/soak changed $(BASE)
 
 # A sample of `make sim`.
 rules: release
@@ -136,10 +168,10 @@ rules: release
 	.build/release/SimulateEtcd --schedules 1000
 
 # Every test in full, with the optimised programs. Each part can be run alone, and goes on where it stopped.
-soak: prerequisites
+soak: host test-tools
 	@Tests/soak run
 
-$(SOAK): soak-%: prerequisites
+$(SOAK): soak-%: prerequisites test-tools
 	@Tests/soak run $*
 
 soak-status:
@@ -149,23 +181,23 @@ soak-status:
 run-soak-packages: export TEST_THOROUGH = 1
 
 # The contract of clouds on the real services of OpenStack, and the laws of stores on Ceph.
-run-soak-servers: test-build test-servers
+run-soak-servers: host test-build test-servers
 	@REAL_OPENSTACK=1 Tests/servers/openstack-real Tests/swift-test --filter RealOpenStackTests
 	@REAL_CEPH=1 Tests/servers/radosgw Tests/swift-test --filter RealCephTests
 
 run-soak-rules: rules
 
-# No public declaration of a library product has changed since the last release. The allowlist has what was only
-# visible inside this package, new cases of enums, and a default argument that another overload now has.
+# No public declaration of any library product has changed since the last release. The allowlist is for changes that break no
+# program, and is emptied at each release.
 run-soak-api: prerequisites
-	swift package --scratch-path .build/api diagnose-api-breaking-changes 40a3f054 \
-		--breakage-allowlist-path Tests/releases/api-allowlist.txt \
-		$(addprefix --products ,StateStore Convergence NodeTasks EtcdManager Addons Operations)
+	swift package --scratch-path .build/api diagnose-api-breaking-changes $(LAST_RELEASE) \
+		--breakage-allowlist-path Tests/releases/api-allowlist.txt
 
 run-soak-releases: build test-servers
-	@Tests/releases/keeps-machines 112755e7 .build/debug
+	@Tests/releases/keeps-machines $(LAST_RELEASE) .build/debug
 
-run-soak-packages: test-packages assets
+run-soak-packages: host test-packages assets
+	@Tests/packaging/official-site
 	@Tests/packaging/oldest-systemd
 	@Tests/packaging/older-assets
 	@Tests/packaging/reproducible
@@ -184,7 +216,7 @@ sim: prerequisites
 	.build/release/SimulateEtcd --mutations --schedules 20000
 	.build/release/SimulateEtcd --schedules $(SCHEDULES)
 
-bench: release assets test-build
+bench: host test-tools release assets test-build
 	@bench/run
 	@bench/state
 	@bench/groups
@@ -202,14 +234,21 @@ fmt:
 	swift format --in-place --recursive Sources Tests Package.swift
 
 # make hands on what its command line says, such as STATE=s3 and CONTROL_PLANE=3.
-demo: build
+demo: host
+	@packaging/side-by-side demo-fetch build
 	@KOPSLITE_BUILD=debug examples/demo
 
-demo-down: prerequisites
+demo-fetch:
+	@examples/demo-fetch
+
+demo-down:
 	@examples/demo-down
 
 prerequisites:
-	@packaging/prerequisites
+	@packaging/check-host build
+
+host:
+	@packaging/check-host build machines
 
 clean:
 	rm -rf .build
