@@ -46,7 +46,8 @@ struct RealEtcdTests {
                 let words =
                     ["--silent", "--http1.1", "--cacert", own.peerAuthority.string, "--cert", certificate.string]
                     + ["--key", key.string, cluster.peerURL("a") + "/members"]
-                return try await SubprocessRunner().result(of: Command("curl", words)).code == 0
+                let curl = Command("curl", words, environment: ["PATH": TestPaths.searchPath])
+                return try await SubprocessRunner().result(of: curl).code == 0
             }
             #expect(try await isPeer(own.peerCertificate, own.peerKey))
             #expect(try await !isPeer(own.serverCertificate, own.serverKey))

@@ -14,7 +14,7 @@ import Testing
 @Suite struct FaultTableTests {
     static let rows = answers + connections + assets + files
 
-    @Test("each fault has the expected class, code and remedy", .tier(.integration), arguments: rows)
+    @Test("each fault has the expected class, code and remedy", .tier(.tasks), arguments: rows)
     func fault(_ row: Fault<TestServer>) async throws {
         try await TestServer.run { try await row.check(on: $0) }
     }

@@ -54,7 +54,9 @@ import Testing
             try await node.write([UInt8](old.utf8), to: "/old", attributes: FileAttributes())
             try await node.write([UInt8](diff.utf8), to: "/diff", attributes: FileAttributes())
             let names = ["new", "old", "diff"].map { directory.appending($0).string }
-            try await SubprocessRunner().run(Command("patch", ["--silent", "--force", "-o"] + names))
+            try await SubprocessRunner().run(
+                Command("patch", ["--silent", "--force", "-o"] + names, environment: ["PATH": TestPaths.searchPath])
+            )
             result = String(decoding: try await node.read("/new"), as: UTF8.self)
         }
         return result

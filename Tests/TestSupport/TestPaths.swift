@@ -20,6 +20,9 @@ public enum TestPaths {
     /// The programs that `packaging/tools` unpacks.
     public static let tools = cache.appending("tools/bin")
 
+    /// A `PATH` with those programs, for commands that would otherwise only search the system's folders.
+    public static let searchPath = "\(tools):\(environment["PATH"] ?? "/usr/bin:/bin")"
+
     /// The command that runs a script in `Tests/servers`.
     public static func server(_ name: String) -> [String] {
         let tests = FilePath(#filePath).removingLastComponent().removingLastComponent()

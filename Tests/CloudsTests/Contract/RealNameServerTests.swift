@@ -7,7 +7,6 @@ import NodeOS
 import NodeTesting
 import Platform
 import StateStore
-import SystemPackage
 import TestSupport
 import Testing
 
@@ -20,7 +19,7 @@ struct RealNameServerTests {
     private struct UnpackedTools: CommandRunner {
         func result(of command: Command) async throws -> CommandResult {
             var command = command
-            command.environment["PATH"] = "\(TestPaths.tools):/usr/bin:/bin"
+            command.environment["PATH"] = TestPaths.searchPath
             return try await SubprocessRunner().result(of: command)
         }
     }

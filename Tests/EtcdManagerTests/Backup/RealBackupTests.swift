@@ -13,14 +13,13 @@ import Testing
 /// Takes backups of real etcd, and restores them to real etcd.
 @Suite(
     .serialized,
-    .tier(.integration),
     .timeLimit(.minutes(5))
 )
 struct RealBackupTests {
     private static let keyring = Keyring(cluster: "a.example.com", notAfter: .distantFuture)
 
     /// Takes, lists, tests and restores a backup: the data is back, and clients notice that they have lost some time.
-    @Test(arguments: SourceEtcd.sample, [false, true])
+    @Test(.tier(.integration), arguments: SourceEtcd.sample, [false, true])
     func whatWasTakenComesBack(_ release: String, _ isSealed: Bool) async throws {
         try await RealBackup.run(release) { it in
             let key = isSealed ? try Self.keyring.key(of: .controlPlane) : nil
@@ -61,7 +60,7 @@ struct RealBackupTests {
     }
 
     /// etcd counts revisions from 1, but its file from 0.
-    @Test(arguments: SourceEtcd.names)
+    @Test(.tier(.integration), arguments: SourceEtcd.names)
     func anEtcdThatHoldsNothingIsProvenAsWell(_ release: String) async throws {
         try await RealBackup.run(release, filled: false) { it in
             let record = try await it.take()
@@ -70,7 +69,7 @@ struct RealBackupTests {
         }
     }
 
-    @Test func anyFlippedBitFailsTheProof() async throws {
+    @Test(.tier(.integration)) func anyFlippedBitFailsTheProof() async throws {
         try await RealBackup.run("3.4.23") { it in
             let record = try await it.take()
             #expect(record.chunks.count > 2)
@@ -101,7 +100,7 @@ struct RealBackupTests {
     }
 
     /// Such a record has a valid checksum, so only an etcd that serves the data reveals the difference.
-    @Test func aRecordThatLiesFailsTheProof() async throws {
+    @Test(.tier(.integration)) func aRecordThatLiesFailsTheProof() async throws {
         try await RealBackup.run("3.4.23") { it in
             let record = try await it.take()
             let lies: [(inout SnapshotFacts) -> Void] = [
@@ -123,7 +122,7 @@ struct RealBackupTests {
         }
     }
 
-    @Test func aBackupOfAnotherClusterOrANewerReleaseIsRefused() async throws {
+    @Test(.tier(.integration)) func aBackupOfAnotherClusterOrANewerReleaseIsRefused() async throws {
         try await RealBackup.run(try #require(SourceEtcd.restorer).release) { it in
             let record = try await it.take()
             let target = it.scene.directory.appending("restored")
@@ -162,7 +161,7 @@ struct RealBackupTests {
     }
 
     /// The leftovers of killed runs do not get in the way.
-    @Test func leftoversAreSwept() async throws {
+    @Test(.tier(.integration)) func leftoversAreSwept() async throws {
         try await RealBackup.run("3.4.23") { it in
             for name in ["backup.scratch", "proof.scratch", "restore.scratch"] {
                 let folder = it.scene.directory.appending(name)
@@ -177,7 +176,7 @@ struct RealBackupTests {
     }
 
     /// The disk fills up during a backup or a test; that is reported as such, and nothing is left behind.
-    @Test func aFullDiskIsDeclared() async throws {
+    @Test(.tier(.etcd)) func aFullDiskIsDeclared() async throws {
         try await RealBackup.run("3.4.23") { it in
             let record = try await it.take()
             let small = it.scene.directory.appending("small")
