@@ -19,6 +19,7 @@ struct CorpusTests {
     /// Fields in some of the files that no release of kops' API has, and that kops ignores.
     private static let strangers = [
         "KubeSchedulerConfiguration", "openstackServiceAccount", "rootVolume", "spec.etcdClusters[",
+        "roleCustomIamRoles", "serviceOIDCProvider",
     ]
 
     @Test(.enabled(if: directory != nil, Corpus.remedy))
