@@ -291,7 +291,7 @@ let testTargets: [Target] = [
     tests(
         "Clouds",
         commands + ["CommandTesting"],
-        exclude: (["GCE"] + ticketClouds).flatMap { ["\($0)/server", "\($0)/other-clients"] }
+        exclude: (["GCE"] + ticketClouds).flatMap { ["\($0)/server", "\($0)/other-clients"] } + ["OpenStack/real"]
     ),
     tests("Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
     tests("Operations", commands + ["CommandTesting"]),
