@@ -59,7 +59,7 @@ SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages 
 
 .PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
 	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages corpus \
-	smoke e2e-changed test-tools disk-tools host demo-fetch \
+	smoke e2e-changed test-tools system-tools host demo-fetch \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
@@ -127,9 +127,9 @@ test-scripts: test-build test-servers
 test-tools:
 	@packaging/tools python3 curl ip jq openssl patch xz shellcheck systemd-analyze nginx bind
 
-# The tests of real volumes find these in the system's folders, as nodeup does.
-disk-tools:
-	@packaging/prerequisites e2fsprogs xfsprogs
+# In the long tests, the product runs these, and it looks in the system's folders alone.
+system-tools:
+	@packaging/prerequisites e2fsprogs xfsprogs bind9-dnsutils
 
 test-servers: test-tools
 	@packaging/test-servers > /dev/null

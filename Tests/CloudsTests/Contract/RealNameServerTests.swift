@@ -13,7 +13,6 @@ import Testing
 @testable import CommandTesting
 
 /// Dynamic updates of a real BIND.
-@Suite(.tier(.integration))
 struct RealNameServerTests {
     /// Finds BIND's programs in the cache, since they are not installed.
     private struct UnpackedTools: CommandRunner {
@@ -56,7 +55,7 @@ struct RealNameServerTests {
         try await server.run("down")
     }
 
-    @Test func contract() async throws {
+    @Test(.tier(.integration)) func contract() async throws {
         try await withServer { server, zone in
             let contract = DNSZoneContract(zone: zone) { body in
                 try await server.run("stop")
@@ -68,7 +67,7 @@ struct RealNameServerTests {
         }
     }
 
-    @Test func aWildcardIsNobodysRecord() async throws {
+    @Test(.tier(.integration)) func aWildcardIsNobodysRecord() async throws {
         try await withServer { _, zone in
             let wildcards = ["*.example.com", "*.a.example.com"].flatMap {
                 [
@@ -85,7 +84,7 @@ struct RealNameServerTests {
         }
     }
 
-    @Test func aChangeFromAnOutdatedViewIsRefused() async throws {
+    @Test(.tier(.integration)) func aChangeFromAnOutdatedViewIsRefused() async throws {
         try await withServer { _, zone in
             let sets = (1...3).map { RecordSet(name: "a.example.com", type: "A", values: ["10.0.0.\($0)"]) }
             try await zone.replace([], with: [sets[0]])
@@ -96,7 +95,7 @@ struct RealNameServerTests {
         }
     }
 
-    @Test func eachMistakeHasItsLineInThePlan() async throws {
+    @Test(.tier(.host)) func eachMistakeHasItsLineInThePlan() async throws {
         try await withServer { server, zone in
             try await zone.replace(
                 [],
