@@ -235,6 +235,7 @@ fmt:
 
 # make hands on what its command line says, such as STATE=s3 and CONTROL_PLANE=3.
 demo: host
+	@examples/demo-options
 	@packaging/side-by-side demo-fetch build
 	@KOPSLITE_BUILD=debug examples/demo
 
