@@ -91,6 +91,29 @@ struct RandomMachineTests {
         #expect(await node.owed() == [])
     }
 
+    /// Each task records the restarts of the other units, while their own tasks stop or restart them.
+    @Test(.tier(.integration), arguments: [false, true])
+    func tasksThatRunAtOnceLeaveNoRestartPending(running: Bool) async throws {
+        var machine = FakeMachine()
+        let names = (1...12).map { "s\($0).service" }
+        for name in names {
+            machine.put("new\n", at: FilePath("/etc/systemd/system/\(name)"))
+            var unit = FakeMachine.Unit()
+            unit.isActive = true
+            unit.loaded = "old\n"
+            unit.startedWith = ["old\n"]
+            machine.units[name] = unit
+        }
+        let graph = try NodeTaskGraph(names.reversed().map { ServiceTask($0, definition: "new\n", running: running) })
+        for width in 2...12 {
+            let node = FakeNode(machine)
+            let options = ConvergeOptions(width: width, clock: SimulatedClock(), random: Seeded(1))
+            let report = await graph.converge(on: node, reader: node, options: options)
+            #expect(report.tasks.allSatisfy { $0.attempts == 1 && $0.changes.count == 1 }, "\(report.text)")
+            #expect(try await graph.plan(on: node).isEmpty)
+        }
+    }
+
     @Test func everyKindIsTried() {
         var kinds: Set<String> = []
         for seed in 1...UInt64(60) {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// Runs callers one at a time in order of arrival; an actor alone does not, since it is reentrant while it awaits.
-actor SerialGate {
+package actor SerialGate {
     private var isBusy = false
     private var waiting: [CheckedContinuation<Void, Never>] = []
 
+    package init() {}
+
     /// Runs the body once nobody else's is running.
-    func pass<Result: Sendable>(_ body: @Sendable () async throws -> Result) async throws -> Result {
+    package func pass<Result: Sendable>(_ body: @Sendable () async throws -> Result) async throws -> Result {
         await enter()
         defer { leave() }
         try Task.checkCancellation()

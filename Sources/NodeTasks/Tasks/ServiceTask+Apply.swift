@@ -5,6 +5,9 @@ public import NodeOS
 import SystemPackage
 
 extension ServiceTask {
+    /// Keeps a task from clearing its marker while another, which has seen the unit outdated, has yet to set it.
+    private static let markers = SerialGate()
+
     /// Applies one step.
     public func apply(_ step: Step, on node: any NodeWriter) async throws {
         switch step {
@@ -53,8 +56,10 @@ extension ServiceTask {
     /// Records a pending restart for every unit that runs with an outdated file, which systemd forgets when it reloads
     /// its units.
     func recordPendingRestarts(on node: any NodeWriter) async throws {
-        for unit in try await node.outdatedUnits() where unit != name {
-            try await UnitMarker.restart(of: unit).set(because: id, on: node)
+        try await Self.markers.pass {
+            for unit in try await node.outdatedUnits() where unit != name {
+                try await UnitMarker.restart(of: unit).set(because: id, on: node)
+            }
         }
     }
 
@@ -63,6 +68,6 @@ extension ServiceTask {
         if change != .stop, try await node.unit(named: name).isOneshot {
             try await UnitMarker.run(of: name).set(because: id, on: node)
         }
-        try await marker.clear(on: node)
+        try await Self.markers.pass { try await marker.clear(on: node) }
     }
 }
