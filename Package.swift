@@ -104,9 +104,12 @@ func tests(
     exclude: [String] = [],
     resources: [Resource] = []
 ) -> Target {
-    .testTarget(
+    let others = dependencies.filter {
+        if case .byNameItem(name, _) = $0 { false } else { true }
+    }
+    return .testTarget(
         name: name + "Tests",
-        dependencies: [.byName(name: name), "NodeTesting", "TestSupport"] + dependencies,
+        dependencies: [.byName(name: name), "NodeTesting", "TestSupport"] + others,
         exclude: exclude,
         resources: resources,
         swiftSettings: strict + testingSearchPath

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import Foundation
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -23,7 +24,7 @@ import Testing
         return output
     }
 
-    @Test("gzip expands every byte, length and distance") func roundTrip() throws {
+    @Test("gzip expands every byte, length and distance", .tier(.integration)) func roundTrip() throws {
         // Each run repeats the one before, so lengths and distances grow; the first ones recur out of reach.
         let runs: [UInt8] = (0..<270).flatMap { length in (0..<length).map { UInt8($0 * 7 % 256) } }
         let word = Array("a word".utf8)

@@ -4,6 +4,7 @@ import Convergence
 import Core
 import PKI
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeBuilders
@@ -39,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func whoReadsOnceIsStartedAnew() throws {
+    @Test(.tier(.integration)) func whoReadsOnceIsStartedAnew() throws {
         for tasks in try Self.nodes() {
             let followed = try Self.followed(tasks)
             for task in tasks {

@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import NodeBuilders
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeTasks
@@ -21,7 +22,9 @@ import Testing
         return try JSONValue(parsing: bytes)["spec"]?["containers"]?[0]?["resources"]
     }
 
-    @Test(arguments: [false, true]) func eachPodGetsItsOwnAndKeepsItsDefault(usesKubeadm: Bool) throws {
+    @Test(.tier(.integration), arguments: [false, true]) func eachPodGetsItsOwnAndKeepsItsDefault(
+        usesKubeadm: Bool
+    ) throws {
         let sample = Samples.inputs("1.34.0", .controlPlane)
         let plain = usesKubeadm ? Samples.withKubeadm(sample) : sample
         for (pod, cpu) in Self.defaults {

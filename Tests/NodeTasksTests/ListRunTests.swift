@@ -3,6 +3,7 @@ import Core
 import NodeOS
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Convergence
@@ -182,7 +183,11 @@ import Testing
         #expect(try await run([], on: node).changedCount == 0)
     }
 
-    @Test("pruning after a random history removes only what we created", arguments: Seeded.seeds(40))
+    @Test(
+        "pruning after a random history removes only what we created",
+        .tier(.integration),
+        arguments: Seeded.seeds(40)
+    )
     func randomHistories(seed: UInt64) async throws {
         var random = Seeded(seed)
         var machine = FakeMachine()

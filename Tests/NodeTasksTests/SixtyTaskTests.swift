@@ -37,7 +37,7 @@ import Testing
         return machine
     }()
 
-    @Test func onTheFake() async throws {
+    @Test(.tier(.integration)) func onTheFake() async throws {
         try await killEverywhere(every: Seeded.isThorough ? 1 : 7) { FakeNode(Self.machine) }
     }
 

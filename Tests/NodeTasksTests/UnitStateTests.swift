@@ -3,6 +3,7 @@ import Core
 import NodeOS
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Convergence
@@ -39,7 +40,7 @@ struct UnitStateTests {
         Row(state: .bad, yes: .enabled, unsaid: .enabled, no: .bad),
     ]
 
-    @Test("every state, with every declaration, running or not", arguments: rows, [true, false])
+    @Test("every state, with every declaration, running or not", .tier(.integration), arguments: rows, [true, false])
     func states(_ row: Row, isActive: Bool) async throws {
         for enabled in [true, false, nil] {
             for running in [true, false] {

@@ -8,6 +8,7 @@ import NodeTesting
 import PKI
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeTasks
@@ -56,7 +57,7 @@ import Testing
     }
 
     /// Most importantly, the next run finds a key without its certificate.
-    @Test func aCrashAtAnyWriteIsMadeUpFor() async throws {
+    @Test(.tier(.integration)) func aCrashAtAnyWriteIsMadeUpFor() async throws {
         for count in 0..<6 {
             let node = try await machine(0.7)
             await node.crash(afterWrite: count)

@@ -7,6 +7,7 @@ import NodeOS
 import NodeTasks
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Nodeup
@@ -64,7 +65,7 @@ import Testing
             ).sorted()
     }
 
-    @Test("a machine is as it was, wherever the first attempt was interrupted")
+    @Test("a machine is as it was, wherever the first attempt was interrupted", .tier(.integration))
     func interrupted() async throws {
         let machine = try await joined().machine
         for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 11) {

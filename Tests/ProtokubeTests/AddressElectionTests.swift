@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import Protokube
@@ -7,6 +8,7 @@ import Testing
 @Suite struct AddressElectionTests {
     @Test(
         "never held by two live machines, despite pauses, partitions and restarts",
+        .tier(.integration),
         arguments: [3, 5]
     )
     func neverTwice(count: Int) {

@@ -9,6 +9,7 @@ import NodeOS
 import NodeTesting
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Protokube
@@ -210,7 +211,7 @@ import Testing
         #expect(await fixture.node.effects.filter { $0.contains("mkfs") || $0.contains("Filesystem") }.isEmpty)
     }
 
-    @Test func anAPIServerThatNeverAnswersFailsByNameAfterItsDeadline() async throws {
+    @Test(.tier(.integration)) func anAPIServerThatNeverAnswersFailsByNameAfterItsDeadline() async throws {
         try await provision()
         plane.setAPIReady(false)
         #expect(try await run.run(once: true) == .failed)

@@ -6,6 +6,7 @@ import NodeBuilders
 import NodeTesting
 import StateStore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Protokube
@@ -71,7 +72,7 @@ import Testing
         #expect(try await source.clusterState.generation(after: sealed).number == 2)
     }
 
-    @Test func anIdleMemberReadsOnlyTheMarkerUntilSomethingHappens() async throws {
+    @Test(.tier(.integration)) func anIdleMemberReadsOnlyTheMarkerUntilSomethingHappens() async throws {
         let machine = RunTests()
         try await machine.provision()
         for _ in 0..<2 { _ = try await machine.run.run(once: true) }

@@ -2,6 +2,7 @@
 import ClusterAPI
 import FoundationEssentials
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import StateStore
@@ -9,7 +10,9 @@ import Testing
 /// Everything an attacker with write access could do to a published cluster.
 @Suite struct TamperTests {
     /// For each manipulation and many seeds, a machine reads the current generation or refuses with the right code.
-    @Test(arguments: Tampering.all) func nothingTamperedIsFollowed(_ tampering: Tampering) async throws {
+    @Test(.tier(.integration), arguments: Tampering.all) func nothingTamperedIsFollowed(
+        _ tampering: Tampering
+    ) async throws {
         let scene = try await TamperScenario()
         for seed in Seeded.seeds(250, sample: 25) {
             var random = Seeded(seed)

@@ -26,12 +26,15 @@ struct AWSFlagTests {
         return try ClusterOutput(documents[0], Array(documents.dropFirst())).awsModel().resources()
     }
 
-    @Test(arguments: [
-        ("--zones", "us-east-1b", "us-east-1c"), ("--admin-access", "192.0.2.0/24", "198.51.100.0/24"),
-        ("--ssh-access", "192.0.2.0/24", "198.51.100.0/24"), ("--cloud-labels", "a=1", "b=2"),
-        ("--node-security-groups", "sg-1", "sg-2"), ("--master-security-groups", "sg-1", "sg-2"),
-        ("--zones us-east-1b,us-east-1c --master-zones", "us-east-1a,us-east-1b", "us-east-1c"),
-    ])
+    @Test(
+        .tier(.integration),
+        arguments: [
+            ("--zones", "us-east-1b", "us-east-1c"), ("--admin-access", "192.0.2.0/24", "198.51.100.0/24"),
+            ("--ssh-access", "192.0.2.0/24", "198.51.100.0/24"), ("--cloud-labels", "a=1", "b=2"),
+            ("--node-security-groups", "sg-1", "sg-2"), ("--master-security-groups", "sg-1", "sg-2"),
+            ("--zones us-east-1b,us-east-1c --master-zones", "us-east-1a,us-east-1b", "us-east-1c"),
+        ]
+    )
     func aRepeatedFlagAddsUp(flag: String, first: String, second: String) async throws {
         let repeated = try await specs(
             "--zones us-east-1a \(flag) \(first) \(flag.split(separator: " ").last ?? "") \(second)"

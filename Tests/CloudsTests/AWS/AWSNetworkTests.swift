@@ -259,7 +259,9 @@ struct AWSNetworkTests {
         #expect(await other.run("update cluster \(name) --yes").notes.contains("already leads to something else"))
     }
 
-    @Test("a network that cannot work is refused by the name of its field") func refusals() async throws {
+    @Test("a network that cannot work is refused by the name of its field", .tier(.integration)) func refusals()
+        async throws
+    {
         let bench = AWSBench(endpoint: "http://127.0.0.1:1")
         var text = ""
         for options in [

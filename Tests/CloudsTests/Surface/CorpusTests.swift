@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -22,7 +23,7 @@ struct CorpusTests {
         "roleCustomIamRoles", "serviceOIDCProvider",
     ]
 
-    @Test(.enabled(if: directory != nil, Corpus.remedy))
+    @Test(.tier(.integration), .enabled(if: directory != nil, Corpus.remedy))
     func everyFileIsUnderstood() throws {
         #expect(Self.files.count > 50)
         for file in Self.files {
@@ -67,7 +68,7 @@ struct CorpusTests {
     /// How many of the files for AWS have been accepted so far; raise it with every one more.
     private static let floor = 43
 
-    @Test(.enabled(if: directory != nil, Corpus.remedy))
+    @Test(.tier(.integration), .enabled(if: directory != nil, Corpus.remedy))
     func acceptedFilesAreGivenBack() async throws {
         var refusals: [Set<String>] = []
         for file in Self.files {

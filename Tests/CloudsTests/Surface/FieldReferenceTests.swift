@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Operations
+import TestSupport
 import Testing
 
 @testable import ClusterAPI
@@ -22,11 +23,11 @@ struct FieldReferenceTests {
         .any: "object", .anys: "list of objects", .list: "list of objects",
     ]
 
-    @Test func page() throws {
+    @Test(.tier(.integration)) func page() throws {
         let introduction = """
             # Spec fields
 
-            <!-- Written by FieldReferenceTests; UPDATE_GOLDEN=1 make unit rewrites it. -->
+            <!-- Written by FieldReferenceTests; UPDATE_GOLDEN=1 make swift-tests rewrites it. -->
 
             The fields of `spec` in `kops.k8s.io/v1alpha2`; they mean what they mean in kops. A field takes effect (✓), or is
             refused by its name (–) unless it only states what is so anyway. A harmless field that has no effect here gets a warning.

@@ -51,7 +51,10 @@ struct PlainestFileTests {
         }
     }
 
-    @Test(arguments: ["--cloud local --zones local-a", "--cloud metal --network-cidr 10.0.0.0/24"])
+    @Test(
+        .tier(.integration),
+        arguments: ["--cloud local --zones local-a", "--cloud metal --network-cidr 10.0.0.0/24"]
+    )
     func withoutACloud(options: String) async throws {
         let world = CloudWorld(
             wire: CloudWire { _ in ("", false) },

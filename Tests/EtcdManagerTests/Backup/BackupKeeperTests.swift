@@ -4,6 +4,7 @@ import NodeOS
 import StateStore
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
@@ -93,7 +94,7 @@ import Testing
         }
     }
 
-    @Test func daysGoByAndTheStoreStaysSmall() async throws {
+    @Test(.tier(.integration)) func daysGoByAndTheStoreStaysSmall() async throws {
         try await BackupScene.run { scene in
             let days = Days(scene)
             let keeper = days.keeper(ScriptedEtcd(), Self.policy)
@@ -149,7 +150,7 @@ import Testing
         }
     }
 
-    @Test func aTrialThatCannotBeMadeIsMadeAgainAfterLongerPauses() async throws {
+    @Test(.tier(.integration)) func aTrialThatCannotBeMadeIsMadeAgainAfterLongerPauses() async throws {
         try await BackupScene.run { scene in
             let days = Days(scene)
             // Its etcd is killed because memory runs out.

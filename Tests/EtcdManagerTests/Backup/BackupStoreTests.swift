@@ -6,6 +6,7 @@ import NodeTesting
 import StateStore
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import EtcdManager
@@ -251,7 +252,8 @@ import Testing
     }
 
     /// Writers die, responses are lost and requests are repeated, but every listed backup is complete.
-    @Test(arguments: Seeded.seeds(200)) func noHalfBackupIsEverListed(_ seed: UInt64) async throws {
+    @Test(.tier(.integration), arguments: Seeded.seeds(200)) func noHalfBackupIsEverListed(_ seed: UInt64) async throws
+    {
         try await BackupScene.run { scene in
             var random = Seeded(seed)
             let simulated = SimulatedStore(faults: 40)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -199,7 +200,7 @@ struct MachineSettingTests {
         }
     }
 
-    @Test(arguments: effects) func aFieldHasItsEffect(effect: Effect) throws {
+    @Test(.tier(.integration), arguments: effects) func aFieldHasItsEffect(effect: Effect) throws {
         #expect(try Self.has(effect, fields: effect.fields, workers: effect.workers))
         #expect(try !Self.has(effect, fields: "", workers: ""))
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -47,7 +48,7 @@ import Testing
         #expect(await bench.run(Self.update).output == Self.unchanged)
     }
 
-    @Test("an interrupted revert is finished by running it again")
+    @Test("an interrupted revert is finished by running it again", .tier(.integration))
     func interrupted() async throws {
         var bench = try await bench("")
         let repository = ClusterRepository(store: bench.store)

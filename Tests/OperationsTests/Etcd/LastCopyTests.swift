@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -20,7 +21,11 @@ import Testing
         case sealedToOthers
     }
 
-    @Test("a machine with the last copy of damaged keys stays, and validate reports them", arguments: Damage.allCases)
+    @Test(
+        "a machine with the last copy of damaged keys stays, and validate reports them",
+        .tier(.integration),
+        arguments: Damage.allCases
+    )
     func damagedKeyset(damage: Damage) async throws {
         var scene = try await EtcdScene()
         let whole = await scene.bench.store.objects

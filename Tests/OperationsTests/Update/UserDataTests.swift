@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -78,7 +79,9 @@ import Testing
         #expect(document.credentials == nil)
     }
 
-    @Test("what user-data cannot hold is refused before a machine is recorded") func refusals() async throws {
+    @Test("what user-data cannot hold is refused before a machine is recorded", .tier(.integration)) func refusals()
+        async throws
+    {
         var bench = try await Bench.withMetal()
         bench.files = [
             "KEY": "-----BEGIN PGP PUBLIC KEY BLOCK-----\n", "SECRET": "-----BEGIN PGP PRIVATE KEY BLOCK-----\n",

@@ -333,7 +333,7 @@ import Testing
     }
 
     /// An operator who has only just got the keyring has the control plane's report to compare with.
-    @Test(arguments: [Mutation.delete, .older]) func aNewOperatorSeesWhatTheControlPlaneHasSeen(
+    @Test(.tier(.integration), arguments: [Mutation.delete, .older]) func aNewOperatorSeesWhatTheControlPlaneHasSeen(
         _ mutation: Mutation
     ) async throws {
         try await Bench.withOwnKeyring { bench in
