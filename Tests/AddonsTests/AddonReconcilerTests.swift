@@ -4,6 +4,7 @@ import Core
 import FoundationEssentials
 import KubeAPI
 import NodeTesting
+import TestSupport
 import Testing
 
 struct AddonReconcilerTests {
@@ -60,7 +61,9 @@ struct AddonReconcilerTests {
         return try await reconciler.reconcile()
     }
 
-    @Test(arguments: Seeded.seeds(100)) func passesThatAreCutOffLeaveNothingBehind(seed: UInt64) async throws {
+    @Test(.tier(.integration), arguments: Seeded.seeds(100)) func passesThatAreCutOffLeaveNothingBehind(
+        seed: UInt64
+    ) async throws {
         var generator = Seeded(seed)
         for generation in 1...6 {
             let owners = (0..<8).map { ("o\($0)", ["a", "b", "c", nil].randomElement(using: &generator) ?? nil) }

@@ -217,7 +217,7 @@ struct RealChannelTests {
         #expect(try await scene.data() != nil)
     }
 
-    @Test func bothReadersOfYAMLAgree() throws {
+    @Test(.tier(.integration)) func bothReadersOfYAMLAgree() throws {
         let odd = """
             \u{FEFF}a: [y, "y", !!str y, 0644, 0.50, 20:00, ~, 0x1F, -7, 1_000, 1.2.3, "", !!binary aGk=]\r
             on: &x {b: N}

@@ -4,6 +4,7 @@ import ClusterAPI
 import EtcdManager
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -51,7 +52,7 @@ import Testing
         }
     }
 
-    @Test("several lost groups that nobody needs are deleted by the printed command")
+    @Test("several lost groups that nobody needs are deleted by the printed command", .tier(.integration))
     func lostGroups() async throws {
         var scene = try await EtcdScene()
         let before = await machines(scene.bench)

@@ -30,7 +30,7 @@ import Testing
         return nodes
     }
 
-    @Test func everyFileHasReadersOrNone() throws {
+    @Test(.tier(.integration)) func everyFileHasReadersOrNone() throws {
         for tasks in try Self.nodes() {
             for task in tasks where !(task is DirectoryTask || task is ServiceTask) {
                 for path in task.ownedPaths + task.claims.carries {

@@ -4,11 +4,12 @@ import Core
 import FoundationEssentials
 import NodeBuilders
 import NodeTasks
+import TestSupport
 import Testing
 
 /// What keeps a machine safe, beyond the settings of a control plane that `Tests/cis/check` judges.
 @Suite struct MachineSafetyTests {
-    @Test func aWorkersKubeletHasTheJudgedSettingsInEveryMinor() throws {
+    @Test(.tier(.integration)) func aWorkersKubeletHasTheJudgedSettingsInEveryMinor() throws {
         for minor in KubernetesVersion.supportedMinors {
             let (judged, worker) = (try settings(minor, .controlPlane), try settings(minor, .node))
             let differing = judged.symmetricDifference(worker).filter { $0.hasPrefix("kubelet ") }

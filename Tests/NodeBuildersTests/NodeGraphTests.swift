@@ -5,6 +5,7 @@ import Core
 import NodeOS
 import PKI
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import NodeBuilders
@@ -13,7 +14,7 @@ import Testing
 private typealias Graph = NodeTaskGraph
 
 @Suite struct NodeGraphTests {
-    @Test(arguments: KubernetesVersion.supportedMinors, InstanceRole.allCases)
+    @Test(.tier(.integration), arguments: KubernetesVersion.supportedMinors, InstanceRole.allCases)
     func everyMinorBuilds(minor: Int, role: InstanceRole) throws {
         for runtime in ContainerRuntime.allCases where try KubernetesRelease("1.\(minor).0").supports(runtime) {
             let inputs = Samples.inputs(

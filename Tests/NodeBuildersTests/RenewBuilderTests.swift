@@ -6,6 +6,7 @@ import NodeBuilders
 import NodeOS
 import NodeTasks
 import SystemPackage
+import TestSupport
 import Testing
 
 @Suite struct RenewBuilderTests {
@@ -22,7 +23,7 @@ import Testing
     }
 
     /// The renewal service may write only below this directory, and certificates must not depend on other tasks.
-    @Test(arguments: KubernetesVersion.supportedMinors)
+    @Test(.tier(.integration), arguments: KubernetesVersion.supportedMinors)
     func certificatesStandAloneWhereTheServiceMayWrite(minor: Int) throws {
         let tasks = try NodeGraph.certificates(for: Samples.inputs("1.\(minor).0", .controlPlane))
         #expect(try NodeTaskGraph(tasks).count == tasks.count)

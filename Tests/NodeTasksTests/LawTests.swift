@@ -12,7 +12,7 @@ struct LawTests {
     @Test("1: the plan shows everything there is to do", arguments: KindCase.all)
     func planIsNotEmpty(_ kind: KindCase) async throws { try await kind.contract.planIsNotEmpty() }
 
-    @Test("2: the plan is empty after a run", arguments: KindCase.all)
+    @Test("2: the plan is empty after a run", .tier(.integration), arguments: KindCase.all)
     func convergedPlanIsEmpty(_ kind: KindCase) async throws { try await kind.contract.convergedPlanIsEmpty() }
 
     @Test("3: a plan changes nothing", arguments: KindCase.all)

@@ -61,7 +61,7 @@ struct PruningTests {
         ),
     ]
 
-    @Test("objects go in the reverse of the order in which they came", arguments: Seeded.seeds(5))
+    @Test("objects go in the reverse of the order in which they came", .tier(.integration), arguments: Seeded.seeds(5))
     func order(seed: UInt64) async throws {
         var random = Seeded(seed)
         let tasks = Self.related.shuffled(using: &random)

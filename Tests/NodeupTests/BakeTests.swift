@@ -8,6 +8,7 @@ import NodeTasks
 import NodeTesting
 import PKI
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Nodeup
@@ -104,7 +105,7 @@ import Testing
         #expect(await #expect(throws: Failure.self) { try await bake(node) }?.code == "image-altered")
     }
 
-    @Test("an interrupted bake leaves no receipt that fails, and can be run again")
+    @Test("an interrupted bake leaves no receipt that fails, and can be run again", .tier(.integration))
     func interrupted() async throws {
         for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 7) {
             let node = FakeNode(blank)
@@ -138,7 +139,11 @@ import Testing
         #expect(failure?.message.contains("/srv/main/data") == true)
     }
 
-    @Test("after a reset the machine can join again, even if its cluster had other files", arguments: [false, true])
+    @Test(
+        "after a reset the machine can join again, even if its cluster had other files",
+        .tier(.integration),
+        arguments: [false, true]
+    )
     func reset(differs: Bool) async throws {
         let node = try await baked()
         var inputs = inputs

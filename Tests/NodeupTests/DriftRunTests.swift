@@ -8,6 +8,7 @@ import NodeTesting
 import StateStore
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Nodeup
@@ -77,7 +78,11 @@ import Testing
         #expect(report.isAsDeclared, "\(report.differences)")
     }
 
-    @Test("a run that is under way before, after or during the comparison disturbs it", arguments: [0, 1, 2])
+    @Test(
+        "a run that is under way before, after or during the comparison disturbs it",
+        .tier(.integration),
+        arguments: [0, 1, 2]
+    )
     func aRunDisturbs(moment: Int) async throws {
         let fixture = try await Fixture()
         var held = free

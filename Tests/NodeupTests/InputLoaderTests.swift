@@ -7,6 +7,7 @@ import NodeTesting
 import PKI
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Nodeup
@@ -150,7 +151,7 @@ import Testing
     ]
 
     /// A running machine keeps what it has and reports the reason; one that has never run does nothing.
-    @Test(arguments: tamperings) func whatWasAlteredIsRefusedByNameAndNothingChanges(
+    @Test(.tier(.integration), arguments: tamperings) func whatWasAlteredIsRefusedByNameAndNothingChanges(
         _ tampering: Tampering
     ) async throws {
         let scene = try await Scene()
@@ -194,7 +195,7 @@ import Testing
         ]
 
     /// The machine stays entirely as it is, and reports how to make it follow.
-    @Test(arguments: changes) func whatPodsWouldNotSurviveWaitsForAnOperator(
+    @Test(.tier(.integration), arguments: changes) func whatPodsWouldNotSurviveWaitsForAnOperator(
         _ change: (to: String, runtime: ContainerRuntime, stage: NodeStage, isAttended: Bool, isFollowed: Bool)
     ) async throws {
         let scene = try await Scene()

@@ -7,12 +7,13 @@ import NodeOS
 import NodeTasks
 import NodeTesting
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import Nodeup
 
 @Suite("registry credentials") struct RegistryLoginRunTests {
-    @Test("they reach kubelet, are replaced, and leave the machine, and no plan shows them")
+    @Test("they reach kubelet, are replaced, and leave the machine, and no plan shows them", .tier(.integration))
     func life() async throws {
         let node = FakeNode(Fixture.machine)
         var inputs = Fixture.inputs("nodes-1", "10.0.0.20")

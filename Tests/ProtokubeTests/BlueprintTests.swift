@@ -6,6 +6,7 @@ import NodeBuilders
 import NodeOS
 import NodeTesting
 import StateStore
+import TestSupport
 import Testing
 
 @testable import Protokube
@@ -33,7 +34,7 @@ import Testing
         return try await scene.status().phase == phase
     }
 
-    @Test func anEtcdClusterThatComesLaterIsTakenUp() async throws {
+    @Test(.tier(.integration)) func anEtcdClusterThatComesLaterIsTakenUp() async throws {
         try await scene.provision()
         async let ending = scene.run.run(once: false)
         try await once(.converged) { try await fixture.seal(Self.grown) }

@@ -2,6 +2,7 @@
 import Core
 import FoundationEssentials
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import StateStore
@@ -106,7 +107,9 @@ import Testing
 
     /// Flips every bit of the object. White space, another reader's box and spare bits of Base64 may change unnoticed,
     /// since they do not affect what is read; the secret then still opens correctly.
-    @Test(arguments: SecretReader.allCases) func anAlteredSecretIsNeverAnother(_ reader: SecretReader) async throws {
+    @Test(.tier(.integration), arguments: SecretReader.allCases) func anAlteredSecretIsNeverAnother(
+        _ reader: SecretReader
+    ) async throws {
         let secret: [UInt8] = [1, 2, 3]
         try await write(secret, as: "s", for: reader)
         let place = try Self.layout.secret("s", for: reader)

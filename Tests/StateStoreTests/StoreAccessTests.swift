@@ -2,6 +2,7 @@
 import ClusterAPI
 import FoundationEssentials
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import StateStore
@@ -61,7 +62,7 @@ import Testing
         }
     }
 
-    @Test(arguments: Seeded.seeds(20)) func aWorkerHasNoBusinessElsewhere(_ seed: UInt64) throws {
+    @Test(.tier(.integration), arguments: Seeded.seeds(20)) func aWorkerHasNoBusinessElsewhere(_ seed: UInt64) throws {
         var random = Seeded(seed)
         let others = [
             ["a.example.com", "private", "control-plane"], ["a.example.com", "private", "admin"],

@@ -43,13 +43,16 @@ struct AWSFlagTests {
         #expect(repeated.contains(second.prefix { $0 != "=" }))
     }
 
-    @Test(arguments: [
-        ("--channel none", "channel: none"), ("--authorization RBAC", "rbac: {}"),
-        ("--node-image ami-1", "image: ami-1"),
-        ("--master-image ami-1", "image: ami-1"), ("--master-zones us-east-1b", "zone: us-east-1b"),
-        ("--api-loadbalancer-class network", "loadBalancer:"),
-        ("--topology private --bastion=true", "role: Bastion"), (#"--cloud-labels Owner="x""#, "Owner: x\n"),
-    ])
+    @Test(
+        .tier(.integration),
+        arguments: [
+            ("--channel none", "channel: none"), ("--authorization RBAC", "rbac: {}"),
+            ("--node-image ami-1", "image: ami-1"),
+            ("--master-image ami-1", "image: ami-1"), ("--master-zones us-east-1b", "zone: us-east-1b"),
+            ("--api-loadbalancer-class network", "loadBalancer:"),
+            ("--topology private --bastion=true", "role: Bastion"), (#"--cloud-labels Owner="x""#, "Owner: x\n"),
+        ]
+    )
     func aFlagOfKopsHasItsEffect(flags: String, line: String) async throws {
         #expect(try await specs("--zones us-east-1a \(flags)").ranges(of: line).count == 1)
     }
@@ -69,7 +72,7 @@ struct AWSFlagTests {
         #expect(balancers.count == 1)
     }
 
-    @Test func tagsThatAWSRefusesAreRefusedWhenTheyAreWritten() async throws {
+    @Test(.tier(.integration)) func tagsThatAWSRefusesAreRefusedWhenTheyAreWritten() async throws {
         let many = (1...44).map { "k\($0)=v" }.joined(separator: ",")
         for labels in ["a=b;c", "aws:a=b", "name=a", "\(String(repeating: "k", count: 129))=v", many] {
             #expect(

@@ -187,7 +187,7 @@ struct AWSTests {
         try await checkSignatures(false)
     }
 
-    @Test("what has no effect on AWS is refused by name") func unsupported() async throws {
+    @Test("what has no effect on AWS is refused by name", .tier(.integration)) func unsupported() async throws {
         let bench = AWSBench(endpoint: "http://127.0.0.1:1")
         var text = ""
         for options in [

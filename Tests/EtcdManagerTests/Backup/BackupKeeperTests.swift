@@ -77,7 +77,7 @@ import Testing
         retention: Retention(hourly: 4, daily: 2, monthly: 1)
     )
 
-    @Test func aBackupThatIsNamedDuringAPassStays() async throws {
+    @Test(.tier(.integration)) func aBackupThatIsNamedDuringAPassStays() async throws {
         try await BackupScene.run { scene in
             let days = Days(scene)
             let keeper = days.keeper(ScriptedEtcd(), Self.policy)

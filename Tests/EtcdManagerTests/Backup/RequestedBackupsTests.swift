@@ -42,7 +42,9 @@ import Testing
     }
 
     /// Whatever the order of requests, none is answered by an earlier backup.
-    @Test(arguments: Seeded.seeds(50)) func aBackupAnswersOnlyWhatWasAskedBefore(_ seed: UInt64) async throws {
+    @Test(.tier(.integration), arguments: Seeded.seeds(50)) func aBackupAnswersOnlyWhatWasAskedBefore(
+        _ seed: UInt64
+    ) async throws {
         var random = Seeded(seed)
         var waiting: [Int: Int64] = [:]
         for revision in Int64(1)...40 {

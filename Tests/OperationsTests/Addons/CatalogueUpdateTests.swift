@@ -3,6 +3,7 @@ import Addons
 import ClusterAPI
 import Core
 import StateStore
+import TestSupport
 import Testing
 
 @testable import Catalogue
@@ -90,7 +91,7 @@ struct CatalogueUpdateTests {
         )
     }
 
-    @Test(.enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
+    @Test(.tier(.integration), .enabled(if: AddonCorpus.folder != nil, Corpus.remedy))
     func aPodNetworkIsPublishedWatchedAndCannotBeExchanged() async throws {
         try await AddonCorpus.withRepository { mirror in
             var bench = try await Bench.withCluster(

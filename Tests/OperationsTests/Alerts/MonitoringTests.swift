@@ -4,6 +4,7 @@ import Core
 import Foundation
 import Monitoring
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -46,7 +47,7 @@ struct MonitoringTests {
         #expect(warning.ofAuthority("a", expiring: end).isEmpty == (days == 31))
     }
 
-    @Test func whatWouldStopAComponentIsRefused() async throws {
+    @Test(.tier(.integration)) func whatWouldStopAComponentIsRefused() async throws {
         let scene = try await UpgradeScene("1.34.3")
         let set = "set cluster \(UpgradeScene.cluster) spec."
         let urls = [

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import StateStore
+import TestSupport
 import Testing
 
 @testable import Catalogue
@@ -23,7 +24,7 @@ struct ClusterImageTests {
         )
     }
 
-    @Test func everyImageComesFromTheRegistryAndIsListed() async throws {
+    @Test(.tier(.integration)) func everyImageComesFromTheRegistryAndIsListed() async throws {
         var bench = try await Bench.withGeneration()
         let manifest =
             "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: 'quay.io/b/c:1'}]}}"

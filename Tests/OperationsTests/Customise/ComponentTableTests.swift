@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import TestSupport
 import Testing
 
 @testable import Catalogue
@@ -45,7 +46,8 @@ struct ComponentTableTests {
         #expect(fields.symmetricDifference((Schema.kops.types[table.section] ?? [:]).keys) == [])
     }
 
-    @Test(arguments: ["1.20.3", "1.34.3"]) func everyRowReachesItsComponent(version: String) throws {
+    @Test(.tier(.integration), arguments: ["1.20.3", "1.34.3"]) func everyRowReachesItsComponent(version: String) throws
+    {
         let cluster = try ComponentExamples.cluster(withAllOf: version)
         let start = try ComponentStart(of: cluster)
         for component in Component.allCases {

@@ -6,6 +6,7 @@ import Foundation
 import PKI
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -64,7 +65,7 @@ import Testing
         #expect(redactor.redacted(text: "us-east-1c key/a1b2c3d4") == "us-east-1c [redacted]")
     }
 
-    @Test func noPlantedSecretIsInTheArchive() async throws {
+    @Test(.tier(.integration)) func noPlantedSecretIsInTheArchive() async throws {
         try await Bench.withOwnKeyring { bench in
             let encoded = Data("planted-in-base64".utf8).base64EncodedString()
             bench.files = [

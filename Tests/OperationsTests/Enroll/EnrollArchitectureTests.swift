@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -26,7 +27,10 @@ import Testing
         #expect(try await bench.repository.generations(of: "demo.example.com").current().number == before)
     }
 
-    @Test(arguments: [("armv7l", 32), ("i686", 32), ("riscv64", 64), ("aarch64", 32), ("x86_64", 32)])
+    @Test(
+        .tier(.integration),
+        arguments: [("armv7l", 32), ("i686", 32), ("riscv64", 64), ("aarch64", 32), ("x86_64", 32)]
+    )
     func otherSystemsAreNamed(architecture: String, bits: Int) async throws {
         try await expectRefusal(bench(architecture, bits: bits), "--host", architecture)
     }

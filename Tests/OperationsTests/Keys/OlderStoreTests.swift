@@ -5,6 +5,7 @@ import EtcdManager
 import Foundation
 import StateStore
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -60,6 +61,7 @@ import Testing
 
     @Test(
         "updates move it to the current formats with the same keys, while its machines are replaced",
+        .tier(.integration),
         arguments: ["older-store", "store-without-codes"]
     )
     func migration(fixture: String) async throws {

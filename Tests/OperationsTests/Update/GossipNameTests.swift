@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -17,10 +18,13 @@ struct GossipNameTests {
         return nodes.allSatisfy { $0.usesGossip == true }
     }
 
-    @Test(arguments: [
-        ("a.k8s.local", true), ("a.k8s.local --dns none", false), ("a.k8s.local --no-gossip", false),
-        ("a.example.com", false), ("a.example.com --gossip", true),
-    ])
+    @Test(
+        .tier(.integration),
+        arguments: [
+            ("a.k8s.local", true), ("a.k8s.local --dns none", false), ("a.k8s.local --no-gossip", false),
+            ("a.example.com", false), ("a.example.com --gossip", true),
+        ]
+    )
     func theNameOrAnOptionChooses(options: String, expected: Bool) async throws {
         let bench = Bench()
         try await bench.succeed("create cluster \(options) \(release)")

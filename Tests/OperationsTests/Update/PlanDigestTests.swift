@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -108,7 +109,7 @@ import Testing
         await expectOutdated("\(Self.reconcile) --yes --expect-plan \(String(repeating: "0", count: 64))", bench)
     }
 
-    @Test("of reconcile covers the rolling update, even if nothing else changes")
+    @Test("of reconcile covers the rolling update, even if nothing else changes", .tier(.integration))
     func rollingSteps() async throws {
         var world = try await FleetWorld(workers: 2)
         try await world.bench.edit("ig nodes", "  role:", "  image: bookworm\n  role:")

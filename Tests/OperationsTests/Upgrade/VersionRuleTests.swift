@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -84,7 +85,8 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
         )
     }
 
-    @Test("the next minor waits for the control plane, and for kubelets beyond the skew") func laggards() async throws {
+    @Test("the next minor waits for the control plane, and for kubelets beyond the skew", .tier(.integration))
+    func laggards() async throws {
         var scene = try await UpgradeScene("1.20.2")
         try await scene.declare("1.21.0")
         #expect(await scene.bench.run("update cluster demo.example.com").output.contains("1.21 cannot emulate 1.20"))
@@ -107,7 +109,7 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
         try await scene.bench.succeed(update)
     }
 
-    @Test("a minor can be reverted until the control plane has taken it, and then only on purpose")
+    @Test("a minor can be reverted until the control plane has taken it, and then only on purpose", .tier(.integration))
     func downgrade() async throws {
         var scene = try await UpgradeScene("1.20.2")
         try await scene.declare("1.21.0")

@@ -289,7 +289,7 @@ import Testing
         return (bench, older)
     }
 
-    @Test func everyObjectOfBareMetal() async throws {
+    @Test(.tier(.integration)) func everyObjectOfBareMetal() async throws {
         let ((bench, older), others) = try await (metal(), metal().bench.store.objects)
         let (whole, before) = await (bench.store.objects, lines(of: bench))
         let own = whole.filter { !Set($0.key.parts).isDisjoint(with: ["agents", "join", "machines"]) }

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import StateStore
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -88,7 +89,7 @@ import Testing
         #expect(result.code == (isTended ? 2 : 0), "\(result.text)")
     }
 
-    @Test func aRollingUpdateDrainsNothingWhileDNSIsMissing() async throws {
+    @Test(.tier(.integration)) func aRollingUpdateDrainsNothingWhileDNSIsMissing() async throws {
         let world = try await FleetWorld(workers: 2)
         let names = await world.fleet.nodes.keys.sorted()
         var system = TestSystem(nodes: names)
