@@ -117,7 +117,9 @@ struct LocalControlGroups: Sendable {
     func exists(_ name: String) -> Bool { directories(of: name).contains(where: \.exists) }
 
     private static func children(_ directory: FilePath) -> [FilePath] {
-        directory.entries.map { directory.appending($0) }.filter(\.isDirectory)
+        // Nearly all entries are files, and making a path of each would take most of a command's time.
+        let parent = directory.string
+        return directory.entries.filter { access("\(parent)/\($0)/.", F_OK) == 0 }.map { directory.appending($0) }
     }
 
     private static func processes(below directory: FilePath, depth: Int = .max) -> [pid_t] {
