@@ -6,29 +6,32 @@ import Core
 /// - Source: Kubernetes `pkg/kubelet/apis/config/validation`, and the checks of kubelet's managers at their start.
 struct KubeletLayers {
     /// Each overrides those before it; the last is the group's.
-    private let layers: [(section: String, flags: [String: FlagValue])]
+    private let layers: [KubeletLayer]
     let merged: [String: FlagValue]
 
     init(of group: InstanceGroup, in cluster: Cluster) {
         let isControlPlane = group.spec.role.role == .controlPlane
         layers = [
-            ("kubelet", cluster.spec.kubelet),
-            ("masterKubelet", isControlPlane ? cluster.spec.controlPlaneKubelet : [:]),
-            ("kubelet", group.spec.kubelet),
+            KubeletLayer(cluster.spec.kubelet, in: "kubelet"),
+            KubeletLayer(isControlPlane ? cluster.spec.controlPlaneKubelet : [:], in: "masterKubelet"),
+            KubeletLayer(group.spec.kubelet, in: "kubelet"),
         ]
-        merged = layers.reduce(into: [:]) { all, next in all.merge(next.flags) { $1.over($0) } }
+        merged = layers.reduce([:]) { $1.over($0) }
     }
 
     /// The problems of either the group or the cluster; each belongs to the last section that has a part in it.
     func problems(ofGroup: Bool) -> [SpecProblem] {
         // A value that is wrong by itself is reported as that.
-        guard FlagRule.problems(of: merged, in: "kubelet").isEmpty else { return [] }
+        let checkable = merged.filter {
+            FlagTable.kubelet.setting(ofField: $0.key)?.kind != .map || !$0.value.members.isEmpty
+        }
+        guard FlagRule.problems(of: checkable, in: "kubelet").isEmpty else { return [] }
         return (imageCollection + softEviction + reservations + shutdown).compactMap { clash in
-            guard let last = layers.lastIndex(where: { layer in clash.fields.contains { layer.flags[$0] != nil } }),
-                let field = clash.fields.first(where: { layers[last].flags[$0] != nil }),
+            guard let last = layers.lastIndex(where: { layer in clash.fields.contains { layer.path(of: $0) != nil } }),
+                let path = clash.fields.compactMap(layers[last].path).first,
                 (last == layers.count - 1) == ofGroup
             else { return nil }
-            return SpecProblem(SpecPath("spec", layers[last].section, field), clash.message)
+            return SpecProblem(path, clash.message)
         }
     }
 
@@ -37,7 +40,13 @@ struct KubeletLayers {
         let message: String
     }
 
-    private func text(_ field: String) -> String { merged[field]?.argument ?? "" }
+    /// The value that kubelet gets for a field, by its flag or else from its configuration.
+    private func text(_ field: String) -> String {
+        if let value = merged[field] { return value.argument }
+        let value = merged["extraConfig"]?.encoded[field]
+        let members = value?.object.map { FlagValue.map($0.compactMapValues(\.scalarText)).argument }
+        return members ?? value?.scalarText ?? ""
+    }
 
     private var imageCollection: [Clash] {
         let fields = ["imageGCLowThresholdPercent", "imageGCHighThresholdPercent"]
@@ -75,10 +84,10 @@ struct KubeletLayers {
             .filter { enforced.contains($0.0) && text($0.1).isEmpty }
             .map { Clash(fields: ["enforceNodeAllocatable", $0.1], message: "enforcing \($0.0) needs \($0.1)") }
         let reservesCPU = ["kubeReserved", "systemReserved"].contains { field in
-            guard case .map(let amounts)? = merged[field] else { return false }
-            return amounts["cpu"]?.contains { "123456789".contains($0) } == true
+            FlagValue.text(text(field)).pairs["cpu"]?.contains { "123456789".contains($0) } == true
         }
-        if text("cpuManagerPolicy") == "static", !reservesCPU {
+        let namesCPUs = !(merged["extraArgs"]?.members["reserved-cpus"] ?? text("reservedSystemCPUs")).isEmpty
+        if text("cpuManagerPolicy") == "static", !reservesCPU, !namesCPUs {
             clashes.append(
                 Clash(
                     fields: ["cpuManagerPolicy", "kubeReserved", "systemReserved"],
