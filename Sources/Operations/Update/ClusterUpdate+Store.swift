@@ -17,6 +17,7 @@ extension ClusterUpdate {
     /// What would keep the cluster from working, although the plan can be applied.
     package func warnings(about plan: UpdatePlan) async -> [String] {
         var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
+        lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion)
         lines += plan.lock.imageWarnings
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
         let spec = cluster.cluster.spec

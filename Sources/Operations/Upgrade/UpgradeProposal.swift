@@ -107,7 +107,10 @@ extension ClusterUpgrade {
             ("KubernetesVersion", old.kubernetes.description, new.kubernetes.description),
         ]
         let isPending = new == old && old != start
-        let warnings: [String] = RuntimeAge.warnings(for: declaration.cluster, with: new).map { "warning: \($0)" }
+        let removed = RemovedSettings.warnings(for: declaration.cluster, in: new.kubernetes)
+        let warnings: [String] = (removed + RuntimeAge.warnings(for: declaration.cluster, with: new)).map {
+            "warning: \($0)"
+        }
         return UpgradeProposal(
             changes: fields.filter { $0.old != $0.new },
             advice: published.map { UpgradeStep(old: $0, new: new).advice(for: name) } ?? [],

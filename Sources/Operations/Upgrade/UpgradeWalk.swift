@@ -83,7 +83,9 @@ extension ClusterUpgrade {
         }
         let path = try await path(to: release, finishing: finishing)
         for step in path.steps { try await verified(step.new) }
-        let warnings = RuntimeAge.warnings(for: declaration.cluster, with: path.end)
+        let warnings =
+            RuntimeAge.warnings(for: declaration.cluster, with: path.end)
+            + RemovedSettings.warnings(for: declaration.cluster, in: path.end.kubernetes)
         return UpgradeWalk(steps: path.steps, advice: path.end.choices(for: name), warnings: warnings, upgrade: self)
     }
 }

@@ -51,7 +51,7 @@ extension FlagTable {
         concurrentRcSyncs --concurrent-rc-syncs from=23
         concurrentReplicasetSyncs --concurrent-replicaset-syncs
         concurrentResourceQuotaSyncs --concurrent-resource-quota-syncs
-        concurrentServiceSyncs --concurrent-service-syncs
+        concurrentServiceSyncs --concurrent-service-syncs until=36
         concurrentServiceaccountTokenSyncs --concurrent-serviceaccount-token-syncs
         configureCloudRoutes idle # no pod network here needs the cloud's routes
         controllers --controllers
