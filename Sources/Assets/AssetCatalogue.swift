@@ -13,13 +13,14 @@ package struct AssetCatalogue {
     package var bootstrapper = Bootstrapper.nodeup
     /// Whether the components' images come from a registry instead of archives.
     package var pullsImages = false
+    package var cniVersion = Self.cniVersion
 
     /// The etcd release to use if the spec names none.
     package static let etcdVersion = "3.4.23"
     /// The official release site.
     package static let releaseSite = "https://dl.k8s.io/release"
-    /// The release of the CNI plugins.
-    static let cniVersion = "1.1.1"
+    /// The release of the CNI plugins if the spec names none.
+    package static let cniVersion = "1.1.1"
 
     /// Images that a repository may contain in addition to those of the release site; otherwise they are pulled from a
     /// registry.
@@ -91,7 +92,7 @@ package struct AssetCatalogue {
     }
 
     private var cni: AssetResolver.Request {
-        let file = "v\(Self.cniVersion)/cni-plugins-linux-\(architecture)-v\(Self.cniVersion).tgz"
+        let file = "v\(cniVersion)/cni-plugins-linux-\(architecture)-v\(cniVersion).tgz"
         let url = "https://github.com/containernetworking/plugins/releases/download/\(file)"
         return AssetResolver.Request(
             name: "cni-plugins",

@@ -35,8 +35,8 @@ public struct VersionPolicy: Sendable {
     /// The oldest containerd for a minor release, such as `1.7.0`.
     ///
     /// - Source: the oldest release in each row of the table in containerd's `RELEASES.md`.
-    /// - Differs: that table wants 1.7.28 for 1.35, and 2.2 for 1.36. Any 1.7 passes here, since kubelet keeps working
-    ///   with it until 1.38 (KEP-4033), and distributions mend their release without raising its number.
+    /// - Differs: that table wants 1.7.28 for 1.35. Any 1.7 passes here, since distributions mend their release without
+    ///   raising its number.
     package static func oldestContainerd(forMinor minor: Int) -> String {
         switch minor {
         case ..<26: "1.4.0"
@@ -46,8 +46,8 @@ public struct VersionPolicy: Sendable {
         case 31: "1.6.34"
         case 32, 33: "1.6.36"
         case 34: "1.6.39"
-        case 35...37: "1.7.0"
-        default: "2.0.0"
+        case 35: "1.7.0"
+        default: "2.2.0"
         }
     }
 

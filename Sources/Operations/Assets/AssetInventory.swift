@@ -79,6 +79,27 @@ struct AssetInventory {
         return roles(on: architecture).flatMap(catalogue.requests) + [catalogue.agent(Self.agent)] + runtimes
     }
 
+    /// Whether the files that another inventory does not need can be had.
+    ///
+    /// A mirror has to hold them itself, since its machines may reach nothing else.
+    func hasFiles(beyond other: AssetInventory) async throws -> Bool {
+        let base = repository().base
+        let resolver = try await AssetResolver(base: base, mirrors: [], http: world.http)
+        let isSealed = base != AssetCatalogue.releaseSite || cluster.cluster.spec.assets?.sealed == true
+        for architecture in cluster.architectures {
+            let known = try other.requests(for: architecture)
+            do {
+                _ = try await resolver.resolve(
+                    requests(for: architecture).filter { !known.contains($0) },
+                    isSealed: isSealed
+                )
+            } catch let failure as Failure where failure.code == "asset-unknown" {
+                return false
+            }
+        }
+        return true
+    }
+
     /// Whether a lock has all of these and the preloaded images, for every role that needs them.
     func isComplete(_ lock: AssetLock, for architecture: Architecture) throws -> Bool {
         try Set(requests(for: architecture).map(\.path)).isSubset(of: lock.assets.map(\.path))
@@ -98,6 +119,15 @@ struct AssetInventory {
             controlPlane: try KubernetesRelease(cluster.kubernetesVersion.description),
             etcdVersion: cluster.etcd.version ?? AssetCatalogue.etcdVersion
         )
+        if let version = cluster.cluster.cniPlugins {
+            guard KubernetesVersion(version) != nil else {
+                throw CommandFailure(
+                    "the annotation \(Cluster.cniPluginsAnnotation) of \(cluster.name) is not a release",
+                    remedy: "write three numbers, such as \(CurrentRelease.cniPlugins.version)"
+                )
+            }
+            catalogue.cniVersion = version
+        }
         catalogue.architecture = architecture
         catalogue.bootstrapper = cluster.bootstrapper
         catalogue.pullsImages = ImageRewrite(cluster.cluster.spec) != nil

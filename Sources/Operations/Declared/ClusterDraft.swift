@@ -63,8 +63,13 @@ package struct ClusterDraft {
         let unlisted = isOwn ? KubernetesVersion(major: 1, minor: 20, patch: 2) : KubernetesVersion.standard
         kubernetesVersion = kubernetes ?? listed.kubernetes(runtime: containerRuntime, etcd: etcd) ?? unlisted
         let usual = isOwn ? nil : VersionPolicy.etcd(forNew: kubernetesVersion.minor)
-        etcdVersion = etcd ?? listed.etcd(for: kubernetesVersion, preferring: usual)
+        let isCurrent = isOfficial && kubernetesVersion.minor >= CurrentRelease.firstMinor
+        etcdVersion =
+            etcd ?? listed.etcd(for: kubernetesVersion, preferring: isCurrent ? CurrentRelease.etcd.version : usual)
     }
+
+    /// What a mirror has of the current releases is found by the first update.
+    private var isOfficial: Bool { fileRepository == AssetCatalogue.releaseSite }
 
     package var cluster: Cluster {
         var spec = ClusterSpec()
@@ -100,7 +105,9 @@ package struct ClusterDraft {
         if !preloadImages.isEmpty {
             metadata.annotations[AssetInventory.preloadAnnotation] = preloadImages.joined(separator: ",")
         }
-        return Cluster(metadata: metadata, spec: spec)
+        var cluster = Cluster(metadata: metadata, spec: spec)
+        for release in CurrentRelease.allCases where isOfficial { release.declare(in: &cluster) }
+        return cluster
     }
 
     package var groups: [InstanceGroup] {

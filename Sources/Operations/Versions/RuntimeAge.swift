@@ -8,7 +8,13 @@ package enum RuntimeAge {
     private static let distributions: [(words: [String], name: String, containerd: String)] = [
         (["bookworm", "debian-12"], "Debian 12", "1.6.20"), (["trixie", "debian-13"], "Debian 13", "1.7.24"),
     ]
-    private static let remedy = "use an image with a newer one, such as Debian 13, or set spec.containerd.version"
+    private static func remedy(for release: KubernetesVersion) -> String {
+        guard release.minor >= CurrentRelease.firstMinor else {
+            return "use an image with a newer one, such as Debian 13, or set spec.containerd.version"
+        }
+        return "set spec.containerd.version to \(CurrentRelease.containerd.version) and spec.containerd.runc.version to"
+            + " \(CurrentRelease.runc.version), and then run a rolling update"
+    }
 
     /// One line for each distribution that the groups' images name, and whose containerd is too old.
     package static func warnings(for cluster: ResolvedCluster) -> [String] {
@@ -30,7 +36,7 @@ package enum RuntimeAge {
                 return nil
             }
             let names = groups.map(\.metadata.name).joined(separator: ", ")
-            return "\(distribution.name), the image of \(names), has \(fault); \(remedy)"
+            return "\(distribution.name), the image of \(names), has \(fault); \(remedy(for: versions.kubernetes))"
         }
     }
 
@@ -43,7 +49,7 @@ package enum RuntimeAge {
                 runtime.hasPrefix(scheme),
                 let fault = Self.fault(of: String(runtime.dropFirst(scheme.count)), for: release)
             else { return nil }
-            return ValidationReport.Problem(kind: "Node", name: name, message: "has \(fault); \(remedy)")
+            return ValidationReport.Problem(kind: "Node", name: name, message: "has \(fault); \(remedy(for: release))")
         }
     }
 

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Testing
+
+@testable import CommandTesting
+
+/// The releases of the runtime, the CNI plugins and etcd that a cluster gets.
+struct CurrentReleaseTests {
+    @Test(arguments: ["1.35.0", "1.36.0"])
+    func aNewClusterNamesThem(kubernetes: String) async {
+        let result = await Bench().run(
+            "create cluster demo.example.com --cloud local --kubernetes-version \(kubernetes) --dry-run -o yaml"
+        )
+        #expect(result.code == 0, "\(result.text)")
+        for release in CurrentRelease.allCases {
+            #expect(result.output.contains(release.version) == (kubernetes == "1.36.0"))
+        }
+    }
+
+    @Test(arguments: [[], ["/containerd/", "/runc/", "/v1.9.1/"]])
+    func aMirrorGivesWhatItHasAndARunningClusterKeepsThat(lacking: [String]) async {
+        var bench = Bench()
+        bench.fileRepository = RepositoryHTTP(lacking: lacking)
+        let created = await bench.run(
+            "create cluster demo.example.com --cloud local --image trixie --kubernetes-version 1.36.0 --file-repository \(RepositoryHTTP.url) --yes"
+        )
+        #expect(created.code == 0, "\(created.text)")
+        bench.fileRepository = RepositoryHTTP()
+        let later = await bench.run("update cluster demo.example.com --yes")
+        #expect(later.text.contains("set spec.containerd.version to") == !lacking.isEmpty, "\(later.text)")
+        let spec = await bench.run("get cluster demo.example.com -o yaml").output
+        for release in [CurrentRelease.containerd, .runc, .cniPlugins] {
+            #expect(spec.contains(release.version) == lacking.isEmpty)
+        }
+    }
+}
