@@ -69,6 +69,14 @@ struct NATGateway: AWSObject {
             let found = try await client.unlessAbsent { try await $0.call(.ec2, "DescribeNatGateways", query) }
             gateway = found?.list("natGatewaySet").first ?? gateway
         }
+        if gateway["state"] == "pending" {
+            throw Failure(
+                .permanent,
+                code: "nat-gateway-pending",
+                "the NAT gateway is still pending after ten minutes",
+                hint: "run the command again"
+            )
+        }
         guard gateway["state"] == "failed" else { return }
         throw Failure(.permanent, code: "aws-refused", gateway["failureMessage"], hint: "mend that, and try again")
     }

@@ -26,6 +26,7 @@ extension AWSModel {
         }
         var statements = storeStatements(of: role) + (role == .controlPlane ? controlPlaneStatements : [])
         if spec.allowsCloudRegistry { statements.append(Self.registryStatement) }
+        if spec.allowsCloudRegistry, fillsRegistryCache { statements.append(Self.registryCacheStatement) }
         // Until then the role keeps kops' own statements for these, and IAM has no room for both.
         let isCommitted = !cluster.canReturnToKops
         if isCommitted { statements += addonStatements(of: role) }
@@ -57,6 +58,16 @@ extension AWSModel {
             "ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:DescribeRepositories",
             "ecr:GetAuthorizationToken", "ecr:GetDownloadUrlForLayer", "ecr:GetRepositoryPolicy", "ecr:ListImages",
         ],
+        on: ["*"]
+    )
+
+    private var fillsRegistryCache: Bool {
+        cluster.groups.contains { cluster.containerd(for: $0)?.sendsCloudCredentialsToMirrors == true }
+    }
+
+    /// The first pull through a cache creates its repository, and imports the image.
+    private static let registryCacheStatement = allowing(
+        ["ecr:BatchImportUpstreamImage", "ecr:CreateRepository", "ecr:ReplicateImage", "ecr:TagResource"],
         on: ["*"]
     )
 
