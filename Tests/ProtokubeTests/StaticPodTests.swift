@@ -214,6 +214,22 @@ import Testing
         #expect(await machine.flag == "new")
     }
 
+    @Test(arguments: [false, true]) func anAPIServerThatKeepsItsOldManifestKeepsTheTurn(stops: Bool) async throws {
+        let leases = Shared()
+        let machine = Machine("a", leases)
+        await machine.declare("old")
+        _ = await code(machine.step)
+        machine.server.mirror.value = await machine.handed()
+        await machine.declare("new")
+        _ = await code(machine.restart)
+        machine.server.answer(stops ? Self.down : nil)
+        _ = await code(machine.step)
+        machine.server.answer(nil)
+        machine.clock.advance(by: .seconds(600))
+        #expect(await code(machine.restart) == "api-server-restarts")
+        #expect(leases.holder == "a")
+    }
+
     @Test func aMachineThatIsGoneHoldsNobodyUp() async throws {
         let leases = Shared()
         _ = try leases.write(MachineLease(holder: "gone"))
@@ -272,8 +288,10 @@ import Testing
         await machine.declare("new")
         _ = await code(machine.restart)
         #expect(machine.runs.value == nil)
-        // The API server was never seen to be down.
-        machine.clock.advance(by: .seconds(15))
+        // The API server was never seen to be down, but kubelet reports the new one as ready.
+        machine.server.mirror.value = await machine.handed()?.overlaid(with: [
+            "status": ["conditions": [["type": "Ready", "status": "True"]]]
+        ])
         #expect(await code(machine.restart) == nil)
         #expect(await code(machine.restart) == nil)
         #expect(machine.runs.value == 7)

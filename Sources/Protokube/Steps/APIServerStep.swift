@@ -68,6 +68,7 @@ struct APIServerRestartStep: Step {
             // Read before the manifests, which may change in between.
             let applied = await pods.appliedGeneration()
             guard case .outdated = try await pods.podState(of: NodePaths.apiServerManifest) else {
+                if try await turn.isTaken() { try await requireNewServer(hasStopped: true) }
                 if let applied { await runs(applied) }
                 restart.end()
                 // protokube may have restarted since it took the turn.
@@ -80,11 +81,20 @@ struct APIServerRestartStep: Step {
             try await pods.hand(NodePaths.apiServerManifest)
         }
         try await api.ready()
-        guard restart.isOver else {
-            throw Failure(.waiting, code: "api-server-restarts", "kubelet is about to restart the API server")
-        }
+        if restart.wasSilent { recess.end() }
+        try await requireNewServer(hasStopped: restart.wasSilent)
         restart.end()
         recess.end()
         try await turn.giveBack()
+    }
+
+    /// kubelet replaces the mirror pod when it takes a manifest; a stop alone proves nothing, since it may find an older copy.
+    private func requireNewServer(hasStopped: Bool) async throws {
+        if let mirror = try await api.systemPod("kube-apiserver-\(turn.identity)") {
+            if try await pods.isHanded(mirror, as: NodePaths.apiServerManifest), hasStopped || mirror.isReady { return }
+        } else if hasStopped {
+            return
+        }
+        throw Failure(.waiting, code: "api-server-restarts", "kubelet is about to restart the API server")
     }
 }
