@@ -32,6 +32,8 @@ public enum DisruptiveChange: Sendable, Equatable {
             self = .drain("Kubernetes changes from \(old.kubernetesVersion) to \(new.kubernetesVersion)")
         } else if old.assets["containerd"]?.sha256 != new.assets["containerd"]?.sha256 {
             self = .drain("containerd changes from \(Self.containerd(of: old)) to \(Self.containerd(of: new))")
+        } else if let setting = ResourceManagers(new).difference(from: ResourceManagers(old)) {
+            self = .drain("kubelet's \(setting) changes")
         } else if let addon = new.addonDigests?.filter({ old.addonDigests?[$0] ?? $1 != $1 }).keys.min() {
             self = .drain("the add-on \(addon) changes, and has needsRollingUpdate")
         } else {

@@ -24,6 +24,31 @@ extension NodeConfig {
         return String(parts.sorted().joined(separator: "\0").utf8.sha256.prefix(16))
     }
 
+    /// The same configuration with another one's settings for kubelet and the runtime.
+    ///
+    /// Keys, authorities and the control plane stay as they are, since they must never go back on one machine alone.
+    package func withKubeletSettings(of other: NodeConfig) -> NodeConfig {
+        var config = self
+        config.flags["kubelet"] = other.flags["kubelet"]
+        config.kubeletConfiguration = other.kubeletConfiguration
+        config.containerd = other.containerd
+        config.sysctls = other.sysctls
+        config.tasks = other.tasks
+        for name in ["kubelet", "pause", "cni-plugins", "containerd", "runc"] {
+            config.assets[name] = other.assets[name]
+        }
+        if role == .node { config.kubernetesVersion = other.kubernetesVersion }
+
+        var images = images ?? [:]
+        images["pause"] = other.images?["pause"]
+        config.images = images.isEmpty ? nil : images
+        let kept = controlPlaneFiles
+        let files =
+            (files ?? []).filter { kept.contains($0.path) } + (other.files ?? []).filter { !kept.contains($0.path) }
+        config.files = files.isEmpty ? nil : files
+        return config
+    }
+
     /// The declared part of `config.toml`, which containerd reads only when it starts.
     package var containerdSettings: String { containerd?.configOverride ?? TOML.document(containerd?.settings ?? [:]) }
 

@@ -12,7 +12,7 @@ public enum NodeGraph {
         APIServerBuilder(), EtcdBuilder(), AdminBuilder(), ProtokubeBuilder(), ControllerManagerBuilder(),
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), PackagesBuilder(), DriftBuilder(),
         FollowBuilder(), RenewBuilder(), OperatorTasksBuilder(), RegistryBuilder(), ShutdownBuilder(), TimeBuilder(),
-        UpdatesBuilder(),
+        UpdatesBuilder(), NetworkdBuilder(),
         TokenWebhookBuilder(), MonitorBuilder(),
     ]
 

@@ -88,6 +88,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     package var hasGossipAgent: Bool?
     /// The service that keeps the clock right; `nil` if none is installed.
     package var timeService: TimeService?
+    /// The size for the conntrack table: it grows with the processors, and is never less than it is now.
+    package var conntrackEntries: Int?
 
     /// Makes facts from their parts.
     public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {

@@ -73,6 +73,11 @@ public enum NodePaths {
     /// The certificates that kubelet requests and renews by itself.
     package static let requestedCertificates = [KubeletCertificateTask.path, KubeletCertificateTask.servingPath]
 
+    /// A copy of a worker's client certificate, with which it can request a new one if that is damaged.
+    package static let spareCertificate: FilePath = "/var/lib/kopslite/kubelet-client.pem"
+    /// What kubelet's CPU and memory managers have assigned.
+    package static let managerCheckpoints = ["cpu", "memory"].map { "/var/lib/kubelet/\($0)_manager_state" }
+
     static let apiServer: FilePath = "/etc/kubernetes/pki/kube-apiserver"
     static let controllerManager: FilePath = "/etc/kubernetes/pki/kube-controller-manager"
     static let scheduler: FilePath = "/etc/kubernetes/pki/kube-scheduler"

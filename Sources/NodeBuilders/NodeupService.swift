@@ -6,4 +6,6 @@ public enum NodeupService {
     public static let name = "nodeup.service"
     /// The unit as shipped in `systemd/`.
     public static let definition = String(decoding: PackageResources.nodeup_service, as: UTF8.self)
+    package static let monitor = "nodeup-monitor.service"
+    package static let repair = "nodeup-repair.service"
 }

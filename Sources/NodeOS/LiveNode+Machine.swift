@@ -31,6 +31,12 @@ extension LiveNode {
         try await BlockProbe(files: files, runner: runner).makeFilesystem(type, label: label, on: device)
     }
 
+    /// See ``NodeWriter/clearNoise(on:)``.
+    public func clearNoise(on device: FilePath) async throws {
+        guard let status = try await blockDevice(device), status.mayBeNoise, !status.isBlank else { return }
+        try await runner.zeroEnds(of: files.hostPath(of: device), size: status.size)
+    }
+
     /// See ``NodeWriter/settleFilesystem(on:)``.
     public func settleFilesystem(on device: FilePath) async throws {
         try await BlockProbe(files: files, runner: runner).settle(device)

@@ -81,6 +81,8 @@ public protocol NodeWriter: NodeReader {
     func makeFilesystem(_ type: String, label: String?, on device: FilePath) async throws
     /// Clears the record that a device is being formatted, once its file system is known to be complete.
     func settleFilesystem(on device: FilePath) async throws
+    /// Makes a device blank if it shows nothing but what may be the random bytes of a new encrypted volume.
+    func clearNoise(on device: FilePath) async throws
     /// Makes the service manager reload its units.
     func reloadUnits() async throws
     /// Enables or disables a unit.
@@ -109,6 +111,9 @@ public protocol NodeWriter: NodeReader {
 extension NodeWriter {
     /// Does nothing.
     public func pinImage(_ identifier: String, in runtime: String) async throws {}
+
+    /// Does nothing, so that such a device is refused.
+    public func clearNoise(on device: FilePath) async throws {}
 }
 
 /// A path's status according to stat(2).

@@ -13,6 +13,13 @@ public enum CertificateInspector {
         try CertificateFacts(parse(pem, what: "certificate"))
     }
 
+    /// Whether a text has a certificate, followed by the private key that belongs to it.
+    package static func isPair(pem: String) -> Bool {
+        let documents = (try? PEMDocument.parseMultiple(pemString: pem)) ?? []
+        guard let key = documents.first(where: { $0.discriminator.hasSuffix("PRIVATE KEY") }) else { return false }
+        return (try? inspect(pem: pem))?.belongs(toPrivateKey: key.pemString) == true
+    }
+
     static func parse(_ pem: String, what: String) throws -> Certificate {
         do {
             guard let document = try PEMDocument.parseMultiple(pemString: pem).first else {

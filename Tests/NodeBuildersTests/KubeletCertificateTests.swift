@@ -100,7 +100,7 @@ import Testing
                 .init(commonName: "a", usages: [.server]),
                 now: Self.now
             )
-            machine.put(issued.certificate, at: KubeletCertificateTask.servingPath)
+            machine.put(issued.certificate + issued.privateKey, at: KubeletCertificateTask.servingPath)
             #expect(try await task(isRequested: false).find(on: FakeNode(machine)) == expected)
         }
     }

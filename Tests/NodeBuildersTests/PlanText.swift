@@ -62,7 +62,7 @@ enum PlanText {
         case let task as KubeletCertificateTask: [task.isRequested ? "requested" : "first issued by nodeup"]
         case is JoinCertificateTask: ["<secret>"]
         case let task as KubeadmTask: task.outputs.map { "writes \($0)" }
-        case is KubeadmJoinTask: []
+        case is KubeadmJoinTask, is DamagedCertificateTask: []
         default: ["UNKNOWN \(type(of: task))"]
         }
     }

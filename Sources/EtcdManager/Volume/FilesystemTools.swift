@@ -95,15 +95,7 @@ public struct FilesystemPrograms: FilesystemTools {
 
     /// Writes the zeros with dd(1).
     public func zeroEnds(of device: FilePath, size: Int64) async throws {
-        for offset in [0, max(0, size - 1 << 20)] {
-            let place = ["of=\(device)", "seek=\(offset)", "oflag=seek_bytes"]
-            try await runner.run(
-                Command("dd", ["if=/dev/zero", "bs=\(min(size, 1 << 20))", "count=1", "conv=notrunc,fsync"] + place),
-                failing: "format-failed",
-                .transient,
-                hint: "see dmesg for disk errors"
-            )
-        }
+        try await runner.zeroEnds(of: device, size: size)
     }
 
     private func grow(_ device: FilePath, _ filesystem: String, _ command: Command) async throws {

@@ -79,9 +79,8 @@ enum Declare {
             id: .image(name),
             after: [.service(context.runtimeService)]
         )
-        // kubelet does not count sandboxes as users of their image, and an imported one may be in no registry.
-        let isSandbox = name == "pause" || asset.image == context.sandboxImage
-        task.isPinned = isSandbox && context.config.containerRuntime == .containerd
+        // kubelet removes unused images when the disk fills, and an imported one may be in no registry.
+        task.isPinned = context.config.containerRuntime == .containerd
         return task
     }
 

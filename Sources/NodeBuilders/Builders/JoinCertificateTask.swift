@@ -2,10 +2,10 @@
 import Convergence
 import Core
 import FoundationEssentials
-import NodeOS
+package import NodeOS
 import NodeTasks
 import PKI
-import SystemPackage
+package import SystemPackage
 
 /// Gives kubelet the certificate that the machine was launched with, unless it has a newer one to join with.
 ///
@@ -48,7 +48,7 @@ struct JoinCertificateTask: NodeTask {
 
 extension NodeReader {
     /// The text of a file; `nil` if there is none.
-    func text(at path: FilePath) async throws -> String? {
+    package func text(at path: FilePath) async throws -> String? {
         try await status(of: path) == nil ? nil : String(decoding: try await read(path), as: UTF8.self)
     }
 }

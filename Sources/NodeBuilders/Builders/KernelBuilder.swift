@@ -59,6 +59,9 @@ struct KernelBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let isContainer = context.facts.isContainer
         var settings = isContainer ? Self.namespaced : Self.owned.merging(Self.namespaced) { $1 }
+        if !isContainer, let entries = context.facts.conntrackEntries {
+            settings["net.netfilter.nf_conntrack_max"] = "\(entries)"
+        }
         // Only the host can load the module, and without it a Service would fail between pods of one node.
         if context.config.network.hasExternalCNI != true { settings["net.bridge.bridge-nf-call-iptables"] = "1" }
         for (flag, key) in Self.ofProxy where !["0", "0s"].contains(context.config.flags["kube-proxy"]?[flag] ?? "0") {

@@ -36,8 +36,10 @@ struct KubeletBuilder: NodeBuilder {
             if context.isControlPlane { files.removeAll { $0.id == .file(context.kubeletConfigurationPath) } }
             files += try Kubeadm(context: context).kubelet(after: needs + files.map(\.id))
         }
-        let restartOn = StartupFiles(by: .kubelet, among: files).ids + others
-        return try files + [Declare.service(Self.service, after: needs, restartOn: restartOn)] + certificate(context)
+        let damage = DamagedCertificateTask(after: context.isControlPlane ? [] : [JoinCertificateTask.id])
+        let restartOn = StartupFiles(by: .kubelet, among: files).ids + others + [damage.id]
+        return try files + [damage, Declare.service(Self.service, after: needs, restartOn: restartOn)]
+            + certificate(context)
     }
 
     /// The task that replaces kubelet's certificate when the signing authority changes.
@@ -139,6 +141,7 @@ struct KubeletBuilder: NodeBuilder {
             (
                 "Service",
                 (delaysShutdown ? [ShutdownBuilder.reload] : []) + command(context, program: program) + [
+                    ResourceManagers(context.config).clearing,
                     "Restart=always",
                     "RestartSec=2s",
                     // Containers must survive a restart of kubelet.

@@ -52,6 +52,7 @@ struct KubeletCertificateTask: NodeTask {
 
     /// There is nothing to do before kubelet has its first certificate, which the current authority will sign.
     func find(on node: any NodeReader) async throws -> Found? {
+        if try await DamagedCertificateTask().find(on: node) != nil { return isRequested ? .awaited : nil }
         guard let pem = try await node.text(at: Self.path) else {
             guard isRequested else { return nil }
             return try await node.hasKubeletCertificate() ? .awaited : nil
@@ -82,6 +83,7 @@ struct KubeletCertificateTask: NodeTask {
                 try await JoinCertificateTask.install(former, on: node)
             }
             if try await node.status(of: Self.servingPath) != nil { try await node.remove(Self.servingPath) }
+            try await node.remove(NodePaths.spareCertificate)
             try await node.remove(Self.path)
             try await node.changeUnit(KubeletBuilder.service, .start)
         }

@@ -8,7 +8,7 @@ struct MetadataGuardBuilder: NodeBuilder {
     static let service = "nodeup-metadata.service"
 
     /// The table `raw` comes before the rules of any pod network; port 53 stays open, since a name server has that address too.
-    private static let rule = "PREROUTING ! -i lo -d 169.254.169.254/32 -p tcp ! --dport 53 -j DROP"
+    static let rule = "PREROUTING ! -i lo -d 169.254.169.254/32 -p tcp ! --dport 53 -j DROP"
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         guard context.config.facts.metadataAnswersPods else { return [] }

@@ -6,6 +6,15 @@ struct MonitorBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let unit = String(decoding: PackageResources.nodeup_monitor_service, as: UTF8.self)
         // It waits for nothing, since it has to report the failure of any other task.
-        return [Declare.service("nodeup-monitor.service", definition: unit, after: [], restartOn: [])]
+        return [
+            Declare.service(NodeupService.monitor, definition: unit, after: [], restartOn: []),
+            Declare.triggeredService(NodeupService.repair, definition: Self.repair, after: []),
+        ]
     }
+
+    /// The monitor starts it, since it can neither change the machine nor write to the store.
+    private static let repair = UnitText.render([
+        ("Unit", ["Description=Restore what this machine has lost, and report whether it works"]),
+        ("Service", ["Type=oneshot", "LimitCORE=0", "ExecStart=nodeup repair", "TimeoutStartSec=3min"]),
+    ])
 }

@@ -19,13 +19,14 @@ struct PackagesBuilder: NodeBuilder {
         // A package may be written as `jq=1.6-2.1`.
         let stated = context.config.packages.map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
         let versions = Dictionary(stated.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }
-        let names = Set(needed + stated.compactMap(\.first)).subtracting(runtime).sorted()
+        let formatters = context.config.volumePackages
+        let names = Set(needed + formatters + stated.compactMap(\.first)).subtracting(runtime).sorted()
         // The node's own are installed together with the runtime, since a second transaction costs seconds. The
         // operator's come after it, so that one which fails leaves a working node.
         let early = RuntimeBuilder.preparations(context) + context.config.tasks(.beforeRuntime)
         return names.map { name in
             let after = Self.own.contains(name) ? early : runtime.map { TaskID.package($0) }
-            return Declare.package(name, version: versions[name], after: after)
+            return Declare.package(name, version: versions[name], after: formatters.contains(name) ? [] : after)
         }
     }
 

@@ -11,7 +11,7 @@ struct OperatorTasksBuilder: NodeBuilder {
         let files = try (FileAssetsBuilder().tasks(for: context) + SecretsBuilder().tasks(for: context)).map(\.id)
         let packages = try PackagesBuilder().tasks(for: context).map(\.id) + [.service(context.runtimeService)]
         return try declared.map { entry in
-            var task = try OperatorTask.parse(entry.task)
+            var task = try adapted(entry, to: context.config)
             if entry.stage == .afterKubelet { task.after.append(.service(KubeletBuilder.service)) }
             // A service may run anything that the spec puts on the machine.
             guard (task as? ServiceTask)?.name.hasSuffix(".service") == true || task is ImageTask else { return task }
@@ -19,9 +19,33 @@ struct OperatorTasksBuilder: NodeBuilder {
             return task
         }
     }
+
+    private func adapted(_ entry: OperatorTask, to config: NodeConfig) throws -> any DeclaredTask {
+        switch try OperatorTask.parse(entry.task) {
+        case var image as ImageTask:
+            image.isPinned = config.containerRuntime == .containerd
+            return image
+        case var filesystem as FilesystemTask where entry.isVolumeMount:
+            // A cloud's disks come with the machine, but those of an enrolled host may hold raw data.
+            filesystem.mayHoldNoise = config.facts.launching != .byEnrollment
+            filesystem.after += config.volumePackages.map { .package($0) }
+            return filesystem
+        case let task: return task
+        }
+    }
+}
+
+extension OperatorTask {
+    fileprivate var isVolumeMount: Bool { field.hasPrefix("spec.volumeMounts") }
 }
 
 extension NodeConfig {
+    /// The packages that format the disks of `volumeMounts`, unless a task of the operator's installs them.
+    var volumePackages: [String] {
+        let types = (tasks ?? []).filter(\.isVolumeMount).compactMap { $0.task.member(at: "filesystem.type")?.string }
+        return Set(types.map { $0 == "xfs" ? "xfsprogs" : "e2fsprogs" }).filter { !hasTask(.package($0)) }.sorted()
+    }
+
     /// The IDs of the operator's tasks of a stage.
     func tasks(_ stage: OperatorTask.Stage) -> [TaskID] {
         (tasks ?? []).filter { $0.stage == stage }.map { TaskID($0.name) }

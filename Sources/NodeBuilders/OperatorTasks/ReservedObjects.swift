@@ -22,7 +22,8 @@ struct ReservedObjects {
             NodePaths.kubeletCertificates, NodePaths.kubeletConfiguration, NodePaths.kubeletConfigurationBesideLogin,
             NodePaths.kubeletKubeconfig, NodePaths.kubeletBootstrapKubeconfig, NodePaths.kubeadmKubeletConfiguration,
             NodePaths.kubeadmKubeletFlags, NodePaths.rootKubeconfig, NodePaths.rootLogin, NodePaths.containerdRelease,
-            NodePaths.credentialProviders, JoinCertificateTask.path, PodResolver.path, CNIConfiguration.path,
+            NodePaths.credentialProviders, JoinCertificateTask.path, PodResolver.path, NetworkdBuilder.path,
+            CNIConfiguration.path,
         ] + NodePaths.systemSettings
         + ["ctr", "kubeadm", "kubectl", "kubelet", "nodeup", "protokube", "runc"].map {
             NodePaths.binaries.appending($0 as String)

@@ -52,6 +52,8 @@ public struct FilesystemTask: DeclaredTask {
     let label: String?
     /// Whether it should exist.
     public let ensure: Ensure
+    /// Whether a device without any signature counts as blank, since a new encrypted volume holds random bytes.
+    package var mayHoldNoise = false
 
     /// Declares a file system.
     public init(
@@ -128,7 +130,9 @@ public struct FilesystemTask: DeclaredTask {
             }
             return found.markedSize == nil ? [] : [.settle]
         }
-        if found.device.isBlank { return [.format(type, label: label, isRepeated: false)] }
+        if found.device.isBlank || mayHoldNoise && found.device.mayBeNoise {
+            return [.format(type, label: label, isRepeated: false)]
+        }
         let isHalfMade = found.device.signature == nil && found.device.partitionTable == nil
         guard isHalfMade, found.markedSize == found.device.size else {
             throw notBlank(found.device, "\(device) is declared as \(type)")
@@ -161,6 +165,7 @@ public struct FilesystemTask: DeclaredTask {
             // Checked again, since the device may have changed after the plan was made.
             guard case .format = try plan(from: found).first else { return }
             try await node.writeOwn("\(found.device.size)\n", to: mark)
+            if mayHoldNoise { try await node.clearNoise(on: device) }
             try await node.makeFilesystem(type, label: label, on: device)
             try await node.remove(mark)
         case .settle:

@@ -116,6 +116,16 @@ public struct ImageTask: DeclaredTask {
         return Found(identifiers: note.identifiers, missing: missing, isPinned: note.pinned == true)
     }
 
+    /// The names under which the archive's images have been imported.
+    package func identifiers(on node: any NodeReader) async throws -> [String] {
+        try await find(on: node)?.identifiers ?? []
+    }
+
+    /// Whether the runtime no longer has an image that was imported.
+    package func isLost(on node: any NodeReader) async throws -> Bool {
+        try await find(on: node)?.missing.isEmpty == false
+    }
+
     /// Plans the steps from the current state to the declared one.
     public func plan(from found: Found?) throws -> [Step] {
         guard ensure == .present else { return found.map { [.remove($0.identifiers)] } ?? [] }

@@ -59,7 +59,7 @@ public struct ServiceTask: DeclaredTask {
     public let name: String
     let definition: String?
     let dropIns: [String: String]
-    let running: Bool
+    package let running: Bool
     /// `nil` leaves the decision to the unit file.
     let enabled: Bool?
     /// Whether another unit starts it, such as a timer, so that both running and not running are correct.

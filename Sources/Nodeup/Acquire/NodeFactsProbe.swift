@@ -18,7 +18,15 @@ enum NodeFactsProbe {
         if await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
         if try await node.status(of: NodePaths.gossipConfiguration) != nil { facts.hasGossipAgent = true }
         facts.timeService = try await timeService(of: node)
+        if !facts.isContainer { facts.conntrackEntries = try await conntrackEntries(of: node) }
         return facts
+    }
+
+    /// As in kops, 131,072 entries for each processor; before its module is loaded, the kernel would choose up to twice that.
+    private static func conntrackEntries(of node: any NodeReader) async throws -> Int {
+        let processors = await node.table("/proc/cpuinfo").count { $0.first == "processor" }
+        let present = try await node.sysctl("net.netfilter.nf_conntrack_max").flatMap { Int($0) }
+        return max(131_072 * max(processors, 2), present ?? 0)
     }
 
     private static func timeService(of node: any NodeReader) async throws -> TimeService? {

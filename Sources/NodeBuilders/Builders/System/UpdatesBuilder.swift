@@ -42,13 +42,6 @@ struct UpdatesBuilder: NodeBuilder {
             APT::Periodic::Enable "1";
             APT::Periodic::Update-Package-Lists "1";
             APT::Periodic::Unattended-Upgrade "1";
-            #clear Unattended-Upgrade::Allowed-Origins;
-            #clear Unattended-Upgrade::Origins-Pattern;
-            Unattended-Upgrade::Origins-Pattern {
-                "origin=Debian,codename=${distro_codename}-security";
-                "origin=Ubuntu,archive=${distro_codename}-security";
-                "origin=Ubuntu,archive=${distro_codename}";
-            };
             Unattended-Upgrade::Package-Blacklist {
             \(held.joined(separator: "\n"))
             };
