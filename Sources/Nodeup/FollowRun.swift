@@ -60,6 +60,23 @@ struct FollowRun: Sendable {
         return lookup.text
     }
 
+    /// Withdraws the verdict of a monitor that no longer runs.
+    func reportStoppedMonitor() async throws {
+        guard try !lock().isHeld, let status = await StatusReporter.newest(on: node), status.health != nil,
+            status.faults.isEmpty, try await NodeStage.hasStarted(on: node),
+            try await node.unit(named: NodeupService.monitor).active != "active",
+            let inputs = try await SealedInputs.read(from: node)
+        else { return }
+        let context = ProbeContext(required: try NodeRequirements(inputs), node: node)
+        for unit in try await RunningUnit.read([NodeupService.monitor], with: context.runner) where !unit.isActive {
+            let failure = await ServiceProbe.failure(of: unit, readsLog: true, in: context)
+            try await RepairRequest(
+                run: status.started,
+                report: HealthReport(.failed, reasons: [AgentFailure(failure)])
+            ).send(on: node)
+        }
+    }
+
     /// What a check found in the store.
     struct Lookup {
         /// As in ``Attempt``.
@@ -103,6 +120,7 @@ struct FollowRun: Sendable {
         at now: Date
     ) -> Bool {
         if lookup.isFollowed, status?.phase == .converged, status?.failure == nil, isReported { return false }
+        if lookup.isFollowed, status?.phase == .failed, status?.failedGeneration != nil, isReported { return false }
         guard last.map({ $0.found == lookup.found }) ?? lookup.isFollowed else { return true }
         if status?.failure?.code == DisruptiveChange.code { return false }
         if status?.failure?.code == CanaryAnnotation.code { return true }

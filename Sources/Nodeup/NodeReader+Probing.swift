@@ -23,6 +23,11 @@ extension NodeReader {
         try await list(directory).filter { $0 != "lost+found" }
     }
 
+    /// Whether this process sees the same network as the machine's services.
+    func isInMachineNetwork() async throws -> Bool {
+        try await target(of: "/proc/self/ns/net") == target(of: "/proc/1/ns/net")
+    }
+
     /// Whether one of the machine's interfaces has an IPv4 address.
     func hasAddress(_ address: String) async -> Bool {
         let lines = await table("/proc/net/fib_trie")

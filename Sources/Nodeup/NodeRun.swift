@@ -3,7 +3,6 @@ import ClusterAPI
 import Convergence
 import Core
 import FoundationEssentials
-import Glibc
 import HTTP
 import KnownPlatforms
 import NodeBuilders
@@ -41,11 +40,11 @@ struct NodeRun {
         )
         if let obstacle = outcome.obstacle { Console.error(ErrorReport(obstacle).text(usage: nil)) }
         let tasks = try NodeGraph.tasks(for: outcome.inputs)
-        return try await run(tasks, of: boot, undoing: UndoRecord.read(on: node), on: node).plan(request)
+        return try await InputsRun.list(tasks, of: boot, undoing: UndoRecord.read(on: node), on: node).plan(request)
     }
 
     /// Converges the machine, and reports to the store from the start.
-    func converge(_ request: ListRun.Request, options: ConvergeOptions) async throws -> ConvergeReport {
+    func converge(_ request: ListRun.Request, options: ConvergeOptions) async throws -> RunResult {
         let node = LiveNode(runner: ProxiedRunner())
         let boot = try await boot(on: node)
         let store = try boot.writableStore()
@@ -65,13 +64,19 @@ struct NodeRun {
             ended: { await StatusPublisher.note(isWritten: $0, on: node) }
         )
         let reporter = StatusReporter(boot: boot, node: node, now: { Date() }, publish: { publisher.publish($0) })
-        let report: ConvergeReport = try await publisher.accompany(on: ContinuousClock()) {
+        let result: RunResult = try await publisher.accompany(on: ContinuousClock()) {
             do {
-                // Whoever has seen a plan gets just its tasks.
-                let isUnplanned = !isAttended && request.expected == nil
-                return try await converge(boot, store, node, reporter, mayAddTasks: isUnplanned) { run in
-                    try await run.converge(request, pid: getpid(), options: options, observer: reporter)
-                }
+                let run = InputsRun(node: node, store: store, reporter: reporter, request: request, options: options)
+                let result = try await converge(boot, with: run)
+                if result.failure == nil || result.isRolledBack { try await NodeStage.noteConverged(on: node) }
+                let phase: AgentPhase = result.failure == nil ? .converged : .failed
+                await reporter.end(
+                    phase,
+                    result.activity,
+                    failure: result.failure ?? result.warning,
+                    health: result.health
+                )
+                return result
             } catch {
                 let failure =
                     error as? Failure ?? Failure(.permanent, code: "unexpected", "nodeup stopped", cause: error)
@@ -79,115 +84,131 @@ struct NodeRun {
                 throw failure
             }
         }
-        if !report.failed { try await warmStart?.noteConverged() }
-        return report
+        if result.failure == nil { try await warmStart?.noteConverged() }
+        return result
     }
 
-    private func converge(
-        _ boot: BootConfig,
-        _ store: any StateStore,
-        _ node: LiveNode,
-        _ reporter: StatusReporter,
-        mayAddTasks: Bool,
-        _ converge: (ListRun) async throws -> ConvergeReport
-    ) async throws -> ConvergeReport {
-        await reporter.recall()
-        await reporter.enter(.acquiring, "reading \(boot.store)")
-        let seal = SealedInputs(node: node)
-        let inputLoader = try await inputLoader(boot, store, node)
-        let sealed = try await seal.read()
-        var outcome = try await inputLoader.run(sealed: sealed, clock: ContinuousClock())
-        try inputLoader.checkMachineKey()
-        if let sealed, sealed.boot == boot, inputLoader.stage != .new {
-            // A disruptive change only gets this far if the node has been drained or has just booted.
-            let isUrged = isAttended || DisruptiveChange(from: sealed.config, to: outcome.inputs.config) != nil
-            let wait = try await canary(sealed, node).admit(
-                from: sealed.config,
-                to: outcome.inputs.config,
-                isUrged: isUrged
-            )
-            if let wait { outcome = .init(inputs: sealed, obstacle: wait) }
-        }
-        var baked: [String: String] = [:]
+    private func converge(_ boot: BootConfig, with run: InputsRun) async throws -> RunResult {
+        var run = run
+        let node = run.node
+        await run.reporter.recall()
+        await run.reporter.enter(.acquiring, "reading \(boot.store)")
+        let loader = try await inputLoader(boot, run.store, node)
+        let sealed = try await SealedInputs.read(from: node)
+        var outcome = try await loader.run(sealed: sealed, clock: ContinuousClock())
+        try loader.checkMachineKey()
         if sealed == nil, let note = try await ImageCheck(node: node).admit(to: outcome.inputs.config) {
             Console.error("nodeup: \(note)")
-            baked = try await ImageReceipt.read(on: node)?.assets ?? [:]
+            run.baked = try await ImageReceipt.read(on: node)?.assets ?? [:]
+        }
+        // Whoever has seen a plan gets just its tasks.
+        run.overlapsDownloads = sealed == nil && loader.stage == .new && !isAttended && run.request.expected == nil
+
+        let former = sealed?.boot == boot ? sealed : nil
+        let trial = trial(of: outcome.inputs, with: run)
+        var fallback = try await Fallback.read(on: node)
+        let offered = outcome.deferred ?? outcome.inputs.followed.number
+        if let fallback, fallback.rollback?.generation == offered, !isAttended || outcome.obstacle != nil {
+            return try await trial.rollBack(outcome.inputs, to: fallback)
+        }
+        outcome = try await admit(outcome, after: former, by: trial.canary, from: loader)
+        if let obstacle = outcome.obstacle {
+            Console.error(ErrorReport(obstacle).text(usage: nil))
+            await run.reporter.warn(obstacle)
+        }
+
+        let inputs = outcome.inputs
+        if fallback == nil, let former, loader.stage != .new,
+            former.config.kubeletSettings != inputs.config.kubeletSettings
+        {
+            fallback = try await trial.fallback(to: former, stage: loader.stage)
+        }
+        var result: RunResult
+        if let fallback, fallback.rollback == nil || outcome.obstacle == nil {
+            result = try await trial.run(inputs, keeping: fallback)
+        } else {
+            await run.reporter.note(fallback)
+            result = RunResult(try await run.apply(inputs), of: inputs)
+            if result.failure == nil { try await check(&result, of: inputs, at: loader.stage, by: trial) }
+        }
+        result.warning = outcome.obstacle ?? result.warning ?? inputs.facts.podResolver?.warning(in: inputs.config)
+        return result
+    }
+
+    /// Keeps the former inputs while another machine tries the new ones, or if their proxy does not work.
+    private func admit(
+        _ outcome: InputLoader.Outcome,
+        after former: NodeInputs?,
+        by canary: KubeletCanary,
+        from loader: InputLoader
+    ) async throws -> InputLoader.Outcome {
+        var outcome = outcome
+        if let former, loader.stage != .new {
+            let wait = try await canary.admit(from: former.config, to: outcome.inputs.config, isUrged: isAttended)
+            if let wait { outcome = .init(inputs: former, obstacle: wait) }
         }
         let refusal = await MachineProxy.change(
             from: EgressProxy.current,
             to: outcome.inputs.config.egressProxy,
             use: { EgressProxy.current = $0 },
-            readStore: { _ = try await store.read(ClusterLayout(clusterName: boot.clusterName).head()) }
+            readStore: { _ = try await loader.store.read(ClusterLayout(clusterName: loader.boot.clusterName).head()) }
         )
-        if let refusal {
-            guard let sealed, sealed.boot == boot else { throw refusal }
-            outcome = .init(inputs: sealed, obstacle: refusal)
-        }
-        try await seal.write(outcome.inputs)
-        if let obstacle = outcome.obstacle {
-            Console.error(ErrorReport(obstacle).text(usage: nil))
-            await reporter.warn(obstacle)
-        }
+        guard let refusal else { return outcome }
+        guard let former else { throw refusal }
+        return .init(inputs: former, obstacle: refusal)
+    }
 
-        let config = outcome.inputs.config
-        await reporter.enter(.downloading, "\(config.assets.count) assets", inputs: outcome.inputs)
-        let fetch: @Sendable () async throws -> Void = { [inputs = outcome.inputs, baked] in
-            try await Downloads(http: CurlClient()).fetch(for: inputs, besides: baked, from: store, to: node)
-        }
-        var downloads: [any NodeTask] = []
-        if sealed == nil, inputLoader.stage == .new, mayAddTasks {
-            downloads = [DownloadTask(of: config.assets, fetch: fetch)]
-        } else {
-            try await fetch()
-        }
-
-        let tasks = try NodeGraph.tasks(for: outcome.inputs)
-        var undo = try await UndoRecord.read(on: node)
-        try await undo.note(config.operatorTasks(among: tasks), on: node)
-        let run = try await run(downloads + tasks, of: boot, undoing: undo, on: node)
-        await reporter.enter(.converging, "planning", inputs: outcome.inputs)
-        let began = Date()
-        let lasting = run.tasks.filter { !($0 is DownloadTask) }
-        let report = try await Baseline.keep(during: lasting, on: node) { try await converge(run) }
-        if let root = report.rootFailures.first {
-            await reporter.end(.failed, root.id.name, failure: config.attributing(root.failure, to: root.id))
-        } else {
-            try await undo.finish(besides: tasks, on: node)
-            let kubelet = TaskID("service:\(KubeletHealth.unit)")
-            let restart = report.tasks.contains { $0.id == kubelet && $0.changed } ? began : nil
-            let warning = try await checkKubelet(outcome.inputs, inputLoader.stage, restart: restart, node)
-            try await NodeStage.noteConverged(on: node)
-            await reporter.end(
-                .converged,
-                report.changedCount == 0 ? "nothing to do" : "done",
-                failure: outcome.obstacle ?? warning ?? outcome.inputs.facts.podResolver?.warning(in: config)
+    /// Without new settings, only an operator waits for the verdict; otherwise `nodeup monitor` gives it.
+    private func check(
+        _ result: inout RunResult,
+        of inputs: NodeInputs,
+        at stage: NodeStage,
+        by trial: SettingsTrial
+    ) async throws {
+        let last = await trial.reporter.health
+        let hasRestarted = result.report?.tasks.contains { $0.changed && $0.id.name.hasPrefix("service:") } == true
+        let isStillValid = stage == .serving && (!hasRestarted || last?.verdict == .failed)
+        result.health = (isStillValid ? last : nil) ?? HealthReport(.unknown)
+        if stage == .new {
+            let advice = MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts)
+            try await KubeletHealth(node: trial.node, http: CurlClient(), clock: trial.clock).wait(
+                on: inputs.boot,
+                advice: advice
             )
+        } else if isAttended, try await !trial.node.isInMachineNetwork() {
+            Console.error("nodeup: warning: from another network namespace, it cannot check whether the machine works")
+        } else if isAttended {
+            var check = HealthCheck(try trial.context(inputs))
+            let diagnosis = try await check.settle(on: trial.node, clock: trial.clock, until: \.pending.isEmpty)
+            result.health = diagnosis.report
+            result.isUndecided = !diagnosis.pending.isEmpty
         }
-        return report
+        // A machine that has lost the race for a trial withdraws its announcement.
+        if try await trial.canary.isOnTrial() { result.warning = try await trial.canary.pass(inputs.config) }
     }
 
-    /// Waits for a kubelet that is new or has new settings, and returns a warning if other machines cannot be told.
-    private func checkKubelet(
-        _ inputs: NodeInputs,
-        _ stage: NodeStage,
-        restart: Date?,
-        _ node: LiveNode
-    ) async throws -> Failure? {
-        let canary = canary(inputs, node)
-        let isOnTrial = try await canary.isOnTrial()
-        guard isOnTrial || stage == .new else { return nil }
-        try await KubeletHealth(node: node, http: CurlClient(), clock: ContinuousClock()).wait(
-            on: inputs.boot,
-            advice: MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts)
-        )
-        guard isOnTrial else { return nil }
-        if let restart { try await canary.awaitReady(since: restart, clock: ContinuousClock()) }
-        return try await canary.pass(inputs.config)
-    }
-
-    private func canary(_ inputs: NodeInputs, _ node: LiveNode) -> KubeletCanary {
+    private func trial(of inputs: NodeInputs, with run: InputsRun) -> SettingsTrial {
+        var run = run
+        let node = run.node
         let registry = LiveNodeRegistry(inputs: inputs, node: node, http: CurlClient())
-        return KubeletCanary(boot: inputs.boot, node: node, registry: registry, cloud: inputs.config.facts)
+        return SettingsTrial(
+            node: node,
+            reporter: run.reporter,
+            canary: KubeletCanary(
+                boot: inputs.boot,
+                node: node,
+                registry: registry,
+                cloud: inputs.config.facts,
+                generation: inputs.followed.number
+            ),
+            clock: ContinuousClock(),
+            context: { ProbeContext(required: try NodeRequirements($0), node: node) },
+            apply: { inputs in
+                // The way back is in no plan.
+                defer { run.request.expected = nil }
+                return try await run.apply(inputs, isOnTrial: true)
+            }
+        )
     }
 
     private func boot(on node: LiveNode) async throws -> BootConfig {
@@ -211,14 +232,5 @@ struct NodeRun {
             stage: try await NodeStage(on: node),
             isAttended: isAttended
         )
-    }
-
-    private func run(
-        _ tasks: [any NodeTask],
-        of boot: BootConfig,
-        undoing undo: UndoRecord,
-        on node: LiveNode
-    ) async throws -> ListRun {
-        try await undo.run(of: tasks, as: Self.list(of: boot.clusterName), on: node).tidying(Self.tidied)
     }
 }

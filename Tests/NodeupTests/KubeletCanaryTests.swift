@@ -18,19 +18,6 @@ import Testing
         var isDown = false
         var held = JSONValue.null
 
-        /// What this machine's Node says at each look.
-        private(set) var conditions: [(status: String, heartbeat: String)] = []
-
-        func report(_ conditions: [(String, String)]) { self.conditions = conditions }
-        func own() -> JSONValue? {
-            guard !conditions.isEmpty else { return .none }
-            let (status, time) = conditions.removeFirst()
-            return [
-                "status": [
-                    "conditions": [["type": "Ready", "status": .string(status), "lastHeartbeatTime": .string(time)]]
-                ]
-            ]
-        }
         private(set) var labels: [String: String] = [:]
         private(set) var lists = 0
 
@@ -73,8 +60,7 @@ import Testing
         }
         func label(_ name: String, _ value: String) async { await cluster.label(machine, value) }
         func own() async throws -> JSONValue? {
-            if let reported = await cluster.own() { return reported }
-            return try await cluster.nodes().first { $0["metadata"]?["name"]?.string == machine }
+            try await cluster.nodes().first { $0["metadata"]?["name"]?.string == machine }
         }
         func annotate(_ name: String, _ value: String) async throws {
             try await meanwhile()
@@ -137,12 +123,17 @@ import Testing
         #expect(try await a.admit(from: old, to: config(maxPods: 60), isUrged: false) == nil)
     }
 
-    @Test func theFormerKubeletsStatusDoesNotCount() async throws {
-        let (before, after) = ("1970-01-01T00:00:09Z", "1970-01-01T00:00:10Z")
-        await cluster.report([("True", before), ("False", after), ("True", after), ("True", after)])
-        let (a, clock) = (await machine("a"), SimulatedClock())
-        try await a.awaitReady(since: Date(timeIntervalSince1970: 10.5), clock: clock)
-        #expect(await cluster.conditions.count == 1)
+    @Test func aRollbackHoldsUpItsGenerationAndItsSettings() async throws {
+        var (a, b, c) = await (machine("a"), machine("b"), machine("c"))
+        #expect(try await a.admit(from: old, to: new, isUrged: false) == nil)
+        #expect(try await a.pass(new) == nil)
+        a.generation = 5
+        b.generation = 5
+        try await b.fail(new.kubeletSettings)
+        #expect(try await a.admit(from: new, to: config(maxPods: 60), isUrged: false) != nil)
+        c.generation = 6
+        #expect(try await c.admit(from: old, to: new, isUrged: false)?.message.contains("b has tried them") == true)
+        #expect(try await c.admit(from: old, to: config(maxPods: 60), isUrged: false) == nil)
     }
 
     @Test func aBrokenMachineBlocksAnySettingsAndHealsWithoutKubernetes() async throws {

@@ -41,6 +41,12 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var takesTasks: Bool?
     /// Whether nodeup offers metrics and passes on the addresses for etcd's; `nil` means no.
     package var hasMetrics: Bool?
+    /// Whether the machine works; `nil` if its nodeup does not check that.
+    package var health: HealthReport?
+    /// The generation that the machine has rolled back; ``generation`` is then the one whose settings it has.
+    package var failedGeneration: Int?
+    /// The last few generations with which the machine has worked, oldest first.
+    package var workingGenerations: [Int]?
     /// The machine's architecture, as nodeup reports it; `nil` means amd64.
     package var architecture: Architecture?
     /// The revisions of the keysets on this machine that have been changed, by name; `nil` if it has none.

@@ -20,6 +20,8 @@ public struct ConvergeOptions: Sendable {
     ///
     /// A task that would make any other change fails with `plan-outdated`.
     public var approved: Plan?
+    /// How long a task may be retried after a certain failure, if that differs from the policy.
+    package var retryDeadline: @Sendable (TaskID, Failure) -> Duration? = { _, _ in nil }
 
     /// Creates options.
     public init(

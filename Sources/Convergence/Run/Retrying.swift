@@ -7,6 +7,7 @@ struct Retrying {
     let clock: any Clock<Duration>
     var random: SeededGenerator
     let onRetry: @Sendable (Failure) async -> Void
+    var ownDeadline: @Sendable (Failure) -> Duration? = { _ in nil }
     private(set) var attempts = 0
 
     init(
@@ -53,7 +54,7 @@ struct Retrying {
         case .transient: deadline = policy.deadline
         case .waiting: deadline = policy.waitingDeadline
         }
-        guard elapsed < deadline else { return nil }
+        guard elapsed < ownDeadline(failure) ?? deadline else { return nil }
         return min(policy.backoff.wait(after: attempts, using: &random), deadline - elapsed)
     }
 }

@@ -79,10 +79,12 @@ extension TaskGraph {
         private func retrying(_ place: Int, _ policy: RetryPolicy) -> Retrying {
             let id = graph.tasks[place].id
             let (observer, journal) = (observer, journal)
-            return Retrying(policy: policy, clock: options.clock, seed: seeds[place]) { failure in
+            var retrying = Retrying(policy: policy, clock: options.clock, seed: seeds[place]) { failure in
                 await journal?.waiting(id, because: failure)
                 await observer?.taskWaiting(id, because: failure)
             }
+            retrying.ownDeadline = { [deadline = options.retryDeadline] in deadline(id, $0) }
+            return retrying
         }
 
         private func report(_ place: Int, _ failure: Failure?, _ record: TaskProgress) async -> TaskRecord {

@@ -44,7 +44,7 @@ struct WatchClusterCommand: ContextCommand {
         while true {
             let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
             // Machines report an untrusted head themselves.
-            let head = (try? await repository.generations(of: cluster.name).head()?.head.generation) ?? 0
+            let head = try? await repository.generations(of: cluster.name).head()?.head.generation ?? 0
             let launched = try? await cloud?.inventory(of: cluster.name).machines
             let shortages = await GroupShortage.all(
                 of: cluster,
@@ -54,13 +54,13 @@ struct WatchClusterCommand: ContextCommand {
             let view = WatchView(
                 cluster: cluster,
                 board: board,
-                head: head,
+                head: head ?? 0,
                 launched: launched,
                 shortages: shortages,
                 now: context.world.now
             )
             screen.show(view)
-            if once || (untilConverged && view.isConverged) { return }
+            if once || (untilConverged && view.isConverged && head != nil) { return }
             let left = timeout.map { $0.duration - elapsed() } ?? .seconds(1)
             guard left > .zero else { throw timedOut(view, of: cluster.name) }
             try await context.world.clock.sleep(for: min(.seconds(1), left))

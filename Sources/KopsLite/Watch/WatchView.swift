@@ -95,7 +95,12 @@ struct WatchView: Equatable {
         // One agent's progress must not hide the other's error.
         let failing = ([report] + board.reports.filter { $0.instance == name }).filter { $0.failure != nil }
         let errors = failing.filter { $0.phase != .waiting || $0.failure?.code != "api-server-not-ready" }
-        if let failure = errors.first?.failure {
+        let fault = board.report(of: "nodeup", on: name)?.faults.first
+        if fault != nil, row.isConverged {
+            row.phase = "unhealthy"
+            row.isConverged = false
+        }
+        if let failure = errors.first?.failure ?? fault {
             row.lastError = "[\(failure.code)] \(failure.message)" + (failure.hint.isEmpty ? "" : "; \(failure.hint)")
         } else if !failing.isEmpty {
             // protokube reports a failure if this takes too long.

@@ -31,6 +31,8 @@ struct InputLoader {
     struct Outcome {
         var inputs: NodeInputs
         var obstacle: Failure?
+        /// The generation that waits for an operator.
+        var deferred: Int?
     }
 
     /// Reads the store, or falls back to the inputs that an earlier run sealed; it also falls back if a change has to
@@ -51,7 +53,8 @@ struct InputLoader {
                     in: boot.clusterName,
                     generation: fresh.followed.number,
                     cloud: fresh.config.facts
-                )
+                ),
+                deferred: fresh.followed.number
             )
         } catch {
             let failure = Failure(acquiringFrom: store.url, error)

@@ -23,6 +23,14 @@ enum NodeStage: Sendable {
         self = try await node.read(Self.path) == [UInt8](node.bootID().utf8) ? .serving : .booted
     }
 
+    /// Whether the machine has been a node, and a run has begun since it booted.
+    ///
+    /// A sandboxed service has to ask this way, since in a container it sees the boot ID of the host.
+    static func hasStarted(on node: any NodeReader) async throws -> Bool {
+        guard try await node.status(of: path) != nil else { return false }
+        return try await node.status(of: RunLock.path(below: "/")) != nil
+    }
+
     /// Records that a run has converged; writes only once per boot.
     static func noteConverged(on node: any NodeWriter) async throws {
         guard try await NodeStage(on: node) != .serving else { return }

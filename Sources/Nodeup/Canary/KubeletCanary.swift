@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import FoundationEssentials
 import KubeAPI
 import NodeBuilders
 import NodeOS
@@ -23,11 +22,14 @@ struct KubeletCanary: Sendable {
     let node: any NodeWriter
     let registry: any NodeRegistry
     var cloud: CloudFacts?
+    /// The generation that has the new settings.
+    var generation = 0
 
     /// What a node says about its settings.
     private struct Trial {
         static let started = "trying"
         static let passed = "working"
+        static let rolledBack = "has tried them and rolled them back"
 
         let machine: String
         let words: [Substring]
@@ -38,10 +40,16 @@ struct KubeletCanary: Sendable {
             machine = node["metadata"]?["name"]?.string ?? ""
             words = node["metadata"]?["annotations"]?[CanaryAnnotation.name]?.string?.split(separator: " ") ?? []
             held = node["metadata"]?["annotations"]?[CanaryAnnotation.hold]?.string
-            isReady = node.isReady
+            isReady = node.isWorking
         }
 
-        var isUnderWay: Bool { words.first == Self.started[...] }
+        var isUnderWay: Bool { words.first == Self.started[...] && words.count < 3 }
+
+        /// Other groups have other digests for the same change, so a failure holds up its whole generation.
+        func hasFailed(_ settings: String, of generation: Int) -> Bool {
+            words.count == 4 && (words[1] == settings || Int(words[3]) ?? 0 >= generation)
+        }
+
         func hasPassed(_ settings: String) -> Bool { words == [Self.passed[...], settings[...]] }
     }
 
@@ -64,7 +72,9 @@ struct KubeletCanary: Sendable {
         } catch {
             reason = isReturning ? nil : "the API server does not say whether another machine has tried them: \(error)"
         }
-        if let reason, !isUrged, !isBroken {
+        // Unasked, a disruptive change only gets this far at a boot, which is its one chance.
+        let isDue = DisruptiveChange(from: old, to: new) != nil && reason?.hasSuffix(Trial.rolledBack) != true
+        if let reason, !isUrged, !isDue, !isBroken {
             return waiting("\(boot.instance) has not applied the new kubelet settings yet, because \(reason)")
         }
         if !isBroken, !isReturning {
@@ -73,16 +83,11 @@ struct KubeletCanary: Sendable {
         return nil
     }
 
-    /// Waits up to a minute for a restarted kubelet to say that its node is ready, if the API server answers.
-    ///
-    /// Until then the Node has the former kubelet's status, by which others would take the new settings for good.
-    func awaitReady(since restart: Date, clock: any Clock<Duration>) async throws {
-        for _ in 0..<120 {
-            guard let node = try? await registry.own() else { return }
-            let heartbeat = node.readyCondition?["lastHeartbeatTime"]?.string ?? ""
-            if node.isReady, heartbeat >= restart.formatted(.iso8601) { return }
-            try await clock.sleep(for: .milliseconds(500))
-        }
+    /// Tells other machines that this one has rolled settings back; to earlier releases, it is still trying them.
+    func fail(_ settings: String) async throws {
+        try await node.remove(Self.marker)
+        try await registry.annotate(CanaryAnnotation.name, "\(Trial.started) \(settings) failed \(generation)")
+        try await registry.label(Self.label, String(settings.prefix(32)))
     }
 
     /// Tells other machines that kubelet works with these settings.
@@ -109,6 +114,9 @@ struct KubeletCanary: Sendable {
         for isWhole in [false, true] {
             let nodes = try await isWhole ? registry.nodes() : registry.nodes(labelled: Self.label, mark)
             let trials = nodes.map(Trial.init).filter { $0.machine != boot.instance }
+            if let canary = trials.first(where: { $0.hasFailed(settings, of: generation) }) {
+                return "\(canary.machine) \(Trial.rolledBack)"
+            }
             if trials.contains(where: { $0.hasPassed(settings) && $0.isReady }) { return nil }
             if let canary = trials.first(where: \.isUnderWay) { return "\(canary.machine) tries them first" }
             if isWhole, let canary = trials.first(where: { $0.hasPassed(settings) }) {

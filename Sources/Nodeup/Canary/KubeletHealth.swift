@@ -5,10 +5,10 @@ import HTTP
 import NodeBuilders
 import NodeOS
 
-/// Waits until kubelet works, which systemd cannot tell: it starts one that exits at once again and again.
+/// Waits for the first answer of a new machine's kubelet; `nodeup monitor` then sees whether it stays up.
 struct KubeletHealth: Sendable {
     static let unit = "kubelet.service"
-    private static let probe = HTTPRequest(
+    static let probe = HTTPRequest(
         method: "GET",
         url: "http://127.0.0.1:10248/healthz",
         timeouts: Timeouts(connect: .seconds(1), total: .seconds(5), stall: .seconds(5))
@@ -31,11 +31,13 @@ struct KubeletHealth: Sendable {
             starts.insert(try await node.unit(named: Self.unit).activeSince)
             try await clock.sleep(for: .milliseconds(250))
         }
+        let error = await ServiceLog.lastError(of: Self.unit, with: SubprocessRunner())
         throw Failure(
             .transient,
             code: CanaryAnnotation.failureCode,
             "kubelet on \(boot.instance) "
-                + (starts.count < Self.starts ? "does not pass its health check" : "exits as soon as it starts"),
+                + (starts.count < Self.starts ? "does not pass its health check" : "exits as soon as it starts")
+                + (error.map { ": \($0)" } ?? ""),
             hint: "see why: \(advice.running("journalctl -u kubelet", on: boot.instance));"
                 + " if a change is the cause, revert to an earlier generation: kopslite log \(boot.clusterName)"
         )

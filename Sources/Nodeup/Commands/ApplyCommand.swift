@@ -45,14 +45,21 @@ struct ApplyCommand: AsyncParsableCommand {
         defer { lock.release() }
         let request = ListRun.Request(prunes: source.prune, expected: expectPlan)
         let options = ConvergeOptions(width: jobs)
-        let report: ConvergeReport
+        var result = RunResult()
         if let run {
-            report = try await run.converge(request, pid: getpid(), options: options, observer: WaitPrinter())
+            result.report = try await run.converge(request, pid: getpid(), options: options, observer: WaitPrinter())
         } else {
-            report = try await NodeRun(configFile: source.configPath, isAttended: !unattended)
+            result = try await NodeRun(configFile: source.configPath, isAttended: !unattended)
                 .converge(request, options: options)
         }
-        Console.print(unattended && output.output == .text ? report.logText : try output.render(report))
-        if report.failed { throw ExitCode(1) }
+        if let report = result.report {
+            Console.print(unattended && output.output == .text ? report.logText : try output.render(report))
+        }
+        if let error = result.error(isAttended: !unattended) { throw error }
+        if result.report?.failed == true { throw ExitCode(1) }
+        if let rollback = result.failure { Console.error(ErrorReport(rollback).text(usage: nil)) }
+        if let health = result.health, !unattended {
+            for doubt in health.reasons + health.warnings { Console.error("nodeup: warning: \(doubt.summary)") }
+        }
     }
 }

@@ -24,5 +24,6 @@ struct FollowCommand: AsyncParsableCommand {
             now: { Date() }
         )
         if let reason = try await run.run() { Console.print("\(reason): \(FollowRun.service) has run") }
+        try await run.reportStoppedMonitor()
     }
 }

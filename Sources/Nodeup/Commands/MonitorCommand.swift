@@ -2,13 +2,15 @@
 import ArgumentParser
 import FoundationEssentials
 import HTTP
+import NodeBuilders
 import NodeOS
+import SystemPackage
 
 /// `monitor` tells the cluster's monitoring how this machine is.
 struct MonitorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "monitor",
-        abstract: "Keep this machine's metrics and its Node's conditions up to date, until stopped.",
+        abstract: "Check whether this machine works, and keep its metrics and conditions up to date, until stopped.",
         discussion: "nodeup-monitor.service runs this. The metrics are in /run/kopslite/metrics/nodeup.prom."
     )
 
@@ -21,8 +23,18 @@ struct MonitorCommand: AsyncParsableCommand {
             log: { Console.error("nodeup: \($0)") },
             client: { try await LiveNodeRegistry(inputs: $0, node: node, http: http).client() }
         )
+        var watch = HealthWatch(
+            node: node,
+            lock: { try RunLock.look(below: "/") },
+            context: { ProbeContext(required: try NodeRequirements($0), node: node) }
+        )
         let start = clock.now
         while true {
+            do {
+                try await watch.pass(elapsed: start.duration(to: clock.now))
+            } catch {
+                Console.error(ErrorReport(error).text(usage: nil))
+            }
             await monitor.pass(at: Date(), elapsed: start.duration(to: clock.now))
             try await clock.sleep(for: MachineMonitor.interval)
         }

@@ -53,7 +53,7 @@ struct StatusCommand: AsyncParsableCommand {
             phase = history?.outcome ?? .failed
         }
         switch phase {
-        case .converged: return
+        case .converged: if report?.faults.first != nil { throw ExitCode(1) }
         case .failed, .interrupted: throw ExitCode(1)
         case .running: throw ExitCode(2)
         }
@@ -68,6 +68,10 @@ struct StatusCommand: AsyncParsableCommand {
         if let failure = status.failure {
             lines.append("failure: \(failure.message) [\(failure.code)]")
             if !failure.hint.isEmpty { lines.append("hint: \(failure.hint)") }
+        }
+        if let health = status.health {
+            lines.append("health: \(health.verdict.rawValue)")
+            lines += (health.reasons + health.warnings).map { "  \($0.summary)" }
         }
         return lines.joined(separator: "\n")
     }

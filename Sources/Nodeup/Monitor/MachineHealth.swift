@@ -20,6 +20,8 @@ struct MachineHealth: Sendable {
     /// The last run that has ended.
     private(set) var lastRun: AgentStatus?
     private(set) var problem: Problem?
+    /// What keeps the machine from working, whatever its runs have done.
+    private(set) var faults: [AgentFailure] = []
     private var retryingSince: Date?
     var lastCheck: DriftNote?
     /// Why the last check for a new generation could not read the store.
@@ -28,6 +30,7 @@ struct MachineHealth: Sendable {
 
     /// Takes nodeup's report into account; a run that is under way clears nothing.
     mutating func note(_ status: AgentStatus, at now: Date) {
+        faults = status.faults
         // Waiting for the machine that tries a change first is part of every rollout.
         let failure = status.failure.flatMap { $0.code == CanaryAnnotation.code ? nil : $0 }
         let isHeld = failure?.code == DisruptiveChange.code
@@ -66,6 +69,7 @@ struct MachineHealth: Sendable {
             samples.set(.lastRunSuccess, isTrue: lastRun.phase == .converged)
         }
         if let problem { samples.set(.problem, [problem.kind.rawValue, problem.failure.code], isTrue: true) }
+        for fault in faults { samples.set(.problem, [Problem.Kind.failure.rawValue, fault.code], isTrue: true) }
         if let followFailure {
             samples.set(.problem, [Problem.Kind.warning.rawValue, followFailure.code], isTrue: true)
         }

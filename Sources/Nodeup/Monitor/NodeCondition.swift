@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import FoundationEssentials
+import KubeAPI
 import NodeBuilders
 
 /// A condition of this machine's Node, which is true while there is a problem.
@@ -28,11 +29,15 @@ struct NodeCondition: Sendable, Equatable {
             "\($0.path) is valid until \($0.end.formatted(.iso8601)); see journalctl -u nodeup-renew -u kubelet"
         }
         let drain = told(.drain, "a change needs the node to be drained or replaced")
+        let fault = health.faults.first.map {
+            "[\($0.code)] the machine does not work; \(printable($0.hint, without: Array(inputs.secrets.values)))"
+        }
         return [
             Self("NodeupFailed", failure, else: "NodeupConverged", "nodeup reports no failure"),
             Self("MachineDrifted", health.driftedTasks > 0 ? drift : nil, else: "NoDrift", "no drift is known"),
             Self("DrainPending", drain, else: "NoDrainPending", "no change waits for a drain"),
             Self("CertificateNotRenewed", overdue, else: "CertificatesCurrent", "no renewal is overdue"),
+            Self(NodeConditionType.unhealthy, fault, else: "NoFault", "nodeup knows of no fault"),
         ]
     }
 

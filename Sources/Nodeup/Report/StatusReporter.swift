@@ -74,12 +74,21 @@ actor StatusReporter: ConvergeObserver {
             hold = nil
             showFailure()
             status.role = inputs.config.role
-            status.generation = inputs.followed.number
+            if status.failedGeneration == nil { status.generation = inputs.followed.number }
             let revisions = inputs.keysets.compactMapValues(\.revision)
             status.keysetRevisions = revisions.isEmpty ? nil : revisions
         }
         await write()
     }
+
+    /// Says whose settings the machine has if it has rolled a generation back.
+    func note(_ fallback: Fallback?) {
+        status.failedGeneration = fallback?.rollback?.generation
+        if status.failedGeneration != nil { status.generation = fallback?.generation }
+    }
+
+    /// The last verdict on the machine.
+    var health: HealthReport? { status.health }
 
     /// Reports a failure that does not end the run.
     func warn(_ failure: Failure) async {
@@ -88,11 +97,12 @@ actor StatusReporter: ConvergeObserver {
         await write()
     }
 
-    func end(_ phase: AgentPhase, _ activity: String, failure: Failure?) async {
+    func end(_ phase: AgentPhase, _ activity: String, failure: Failure?, health: HealthReport? = nil) async {
         closePhase()
         status.phase = phase
         status.activity = activity
         if failure != nil || phase == .converged { status.failure = failure.map(AgentFailure.init) }
+        if let health { status.note(health) }
         await write()
     }
 
@@ -156,6 +166,9 @@ actor StatusReporter: ConvergeObserver {
         }
         showFailure()
         status.generation = last.generation
+        status.failedGeneration = last.failedGeneration
+        status.workingGenerations = last.workingGenerations
+        status.health = last.health
     }
 
     /// A task that is being retried takes precedence over those that run.

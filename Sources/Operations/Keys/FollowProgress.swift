@@ -18,6 +18,8 @@ package struct FollowProgress: Sendable {
         package let hasFollowed: Bool
         /// Why the machine will not apply the generation by itself, and what to do; `nil` if it will.
         let obstacle: AgentFailure?
+        /// What it waits for, if that needs no operator.
+        var wait: AgentFailure?
     }
 
     let cluster: String
@@ -38,14 +40,18 @@ package struct FollowProgress: Sendable {
             let api =
                 machine.role == .controlPlane ? board.report(of: "protokube", on: machine.name)?.generation ?? 0 : head
             let isConverged = report.map { $0.phase == .converged && ($0.generation ?? 0) >= head } ?? false
+            let wait = report?.failure?.code == CanaryAnnotation.code ? report?.failure : nil
+            let rollback = report?.failedGeneration == head && report?.phase == .failed ? report?.failure : nil
             return Row(
                 machine: machine.name,
                 role: machine.role.rawValue,
                 generation: report?.generation,
                 state: report?.phase.rawValue ?? "has not reported",
-                hasFollowed: isConverged && api >= head,
+                hasFollowed: isConverged && api >= head && wait == nil && report?.faults == [],
                 obstacle: isConverged
-                    ? nil : report.flatMap { Self.obstacle($0, cluster.advice) } ?? disruptions[machine.name]
+                    ? nil
+                    : rollback ?? report.flatMap { Self.obstacle($0, cluster.advice) } ?? disruptions[machine.name],
+                wait: wait
             )
         }
     }
@@ -119,7 +125,7 @@ package struct FollowProgress: Sendable {
     package func explanation(of row: Row, isOverdue: Bool = false) -> String {
         let command = advice.running("nodeup apply", on: row.machine)
         let reason =
-            if let obstacle = row.obstacle {
+            if let obstacle = row.obstacle ?? row.wait {
                 "[\(obstacle.code)] \(obstacle.message); \(obstacle.hint)"
             } else if isOverdue {
                 "[generation-not-followed] it should have been applied by now; \(command)"

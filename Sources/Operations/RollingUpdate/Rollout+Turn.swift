@@ -33,6 +33,7 @@ extension Rollout {
             try await end(machine, isDeleted: isLeftToGroup && !surges)
             watch.busy.subtract([machine.name, machine.successor].compactMap(\.self))
             isProven = true
+            watch.updated.formUnion(serving())
             let result = machine.successor.map { $0.isEmpty ? "replaced" : "replaced by \($0)" } ?? "up to date"
             observer.progress("\(machine.name): \(result) after \(elapsed().components.seconds) s")
         }

@@ -123,7 +123,7 @@ final class Rollout {
 
     private func roll(_ group: RolloutPlan.Group) async throws {
         isProven = group.machines.contains {
-            $0.isHealthy && ($0.generation == watch.generation && $0.isForced || $0.cost == .nothing)
+            $0.isProven && ($0.generation == watch.generation && $0.isForced || $0.cost == .nothing)
         }
         for machine in group.machines where machine.twin.map(group.spares.contains) == true {
             try await uncordon(machine.name)

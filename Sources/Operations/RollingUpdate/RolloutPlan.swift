@@ -35,6 +35,8 @@ public struct RolloutPlan: Sendable {
         var twin: String?
         /// Whether it works at the moment.
         var isHealthy = true
+        /// Whether it has also been seen to work with what it runs.
+        var isProven = true
         /// Whether it is replaced only because somebody has asked for it.
         var isForced = false
 

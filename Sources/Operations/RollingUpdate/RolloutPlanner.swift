@@ -154,12 +154,15 @@ struct RolloutPlanner {
             machine.isForced = true
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
-        let isReady = nodes.map { $0[name]?.isReady == true } ?? true
+        let isReady = (nodes.map { $0[name]?.isWorking == true } ?? true) && report?.faults.first == nil
         machine.isHealthy = found.state == "running" && (isOfKops || report?.phase == .converged) && isReady
+        machine.isProven = machine.isHealthy && report?.health?.verdict != .unknown && report?.isHeld != true
         let isCurrent = found.role.agents.map { board.report(of: $0, on: name) }
             .allSatisfy { $0?.phase == .converged && $0?.generation == target.generation }
         machine.needsUpdate =
             change.cost > .nothing || record?.turns[name] != nil || !isCurrent
+            || report?.failure?.code == CanaryAnnotation.code
+            || report?.faults.first != nil
             || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
         return machine
     }
@@ -173,7 +176,9 @@ struct RolloutPlanner {
             change = MachineChange(cost: .restart, reason: "the store no longer has its generation")
         }
         // Only the machine knows what it really runs.
-        if change.cost < .drain, report?.failure?.code == DisruptiveChange.code, running[machine.name] == nil {
+        if change.cost < .drain, report?.failure?.code == DisruptiveChange.code,
+            running[machine.name] == nil || report?.failedGeneration != nil
+        {
             return MachineChange(cost: .drain, reason: "it asks to be drained")
         }
         return change

@@ -26,13 +26,15 @@ extension RolloutWatch {
                 let failure = try await update.published.groups().launchFailures[group]
                 return "instance group \(group) has no machine" + (failure.map { "; \($0)" } ?? "")
             }
+            // Two machines with a fault must not wait for each other, but one may still serve its pods.
+            let isSound = { (other: JSONValue?) in (node.isWorking ? other?.isWorking : other?.isReady) == true }
             let needed = cluster.machines.filter { $0.group == machine.group || $0.role == .controlPlane }
-            let isServing = { (name: String) in self.busy.contains(name) || nodes[name]?.isReady == true }
+            let isServing = { (name: String) in self.busy.contains(name) || isSound(nodes[name]) }
             if let other = needed.first(where: { !$0.names.contains(where: isServing) }) {
                 return "node \(other.name) is not ready"
             }
             let excused = busy.subtracting([machine.name]).union(nodes.filter { !$1.isReady }.keys)
-            let builtIn = await builtInWorkloads()
+            let builtIn = try await builtInWorkloads()
             let workloads = try await SystemWorkloads.read(from: drain.api, builtIn: builtIn)
             let pods = workloads.pods.filter { !excused.contains($0["spec"]?["nodeName"]?.string ?? "") }
             if let problem = pods.compactMap(PodHealth.problem).first { return problem.message }
@@ -87,8 +89,8 @@ extension RolloutWatch {
                 return "\(agent) on \(machine) has not reported"
             }
             try refuseFailure(in: report)
-            let isHeld = [DisruptiveChange.code, CanaryAnnotation.code].contains(report.failure?.code)
-            guard report.phase != .converged || report.generation != generation || isHeld else { continue }
+            if let fault = report.faults.first { return "\(machine) does not work: \(fault.summary)" }
+            guard report.phase != .converged || report.generation != generation || report.isHeld else { continue }
             if let failure = report.failure { return "\(agent) on \(machine): [\(failure.code)] \(failure.message)" }
             return report.phase == .converged
                 ? "\(machine) still runs generation \(report.generation ?? 0)"
@@ -101,7 +103,9 @@ extension RolloutWatch {
                 return "\(machine) is not a running member of etcd \(etcd.etcdCluster)"
             }
         }
-        return try await asking { try await obstacle(ofNode: machine, $0) }
+        let health = board.report(of: "nodeup", on: machine)?.health
+        let doubt = health?.verdict == .unknown ? "\(machine) has not been seen to work yet" : nil
+        return try await asking { try await obstacle(ofNode: machine, $0) ?? doubt }
     }
 
     private func obstacle(ofNode name: String, _ drain: NodeDrain) async throws -> String? {

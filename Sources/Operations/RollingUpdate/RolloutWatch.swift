@@ -27,6 +27,8 @@ final class RolloutWatch {
     var doomed: Set<String> = []
     /// The machines whose turn it is, and their successors.
     var busy: Set<String> = []
+    /// The machines that have had their turn in this run.
+    var updated: Set<String> = []
     /// Whether the last attempt to ask Kubernetes has failed.
     private var isUnanswered = false
     private let observer: any RolloutObserver
@@ -135,9 +137,9 @@ final class RolloutWatch {
     }
 
     /// The workloads of the generation's built-in add-ons, which are read once.
-    func builtInWorkloads() async -> Set<SystemWorkloads.Name> {
+    func builtInWorkloads() async throws -> Set<SystemWorkloads.Name> {
         if let builtIn { return builtIn }
-        let current = try? await update.repository.generations(of: cluster.name).current()
+        let current = try await update.repository.generations(of: cluster.name).current()
         let names = await SystemWorkloads.builtIn(of: current)
         builtIn = names
         return names
@@ -161,19 +163,29 @@ final class RolloutWatch {
     }
 
     func refuseFailure(in report: AgentStatus) throws {
-        guard report.agent == "nodeup", report.phase == .failed, report.generation ?? generation == generation else {
-            return
-        }
+        let fault = updated.contains(report.instance) ? report.faults.first : nil
+        guard report.agent == "nodeup", report.phase == .failed || fault != nil,
+            report.failedGeneration ?? report.generation ?? generation == generation
+        else { return }
         // A new machine would get the same kubelet settings.
-        guard !doomed.contains(report.instance) || report.failure?.code == CanaryAnnotation.failureCode else { return }
-        let failure = report.failure ?? AgentFailure(code: "unknown", message: "it gave no reason")
+        guard
+            !doomed.contains(report.instance) || report.failure?.code == CanaryAnnotation.failureCode
+                || report.failedGeneration != nil
+        else { return }
+        let failure =
+            (report.phase == .failed ? report.failure : fault)
+            ?? AgentFailure(code: "unknown", message: "it gave no reason")
+        let working = report.workingGenerations?.last { $0 < generation }
+        let undo = working.map {
+            "go back to the last generation that worked: " + UpdateCommands(clusterName: cluster.name).revert(to: $0)
+        }
         throw CommandFailure(
             reasons: [
                 "\(report.instance) has failed to apply generation \(generation): [\(failure.code)] \(failure.message)"
                     + (failure.hint.isEmpty ? "" : "; \(failure.hint)")
             ],
             details: [
-                "if a change is at fault, revert to an earlier generation: kopslite log \(cluster.name)",
+                "if a change is at fault, " + (undo ?? "revert to an earlier generation: kopslite log \(cluster.name)"),
                 "if only that machine is at fault: kopslite delete instance \(report.instance) --name \(cluster.name) --yes",
             ]
         )

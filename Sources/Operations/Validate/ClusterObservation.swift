@@ -5,6 +5,7 @@ import ClusterAPI
 import Core
 import EtcdManager
 import FoundationEssentials
+import KubeAPI
 import StateStore
 
 /// Everything `validate` needs to know, read once.
@@ -29,6 +30,10 @@ struct ClusterObservation: Sendable {
     var workloads: SystemWorkloads?
     /// The add-ons; `nil` if the cluster has only the built-in ones, or the API server could not be asked.
     var addons: AddonSurvey?
+    /// Why the add-ons could not be checked.
+    var addonFailure: String?
+    /// How long the Lease of each node lasts, in seconds.
+    var leaseDurations: [String: Int] = [:]
     /// When each node last renewed its Lease, by its own clock.
     var renewals: [String: Date] = [:] { didSet { newestRenewal = renewals.values.max() } }
     private(set) var newestRenewal: Date?
@@ -77,8 +82,14 @@ struct ClusterObservation: Sendable {
             }
         }
         result.storeFaults += try await StoreFaults.find(of: cluster.name, in: repository, now: world.now).map(line)
-        // If the generation cannot be read, the reason is among the store's faults.
-        let current = try? await repository.generations(of: cluster.name).current()
+        var current: Generation?
+        do {
+            current = try await repository.generations(of: cluster.name).current()
+        } catch GenerationError.notPublished {
+            current = nil
+        } catch {
+            result.noteUnread(error)
+        }
         if let manifest = current?.manifest {
             let since = try? Date(manifest.created, strategy: .iso8601)
             result.generation = (manifest.generation, since ?? result.taken)
@@ -100,9 +111,12 @@ struct ClusterObservation: Sendable {
             cloud: cluster.facts
         )
         for etcd in cluster.etcdClusters {
-            // If the record cannot be read, the reason is among the store's faults.
             let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)
-            if let sight = try? await EtcdClusterState(of: place, facts) { result.etcdClusters.append(sight) }
+            do {
+                if let sight = try await EtcdClusterState(of: place, facts) { result.etcdClusters.append(sight) }
+            } catch {
+                result.noteUnread(error)
+            }
         }
         do {
             let api = try await world.kubeAPI(of: cluster, in: repository)
@@ -110,10 +124,18 @@ struct ClusterObservation: Sendable {
             result.pods = try await api.get("/api/v1/pods")["items"]?.array ?? []
             let leases = try await api.get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")
             result.renewals = renewals(in: leases["items"]?.array ?? [])
+            for lease in leases["items"]?.array ?? [] {
+                guard case .int(let seconds)? = lease.member(at: "spec.leaseDurationSeconds") else { continue }
+                result.leaseDurations[lease.objectName] = seconds
+            }
             let builtIn = await SystemWorkloads.builtIn(of: current)
             result.workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn)
             if let current, current.manifest.objects[AddonIndex.objectName] != nil {
-                result.addons = try? await AddonSurvey(of: current, in: api)
+                do {
+                    result.addons = try await AddonSurvey(of: current, in: api)
+                } catch {
+                    result.addonFailure = line(of: error)
+                }
             }
         } catch is CancellationError {
             throw CancellationError()
@@ -122,6 +144,11 @@ struct ClusterObservation: Sendable {
             result.apiFailure = line(of: error)
         }
         return result
+    }
+
+    /// What cannot be read has not been checked; a known fault of the store says more.
+    private mutating func noteUnread(_ error: any Error) {
+        if storeFaults.isEmpty { storeFaults.append(Self.line(of: error)) }
     }
 
     private static func renewals(in leases: [JSONValue]) -> [String: Date] {

@@ -3,13 +3,18 @@ import Clouds
 import ClusterAPI
 import Core
 import FoundationEssentials
+import NodeBuilders
 
 extension ClusterValidation {
     /// Agents that have failed, are retrying or have stopped reporting, and unreadable reports.
     func agentProblems() -> [ValidationReport.Problem] {
         let reports = observation.board.reports
+        let told = Set(laggards.filter { $0.obstacle != nil }.map(\.machine))
         let failed = reports.filter { report in
-            report.phase == .failed || report.phase != .converged && report.failure != nil || report.takesNoWrites
+            let isRetrying = report.phase != .converged && report.failure != nil && !report.isHeld
+            // A rollback of the current generation is among the reasons for running an older one.
+            let isTold = report.failedGeneration != nil && told.contains(report.instance)
+            return (report.phase == .failed || isRetrying || report.takesNoWrites) && !isTold
         }
         let damaged = observation.board.damaged.map { key in
             ValidationReport.Problem(
@@ -23,7 +28,7 @@ extension ClusterValidation {
 
     /// Failures of agents that have converged nevertheless.
     func agentWarnings() -> [ValidationReport.Problem] {
-        let told = Set(laggards.filter { $0.obstacle != nil }.map(\.machine))
+        let told = Set(laggards.filter { $0.obstacle ?? $0.wait != nil }.map(\.machine))
         return observation.board.reports.filter { report in
             report.phase == .converged && report.failure != nil && !report.takesNoWrites
                 && (report.agent != "nodeup" || !told.contains(report.instance))
@@ -77,6 +82,9 @@ extension ClusterValidation {
 }
 
 extension AgentStatus {
+    /// Whether it waits for an operator or for the machine that tries a change first, which is no failure.
+    var isHeld: Bool { [DisruptiveChange.code, CanaryAnnotation.code].contains(failure?.code) }
+
     /// Whether etcd has raised an alarm: it rejects writes, and everything in the cluster stays as it last was.
     fileprivate var takesNoWrites: Bool { failure?.code.hasPrefix("etcd-alarm-") == true }
 }

@@ -18,7 +18,7 @@ extension ClusterValidation {
         guard let generation = observation.generation, generation.number > 1, let change = observation.lastChange,
             change.contains(": "), observation.taken.timeIntervalSince(generation.since) < 3600 || !laggards.isEmpty
         else { return [] }
-        let undo = UpdateCommands(clusterName: cluster.name).revert(to: generation.number - 1)
+        let undo = UpdateCommands(clusterName: cluster.name).revert(to: lastWorking(before: generation.number))
         return [
             .init(
                 kind: "Generation",
@@ -28,12 +28,25 @@ extension ClusterValidation {
         ]
     }
 
+    /// The last generation that has worked on every machine; if none tells, the one just before.
+    private func lastWorking(before head: Int) -> Int {
+        let known = runningReports.compactMap { report in
+            let candidates = report.workingGenerations ?? [report.generation].compactMap(\.self)
+            return candidates.filter { (1..<head).contains($0) }.max()
+        }
+        return known.min() ?? head - 1
+    }
+
     /// Machines that are still applying the current generation, such as those whose API server has yet to restart.
     func unfinishedMachines() -> [ValidationReport.Problem] {
         guard let progress else { return [] }
         let late = Set(laggards.map(\.machine))
         return progress.rows.filter { !$0.hasFollowed && !late.contains($0.machine) }.map { row in
-            .init(kind: "Machine", name: row.machine, message: "is still applying generation \(progress.head)")
+            .init(
+                kind: "Machine",
+                name: row.machine,
+                message: "is still applying generation \(progress.head)" + (row.wait.map { ": \($0.summary)" } ?? "")
+            )
         }
     }
 

@@ -33,12 +33,13 @@ struct ClusterValidation {
         var problems: [ValidationReport.Problem] =
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + strangeNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
-        problems += workloadProblems() + versionProblems() + runtimeProblems()
+        problems += healthProblems() + workloadProblems() + versionProblems() + runtimeProblems()
         problems += observation.addons?.findings(ofRequired: true) ?? []
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
         var warnings =
             agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings() + takeoverWarnings()
+        warnings += healthWarnings()
         warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
@@ -70,6 +71,11 @@ struct ClusterValidation {
         var problems: [ValidationReport.Problem] = []
         if let reason = observation.cloudFailure {
             problems.append(.init(kind: "Cloud", name: cluster.cluster.spec.cloudProvider, message: reason))
+        }
+        if let reason = observation.addonFailure {
+            problems.append(
+                .init(kind: "Addon", name: cluster.name, message: "the add-ons cannot be checked: \(reason)")
+            )
         }
         if let reason = observation.apiFailure {
             problems.append(
@@ -141,10 +147,11 @@ struct ClusterValidation {
         }
     }
 
-    /// Nodes that are not ready, unless their machine is known to be stopped.
+    /// Nodes that are not ready, unless their machine is known to be stopped or reports the cause.
     private func nodeProblems() -> [ValidationReport.Problem] {
         let stopped = Set(observation.machines.filter { $0.state != "running" }.map(\.name))
-        return nodes.filter { !$0.row.isReady && !stopped.contains($0.row.name) }.map { node in
+        let explained = stopped.union(runningReports.filter { !$0.faults.isEmpty }.map(\.instance))
+        return nodes.filter { !$0.row.isReady && !explained.contains($0.row.name) }.map { node in
             let advice = cluster.podNetworkAdvice(for: node.reason)
             let reason = (advice ?? node.reason).map { ": \($0)" } ?? ""
             let remedy = advice == nil ? inspection(of: node.row.name) : ""
@@ -163,7 +170,8 @@ struct ClusterValidation {
     /// How to find out what is wrong on a machine.
     private func inspection(of machine: String) -> String {
         let advice = "; for kubelet's log, run journalctl -u kubelet on it; to see what is stopped or missing, run "
-        return advice + running("nodeup plan", on: machine)
+        return advice + running("nodeup plan", on: machine) + "; what that shows is restored by "
+            + running("nodeup apply", on: machine)
     }
 
     /// The Nodes whose machines the cluster does not have, where that is a fault.

@@ -20,7 +20,7 @@ struct MachineRoster: Sendable {
         var existing = Set(cluster.machines.map(\.name)).union(observation.machines.map(\.name))
         let isKnown = observation.cloudFailure == nil && (observation.nodes != nil || !observation.machines.isEmpty)
         // If that cannot be determined, every machine counts as existing.
-        existing.formUnion(isKnown ? Set(nodes.filter(\.row.isReady).map(\.row.name)) : heard)
+        existing.formUnion(isKnown ? Set(nodes.filter(\.isAlive).map(\.row.name)) : heard)
         self.existing = existing
         gone = heard.subtracting(existing).sorted().map { name in
             let left = [

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Whether a machine works, as nodeup has found by looking at what runs on it.
+package struct HealthReport: Codable, Sendable, Equatable {
+    package enum Verdict: String, Codable, Sendable {
+        case passed, failed, unknown
+    }
+
+    package var verdict: Verdict
+    /// Why it has not passed, with the likeliest cause first.
+    package var reasons: [AgentFailure]
+    /// What does no harm yet.
+    package var warnings: [AgentFailure]
+
+    package init(_ verdict: Verdict, reasons: [AgentFailure] = [], warnings: [AgentFailure] = []) {
+        self.verdict = verdict
+        self.reasons = reasons
+        self.warnings = warnings
+    }
+}
+
+extension AgentStatus {
+    /// What is known to keep the machine from working.
+    package var faults: [AgentFailure] { health?.verdict == .failed ? health?.reasons ?? [] : [] }
+}
+
+extension AgentFailure {
+    /// The code, the message and the remedy.
+    package var summary: String { "[\(code)] \(message)" + (hint.isEmpty ? "" : "; \(hint)") }
+}

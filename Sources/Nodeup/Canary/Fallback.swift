@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import FoundationEssentials
+import NodeBuilders
+import NodeOS
+import StateStore
+import SystemPackage
+
+/// The last settings with which kubelet and the runtime have worked, kept until newer ones have been seen to work.
+///
+/// - Shape: JSON at ``path``.
+struct Fallback: Codable, Sendable {
+    /// A generation that has failed on this machine.
+    struct Rollback: Codable {
+        var generation: Int
+        /// The digest of its settings.
+        var settings: String
+        var cause: AgentFailure
+        /// Whether the way back has been gone to its end.
+        var isFinished = false
+        /// Why the former settings do not work either.
+        var failure: AgentFailure?
+    }
+
+    static let path: FilePath = "/var/lib/kopslite/fallback.json"
+
+    let generation: Int
+    let config: NodeConfig
+    private let lock: AssetLock?
+    /// The subjects of the symptoms that the machine had before the change, which is not to blame for them.
+    let earlierSymptoms: [String]
+    var rollback: Rollback?
+
+    init(to inputs: NodeInputs, earlierSymptoms: [String]) {
+        generation = inputs.followed.number
+        config = inputs.config
+        lock = inputs.lock
+        self.earlierSymptoms = earlierSymptoms
+    }
+
+    static func read(on node: any NodeReader) async throws -> Self? {
+        guard let text = try await node.text(at: path) else { return nil }
+        try StoredFormat.check(Array(text.utf8), of: path)
+        do {
+            return try JSONDecoder().decode(Self.self, from: Data(text.utf8))
+        } catch {
+            throw Failure(
+                .permanent,
+                code: "fallback-damaged",
+                "\(path) cannot be parsed",
+                hint: "delete it; the machine then applies the current generation, and cannot roll that back"
+            )
+        }
+    }
+
+    func write(on node: any NodeWriter) async throws {
+        try await node.write(
+            [UInt8](JSONEncoder().encode(self)),
+            to: Self.path,
+            attributes: FileAttributes(mode: 0o600)
+        )
+    }
+
+    /// The same inputs with these settings.
+    func restored(in inputs: NodeInputs) -> NodeInputs {
+        var restored = inputs
+        restored.config = inputs.config.withKubeletSettings(of: config)
+        let known = Set(inputs.lock?.assets.map(\.sha256) ?? [])
+        restored.lock?.assets += (lock?.assets ?? []).filter { !known.contains($0.sha256) }
+        return restored
+    }
+
+    /// What the machine reports of its rollback; `nil` if there is none.
+    func failure(on boot: BootConfig) -> Failure? {
+        guard let rollback else { return nil }
+        let outcome =
+            rollback.failure.map {
+                "the settings of generation \(generation) fail too, so nodeup has stopped trying: \($0.message)"
+            }
+            ?? "the machine has gone back to the settings of generation \(generation)"
+        let retry = MachineAdvice(for: boot.clusterName, config.facts).running("nodeup apply", on: boot.instance)
+        return Failure(
+            .permanent,
+            code: rollback.cause.code,
+            "with generation \(rollback.generation), \(rollback.cause.message); \(outcome)",
+            hint:
+                "correct the spec, or run kopslite revert \(generation) --name \(boot.clusterName) --yes; to try again: \(retry)"
+        )
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import NodeBuilders
+
+/// Tells a service that stays up from one that systemd starts again and again, and that is "active" most of the time.
+struct ServiceProbe {
+    /// How long a service has to run before it counts as working.
+    static let stableTime = Duration.seconds(30)
+    /// How long it may be down or exit, as kubelet does while its runtime starts.
+    private static let grace = Duration.seconds(20)
+
+    private struct History {
+        var unstableSince: Duration?
+        /// The starts by systemd in the last ten minutes.
+        var restarts: [Duration] = []
+
+        /// One that exits again and again after a longer time has to outlast that.
+        var requiredUptime: Duration {
+            guard restarts.count >= 3, let last = restarts.last else { return stableTime }
+            return max(stableTime, (last - restarts[restarts.count - 2]) * 3 / 2)
+        }
+    }
+
+    private var histories: [String: History] = [:]
+
+    mutating func symptom(of unit: RunningUnit, in context: ProbeContext) async -> Symptom? {
+        let now = context.uptime()
+        let isCore = [context.required.runtime, NodeRequirements.kubelet].contains(unit.name)
+        var history = histories[unit.name] ?? History()
+        defer { histories[unit.name] = history }
+
+        if !isCore, unit.hasEndedWell, unit.mayEnd || unit.awaitsRestart {
+            history = History()
+            return nil
+        }
+        if !isCore, unit.mayEnd {
+            return Symptom(.warning, of: unit.name, await Self.failure(of: unit, readsLog: false, in: context))
+        }
+        if unit.isActive, unit.restarts == 0 {
+            history = History()
+        } else if unit.isActive, history.restarts.last != unit.started {
+            history.restarts = history.restarts.filter { now - $0 < .seconds(600) } + [unit.started]
+        }
+        if unit.isActive, unit.process == nil || now - unit.started >= history.requiredUptime {
+            history.unstableSince = nil
+            return nil
+        }
+
+        let isFirstStart = unit.restarts == 0 && (unit.isActive || unit.state == "activating" && !unit.awaitsRestart)
+        if !isFirstStart { history.unstableSince = history.unstableSince ?? now }
+        guard let since = history.unstableSince else {
+            let failure = Failure(.waiting, code: "service-starting", "\(unit.name) has only just been started")
+            return Symptom(.starting, of: "start of \(unit.name)", failure)
+        }
+        let hasFailed = (unit.isActive ? unit.started : now) - since >= Self.grace
+        return Symptom(
+            hasFailed ? .fault(after: .zero) : .starting,
+            of: unit.state == "inactive" ? "stop of \(unit.name)" : unit.name,
+            await Self.failure(of: unit, readsLog: hasFailed, in: context),
+            concernsSettings: isCore
+        )
+    }
+
+    static func failure(of unit: RunningUnit, readsLog: Bool, in context: ProbeContext) async -> Failure {
+        guard unit.state != "inactive" else {
+            let unmasking = unit.isMasked ? "run \(context.command("systemctl unmask \(unit.name)")); then " : ""
+            return Failure(
+                .transient,
+                code: "service-stopped",
+                "\(unit.name) is not running",
+                hint: unmasking + "run \(context.nodeupApply)"
+            )
+        }
+        let error = readsLog ? await ServiceLog.lastError(of: unit.name, with: context.runner) : nil
+        let cause = error.map { ": \($0)" } ?? ""
+        var hint = "to restore its files, run \(context.nodeupApply); for its log, see journalctl -u \(unit.name)"
+        guard unit.name == NodeRequirements.kubelet else {
+            return Failure(.transient, code: "service-exits", "\(unit.name) does not stay up" + cause, hint: hint)
+        }
+        if cause.contains("restore state from checkpoint") {
+            let removal = "rm -f " + NodePaths.managerCheckpoints.joined(separator: " ")
+            hint = "if its pods have CPUs of their own, drain the node; then run \(context.command(removal))"
+        }
+        return Failure(.transient, code: CanaryAnnotation.failureCode, "kubelet does not stay up" + cause, hint: hint)
+    }
+}

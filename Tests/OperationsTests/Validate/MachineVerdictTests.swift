@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Testing
+
+@testable import CommandTesting
+
+/// What `validate` makes of the reports of a machine whose Node says that it is ready.
+struct MachineVerdictTests {
+    @Test(arguments: [HealthReport.Verdict.passed, .unknown, .failed])
+    func onlyAFaultIsAnAlarm(verdict: HealthReport.Verdict) async throws {
+        let bench = try await ValidateTests().healthy()
+        var status = AgentStatus.sample("nodes-1", .converged)
+        status.health = HealthReport(verdict, reasons: [AgentFailure(code: "a", message: "b", hint: "c")])
+        try await bench.report(status)
+        let result = await bench.run("validate cluster demo.example.com")
+        #expect(result.code == (verdict == .failed ? 2 : 0))
+        #expect(result.output.contains("does not work: [a] b; c") == (verdict == .failed))
+    }
+
+    @Test func aMachineThatWaitsForTheCanaryHasNotFailed() async throws {
+        let bench = try await ValidateTests().healthy()
+        try await bench.report(
+            .sample("nodes-1", .converging, failure: AgentFailure(code: "waits-for-canary", message: ""))
+        )
+        #expect(await !bench.run("validate cluster demo.example.com").text.contains("nodeup failed"))
+    }
+}
