@@ -118,6 +118,15 @@ struct CreateClusterCommand: ContextCommand {
         let edits = try fields.edits()
         var cluster = draft.cluster
         if !edits.isEmpty { cluster = try Cluster(document: FieldEdit.apply(edits, to: .cluster(cluster)).document) }
+        // The current releases may not be in another repository, or not go with another Kubernetes.
+        if !draft.currentReleases.isEmpty,
+            cluster.spec.assets != draft.cluster.spec.assets
+                || cluster.spec.kubernetesVersion != draft.kubernetesVersion
+        {
+            var plain = draft
+            plain.currentReleases = []
+            return try specs(of: plain, in: repository)
+        }
         // Scripts for earlier releases set the fields of the load balancer that --dns-zone implied there.
         if draft.topology.dnsZone != nil, draft.topology.balancer == nil, cluster.spec.api?.loadBalancer != nil {
             var balanced = draft

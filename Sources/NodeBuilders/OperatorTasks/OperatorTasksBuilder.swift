@@ -11,6 +11,13 @@ struct OperatorTasksBuilder: NodeBuilder {
         let files = try (FileAssetsBuilder().tasks(for: context) + SecretsBuilder().tasks(for: context)).map(\.id)
         let packages = try PackagesBuilder().tasks(for: context).map(\.id) + [.service(context.runtimeService)]
         return try declared.map { entry in
+            var entry = entry
+            if entry.isVolumeMount, context.facts.isContainer, let unit = entry.task["service"]?["definition"]?.string {
+                // For a path below /dev, systemd would wait for udev, which does not run in a container.
+                entry.task["service"]?["definition"] = .string(
+                    unit.replacing("What=/dev/", with: "What=/proc/self/root/dev/")
+                )
+            }
             var task = try adapted(entry, to: context.config)
             if entry.stage == .afterKubelet { task.after.append(.service(KubeletBuilder.service)) }
             // A service may run anything that the spec puts on the machine.

@@ -40,6 +40,7 @@ struct FileReaders: Sendable, Equatable {
             RuntimeBuilder.limits(of: "containerd.service"): FileReaders(once: [.runtime]),
             RuntimeBuilder.limits(of: "docker.service"): FileReaders(once: [.runtime]),
             "/etc/hosts": FileReaders(again: [.onDemand]),
+            NetworkdBuilder.path: FileReaders(again: [.onDemand]),
             RuntimeBuilder.releaseDropIn: FileReaders(once: [.runtime]),
             NodePaths.binaries.appending("ctr"): FileReaders(again: [.onDemand]),
             NodePaths.binaries.appending("runc"): FileReaders(again: [.runtime]),

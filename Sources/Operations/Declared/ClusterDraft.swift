@@ -15,6 +15,8 @@ package struct ClusterDraft {
     package var controlPlaneCount = 1
     package var kubernetesVersion = KubernetesVersion.standard
     package var etcdVersion: String?
+    /// Those of the official sites; what a mirror has of them is found by the first update.
+    package var currentReleases: [CurrentRelease] = []
     package var containerRuntime: ContainerRuntime?
     package var bootstrapper: Bootstrapper?
     package var networking = NetworkingSpec()
@@ -63,13 +65,12 @@ package struct ClusterDraft {
         let unlisted = isOwn ? KubernetesVersion(major: 1, minor: 20, patch: 2) : KubernetesVersion.standard
         kubernetesVersion = kubernetes ?? listed.kubernetes(runtime: containerRuntime, etcd: etcd) ?? unlisted
         let usual = isOwn ? nil : VersionPolicy.etcd(forNew: kubernetesVersion.minor)
-        let isCurrent = isOfficial && kubernetesVersion.minor >= CurrentRelease.firstMinor
-        etcdVersion =
-            etcd ?? listed.etcd(for: kubernetesVersion, preferring: isCurrent ? CurrentRelease.etcd.version : usual)
+        etcdVersion = etcd ?? listed.etcd(for: kubernetesVersion, preferring: usual)
+        guard fileRepository == AssetCatalogue.releaseSite, kubernetesVersion.minor >= CurrentRelease.firstMinor else {
+            return
+        }
+        currentReleases = CurrentRelease.allCases.filter { $0 != .etcd || etcd == nil }
     }
-
-    /// What a mirror has of the current releases is found by the first update.
-    private var isOfficial: Bool { fileRepository == AssetCatalogue.releaseSite }
 
     package var cluster: Cluster {
         var spec = ClusterSpec()
@@ -106,7 +107,7 @@ package struct ClusterDraft {
             metadata.annotations[AssetInventory.preloadAnnotation] = preloadImages.joined(separator: ",")
         }
         var cluster = Cluster(metadata: metadata, spec: spec)
-        for release in CurrentRelease.allCases where isOfficial { release.declare(in: &cluster) }
+        for release in currentReleases { release.declare(in: &cluster) }
         return cluster
     }
 
@@ -138,6 +139,7 @@ package struct ClusterDraft {
         return EtcdClusterConfig.names.map { name in
             var etcd = EtcdClusterSpec(name: name, members: members)
             etcd.version = etcdVersion ?? (isStandardEnough ? nil : VersionPolicy.recommendedEtcd)
+            if currentReleases.contains(.etcd) { etcd.version = CurrentRelease.etcd.version }
             for index in members.indices { etcd.etcdMembers[index].cloudSettings = machines.etcd }
             return etcd
         }

@@ -53,6 +53,7 @@ struct ArchitectureSurveyTests {
     ])
     func anAnnotationWithoutEffectIsWarnedOf(object: String, key: String, isWarnedOf: Bool) async throws {
         var bench = try await Bench.withMetal()
+        try await bench.succeed("unset cluster demo.example.com metadata.annotations")
         let shown = try await bench.succeed("get \(object) --name demo.example.com -o yaml")
         bench.files["edited.yaml"] = shown.replacing(
             "metadata:",

@@ -97,6 +97,7 @@ import Testing
 
     @Test func eachArchitectureHasItsOwnContainerd() async throws {
         let bench = try await bench()
+        try await bench.succeed("unset cluster demo.example.com spec.containerd")
         func name(_ suffix: String, _ digit: String) async throws -> NodeConfig {
             let (field, digest) = ("spec.containerd.packages", String(repeating: digit, count: 64))
             let url = "\(field).url\(suffix)=https://example.com/\(suffix.lowercased()).tar.gz"

@@ -17,6 +17,16 @@ struct CurrentReleaseTests {
         }
     }
 
+    @Test func aMirrorInAnEditIsNotAssumedToHaveThem() async {
+        let result = await Bench().run(
+            "create cluster demo.example.com --cloud local --set spec.assets.fileRepository=\(RepositoryHTTP.url) --dry-run -o yaml"
+        )
+        #expect(
+            result.code == 0 && !CurrentRelease.allCases.contains { result.output.contains($0.version) },
+            "\(result.text)"
+        )
+    }
+
     @Test(arguments: [[], ["/containerd/", "/runc/", "/v1.9.1/"]])
     func aMirrorGivesWhatItHasAndARunningClusterKeepsThat(lacking: [String]) async {
         var bench = Bench()

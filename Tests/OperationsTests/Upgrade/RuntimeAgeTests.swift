@@ -10,8 +10,8 @@ import Testing
 @Suite("the age of containerd") struct RuntimeAgeTests {
     @Test(arguments: [
         ("containerd://1.6.20~ds1", 28, false), ("containerd://1.6.20~ds1", 34, true),
-        ("containerd://1.6.39", 34, false), ("containerd://v1.6.39", 35, true), ("containerd://1.7.24~ds1", 37, false),
-        ("containerd://1.7.24", 38, true), ("containerd://2.1.4-k3s1", 37, false), ("containerd://", 37, false),
+        ("containerd://1.6.39", 34, false), ("containerd://v1.6.39", 35, true), ("containerd://1.7.24~ds1", 35, false),
+        ("containerd://1.7.24", 36, true), ("containerd://2.2.4-k3s1", 37, false), ("containerd://", 37, false),
         ("docker://1.0.0", 23, false),
     ])
     func reported(runtime: String, minor: Int, isOld: Bool) {
@@ -29,7 +29,7 @@ import Testing
             "create cluster demo.example.com --image \(image) --kubernetes-version 1.34.3 --yes --file-repository"
                 + " \(RepositoryHTTP.url)"
         )
-        for line in ["update cluster", "upgrade cluster", "upgrade cluster --to 1.37"] {
+        for line in ["update cluster", "upgrade cluster", "upgrade cluster --to 1.35"] {
             let result = await bench.run(line, "demo.example.com")
             #expect(result.code == 0 && result.notes.contains("has containerd") == isOld, "\(line): \(result.text)")
         }
