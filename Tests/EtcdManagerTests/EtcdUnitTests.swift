@@ -73,7 +73,7 @@ import Testing
         )
     }
 
-    @Test(arguments: ["", "3", "3.4", "3.3.10", "3.7.0", "2.2.1", "v3.4.23", "3.4.x"])
+    @Test(arguments: ["", "3", "3.4", "3.3.10", "3.8.0", "2.2.1", "v3.4.23", "3.4.x"])
     func otherReleasesAreRefused(version: String) {
         let failure = #expect(throws: Failure.self) { try Self.unit(version: version).text() }
         #expect(failure?.code == "etcd-version-unsupported")

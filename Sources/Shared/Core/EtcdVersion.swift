@@ -21,23 +21,23 @@ public struct EtcdVersion: Sendable, Hashable, Comparable, CustomStringConvertib
     public var description: String { "\(major).\(minor).\(patch)" }
 
     /// Whether machines can run it.
-    public var isSupported: Bool { major == 3 && (4...6).contains(minor) }
+    public var isSupported: Bool { major == 3 && (4...7).contains(minor) }
 
-    /// The minimum patch release of 3.5 before an upgrade to 3.6.
+    /// The minimum patch release of a minor one before an upgrade to the next.
     ///
-    /// - Source: etcd's upgrade guide for 3.6, and its issues 19557, 20793 and 20967. 3.5.1 to 3.5.19 do not record
+    /// - Source: etcd's upgrade guides, and its issues 19557, 20793 and 20967. 3.5.1 to 3.5.19 do not record
     ///   promoted learners in the store that 3.6 reads, so 3.6 finds too many learners; before 3.5.26, that store may
     ///   still contain removed members. Later releases of 3.5 repair both when they start.
-    private static let lastPatchBefore36 = 26
+    private static let leastPatches = [5: 26, 6: 11]
 
     /// The release to which members must be upgraded before this one; `nil` if none is needed.
     ///
     /// `old` must be of the same minor release or the one before.
     public func stop(after old: Self) -> Self? {
-        guard (major, minor) == (3, 6), (old.major, old.minor) == (3, 5), old.patch < Self.lastPatchBefore36 else {
-            return nil
-        }
-        return Self(major: 3, minor: 5, patch: Self.lastPatchBefore36)
+        guard major == 3, old.major == 3, minor == old.minor + 1, let least = Self.leastPatches[old.minor],
+            old.patch < least
+        else { return nil }
+        return Self(major: 3, minor: old.minor, patch: least)
     }
 
     private init(major: Int, minor: Int, patch: Int) {

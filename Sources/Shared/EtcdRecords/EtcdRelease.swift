@@ -8,13 +8,13 @@ public struct EtcdRelease: Sendable, Equatable {
 
     /// Parses a version such as `3.4.23`.
     ///
-    /// - Throws: ``Failure`` `etcd-version-unsupported` (permanent) for anything but 3.4 to 3.6.
+    /// - Throws: ``Failure`` `etcd-version-unsupported` (permanent) for anything but 3.4 to 3.7.
     public init(_ version: String) throws {
         guard let found = EtcdVersion(version), found.isSupported else {
             throw Failure(
                 .permanent,
                 code: "etcd-version-unsupported",
-                "etcd \(version) is not supported: only 3.4, 3.5 and 3.6 are",
+                "etcd \(version) is not supported: only 3.4 to 3.7 are",
                 hint: "set the etcd cluster's version to one of these"
             )
         }
@@ -25,7 +25,7 @@ public struct EtcdRelease: Sendable, Equatable {
     ///
     /// - Before 3.6, etcd keeps ten times as much log by default, which could take more space than the database.
     /// - 3.4 still logs through capnslog by default.
-    /// - 3.5 compares its data with its peers before it serves, because 3.5.0 to 3.5.2 could corrupt it; in 3.6 that is
+    /// - 3.5 compares its data with its peers before it serves, because 3.5.0 to 3.5.2 could corrupt it; later that is
     ///   a feature gate.
     package var flags: [String] {
         switch minor {

@@ -91,7 +91,7 @@ import Testing
 
     @Test(arguments: [
         ("3.4.23", nil), ("3.4.1", nil), ("3.5.21", nil), ("3.6.4", "backup-older"),
-        ("3.7.0", "etcd-version-unsupported"),
+        ("3.8.0", "etcd-version-unsupported"),
     ])
     func aBackupIsServedByItsMinorAndTheNext(release: String, code: String?) {
         func refusal(_ record: BackupRecord) -> Failure? {
