@@ -73,8 +73,8 @@ let ofMachines: [Target.Dependency] = [
     cryptoExtras, system,
 ]
 let ofProviders: [Target.Dependency] = [
-    "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "HTTP", "HostFiles", "NodeProtocols",
-    "ObjectStores", "Platform", "Processes", "StateStore", system, yams,
+    "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "HTTP", "HostFiles", "NodeAPI",
+    "NodeProtocols", "ObjectStores", "Platform", "Processes", "StateStore", system, yams,
 ]
 
 /// The two halves of a cloud: the agents link only the first.
@@ -130,7 +130,7 @@ let commands: [Target.Dependency] =
         "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterOperations",
         "ClusterState", "Convergence", "Core", "Discovery", "EtcdManager", "EtcdRecords", "HTTP", "HostFiles",
         "KopsLite", "KopsTakeover", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "Nodeup",
-        "ObjectStores", "Operations", "PKI", "Platform", "Protokube", "SpecTasks", "StateStore", "Toolbox",
+        "ObjectStores", "Operations", "PKI", "Platform", "Processes", "Protokube", "SpecTasks", "StateStore", "Toolbox",
         argumentParser, subprocess, system,
     ] + machines + providers
 
@@ -217,9 +217,9 @@ let machineTargets: [Target] = [
     program(
         "Protokube",
         [
-            "Addons", "CLibYAML", "CMalloc", "Core", "Discovery", "EtcdManager", "Eviction", "HTTP", "KnownPlatforms",
-            "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI",
-            "Platform", "StateStore", argumentParser, log, system,
+            "Addons", "CLibYAML", "CMalloc", "Core", "Discovery", "EtcdManager", "EtcdRecords", "Eviction", "HTTP",
+            "KnownPlatforms", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores",
+            "PKI", "Platform", "StateStore", argumentParser, log, system,
         ]
     ),
 ]

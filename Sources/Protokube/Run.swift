@@ -85,12 +85,23 @@ struct Run: Sendable {
             let server = apiServerSteps(reporter, places, recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
             let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
-            var steps: [any Step] = [inputs] + address + [discovery]
-            steps += carrierSteps(blueprint.carriers, clusterState, reporter) + [server.idle]
+            let publishing: [any Step] =
+                address + [discovery] + carrierSteps(blueprint.carriers, clusterState, reporter) + [server.idle]
             let main = etcd.first?.member ?? []
-            steps += cloud.volumes + main.dropLast()
-            steps += [server.early] + main.suffix(1)
-            steps += etcd.dropFirst().flatMap(\.member) + etcd.flatMap(\.upkeep)
+            let volumes: [any Step] = cloud.volumes + main.dropLast()
+            let serving: [any Step] = [server.early] + main.suffix(1)
+            let otherMembers = etcd.dropFirst().flatMap(\.member)
+            var stages: [[any Step]] = [[inputs], publishing, volumes, serving, otherMembers]
+            if blueprint.awaitsSnapshot, await !StandbyStep.hasEnded(on: node) {
+                let registers = StoreRegisters(layout: layout, etcdCluster: EtcdClusterConfig.names[0]) {
+                    AuthenticatedStore(try open(boot.store), keys: nodeState, witness: witness)
+                }
+                stages = [
+                    [inputs], volumes, otherMembers, [StandbyStep(registers: registers, node: node)], publishing,
+                    serving,
+                ]
+            }
+            var steps = stages.flatMap(\.self) + etcd.flatMap(\.upkeep)
             steps +=
                 server.run + cloud.machines
                 + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)

@@ -13,6 +13,7 @@ package struct CloudTakeover: Sendable {
 package struct KopsSurvey: Sendable {
     /// What keeps it from being taken over, each with what to do under kops first.
     package var obstacles: [String] = []
+    package var warnings: [String] = []
     /// The fields of the spec that keep its objects as they are.
     package var settings: JSONValue = [:]
     /// The IDs of etcd's volumes, by their names.
@@ -36,14 +37,23 @@ package protocol KopsAdopting: APIAddressing, Autoscaling {
     /// All that a switch may change.
     func state(of cluster: Cluster) async throws -> JSONValue
 
+    /// Tries, without any effect, the writes that come after the freeze, and returns a line for each that would be refused.
+    func refusedWrites(of clusterName: String) async throws -> [String]
+    /// What a snapshot has beyond what is desired, apart from what kops has made for itself.
+    func additions(in found: (any CloudSnapshot)?, beside desired: DesiredCloud) async throws -> CloudAdditions
+
     func suspendLaunches(of clusterName: String) async throws
-    /// Lets the groups launch again that did so before.
-    func resumeLaunches(of clusterName: String, before: JSONValue) async throws
+    /// Has each group of the control plane launch a second machine.
+    func launchSuccessors(of clusterName: String, before: JSONValue) async throws
+    /// Lets the groups of some roles launch again that did so before; those of the control plane first get their old size.
+    func resumeLaunches(of clusterName: String, for roles: [InstanceRole], before: JSONValue) async throws
     /// Terminates machines without draining them, and returns those that still run.
     func terminate(_ machines: [String], of clusterName: String) async throws -> [String]
     /// Hides kops' volumes from both tools.
     func parkVolumes(of clusterName: String, before: JSONValue) async throws
-    /// Undoes the switch, apart from the suspended launches, once our machines are gone.
+    /// Gives back what kops' control planes need to start, which disturbs no running machine.
+    func restoreLaunches(of clusterName: String, to before: JSONValue) async throws
+    /// Undoes the rest of the switch, apart from the suspended launches, once our machines are gone.
     ///
     /// - Returns: The IDs of our own volumes, if they are to be kept.
     func restore(_ clusterName: String, to before: JSONValue, keepingVolumes: Bool) async throws -> [String]

@@ -47,6 +47,11 @@ extension Catalogue {
         }
     }
 
+    /// The line of a Corefile with which pods resolve the API's name under kops, which is also the issuer of their tokens.
+    package static func apiRewrite(of cluster: String, in domain: String) -> String {
+        "rewrite name exact api.internal.\(cluster) kubernetes.default.svc.\(domain)"
+    }
+
     private static func interpolator(of cluster: ResolvedCluster, _ config: NodeConfig) throws -> Interpolator {
         let spec = cluster.cluster.spec
         let release = try KubernetesRelease(config.kubernetesVersion)
@@ -56,7 +61,7 @@ extension Catalogue {
             $0[KubeDNSSpec.zone(of: $1.key)] = $1.value
         }
         let corefile = spec.kubeDNS?.externalCoreFile.map(Corefile.init)
-        let dns: JSONValue = [
+        var dns: JSONValue = [
             "image": .string(config.image(of: "kube-dns", in: release)),
             // A file repository with an image for DNS may be all that the machines reach.
             "isKubeDNS": .bool(spec.kubeDNS?.provider == "KubeDNS" && config.assets["kube-dns"] == nil),
@@ -75,6 +80,10 @@ extension Catalogue {
             "hasOneControlPlane": .bool(cluster.etcd.etcdMembers.count <= 1),
             "disruptionBudgetAPI": .string(release.disruptionBudgetAPI),
         ]
+        dns["spreadsOverZones"] = .bool(cluster.heritage != nil)
+        dns["apiRewrite"] =
+            cluster.heritage == nil
+            ? JSONValue.null : .string(apiRewrite(of: cluster.name, in: config.network.dnsDomain))
         let kubeProxy = KubeProxySettings(
             config: config,
             hasOwnPodRange: !cluster.addonNeeds.contains(where: \.sharesMachineNetwork)

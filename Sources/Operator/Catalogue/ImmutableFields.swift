@@ -29,6 +29,13 @@ package enum ImmutableFields {
 
     /// A line about each of them that differs between two releases of an add-on.
     package static func changes(from old: Addon, to new: Addon) -> [String] {
+        refusals(from: old, to: new).map {
+            "\($0); nothing is deleted for you, so undo that, or delete the object with kubectl after the update to have it made anew"
+        }
+    }
+
+    /// The same without a remedy.
+    package static func refusals(from old: Addon, to new: Addon) -> [String] {
         let before = Dictionary(zip(old.references.map(\.identity), old.objects)) { first, _ in first }
         return zip(new.references, new.objects).flatMap { reference, object -> [String] in
             guard let earlier = before[reference.identity] else { return [] }
@@ -36,8 +43,7 @@ package enum ImmutableFields {
             return (paths[reference.kind, default: []] + frozen).filter {
                 earlier.member(at: $0) != object.member(at: $0)
             }.map {
-                "the add-on \(new.name) changes \($0) of \(reference), which the API server refuses; nothing is deleted for you,"
-                    + " so undo that, or delete the object with kubectl after the update to have it made anew"
+                "the add-on \(new.name) changes \($0) of \(reference), which the API server refuses"
             }
         }
     }

@@ -25,6 +25,8 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
     public internal(set) var cost = MachineCost.nothing
     /// What an operator should know although the change can be made; unlike notes, it is also shown with `--yes`.
     package var warnings: [String] = []
+    /// Those notes of a preview for which the update itself would be refused.
+    package var obstacles: [String] = []
     /// The changes in full, which may be made once this entry is approved.
     package var approves: [Change]
     /// The declared attributes of a cloud object.

@@ -46,41 +46,10 @@ package struct ClusterTakeover {
         }
     }
 
-    private var command: String { "kopslite adopt cluster \(name)" }
-
     /// Where it stands, and which commands may come next; `nil` before it has begun.
-    package var standing: [String]? { record.map(standing) }
+    package var standing: [String]? { record.map { standing(of: $0).lines } }
 
-    private func standing(of record: TakeoverRecord) -> [String] {
-        let (back, resume) = ("to give it back to kops: \(command) --abandon", "to go on: \(command) --yes")
-        if record.abandonment != nil {
-            return ["\(name) is being given back to kops", "to finish that: \(command) --abandon --yes"]
-        }
-        switch record.step {
-        case .planned, .imported: return ["kops' control planes of \(name) serve as before", resume, back]
-        case .held:
-            let thaw =
-                record.attempt == nil
-                ? "" : "; stopped API servers come back after \(Freeze.patience / 60) minutes"
-            return ["kops' control planes still run \(name), but its groups launch no machines\(thaw)", resume, back]
-        case .snapshotted, .fenced, .terminated, .parked, .claimed, .launched:
-            return [
-                "\(name) is in the middle of its switch, after the step \"\(record.step)\", and may have no API until you go on",
-                resume, back,
-            ]
-        case .switched:
-            return [
-                "kopslite runs the control plane of \(name); its API was away for \(record.outage ?? 0) s",
-                "to check it: kopslite validate cluster \(name) --wait 10m", "to keep it: \(command) --commit", back,
-            ]
-        case .committing: return ["the commit of \(name) is not finished", "to finish it: \(command) --commit --yes"]
-        case .committed:
-            return [
-                "\(name) is committed", "to replace kops' workers: \(record.takeover?.nextCommand(for: name) ?? "")",
-            ]
-        case .finished: return ["\(name) has been taken over from kops"]
-        }
-    }
+    private func standing(of record: TakeoverRecord) -> TakeoverStanding { TakeoverStanding(of: record, named: name) }
 
     /// Checks a cluster whose takeover has not begun, and only reads.
     package func plan() async throws -> TakeoverPlan {
@@ -106,7 +75,7 @@ package struct ClusterTakeover {
         _ plan: TakeoverPlan?,
         progress: @escaping @Sendable (String) -> Void
     ) async throws -> [String] {
-        if let record, record.abandonment != nil || record.step >= .switched { return standing(of: record) }
+        if let record, record.abandonment != nil || record.step >= .switched { return standing(of: record).lines }
         if plan != nil {
             for line in try await repository.beginKeyring(of: name, now: world.now) { progress(line) }
             _ = try await repository.keyringPlace(of: name).create(now: world.now, requiresCodes: true)
@@ -116,7 +85,7 @@ package struct ClusterTakeover {
             if journal.record.abandonment == nil {
                 try await TakeoverSwitch(journal, etcdBinaries: options.etcdBinaries).run()
             }
-            return standing(of: journal.record)
+            return standing(of: journal.record).lines
         }
     }
 
@@ -127,7 +96,7 @@ package struct ClusterTakeover {
         guard record.step <= .switched else {
             throw CommandFailure(
                 reasons: ["\(name) cannot be given back after its commit"],
-                details: Array(standing(of: record).dropFirst())
+                details: standing(of: record).commands
             )
         }
         return try await TakeoverAbandonment.loss(
@@ -162,10 +131,10 @@ package struct ClusterTakeover {
     package func commit(progress: @escaping @Sendable (String) -> Void) async throws -> [String]? {
         guard try isUncommitted() else { return nil }
         return try await journaled(progress) { journal in
-            guard journal.record.abandonment == nil else {
-                throw CommandFailure("somebody else has abandoned the takeover")
+            guard journal.record.abandonment == nil, let hold = journal.record.progress.hold else {
+                throw CommandFailure("somebody else has ended the takeover")
             }
-            return try await TakeoverCommit(journal: journal).run(expecting: options.expectedPlan)
+            return try await TakeoverCommit(journal: journal, hold: hold).run(expecting: options.expectedPlan)
         }
     }
 
@@ -192,7 +161,10 @@ package struct ClusterTakeover {
     private func isUncommitted() throws -> Bool {
         let record = try existing
         guard record.step >= .switched, record.abandonment == nil else {
-            throw CommandFailure(reasons: ["only a finished switch can be committed"], details: standing(of: record))
+            throw CommandFailure(
+                reasons: ["only a finished switch can be committed"],
+                details: standing(of: record).lines
+            )
         }
         return record.step < .committed
     }
@@ -212,7 +184,12 @@ package struct ClusterTakeover {
         } catch {
             try? await journal.close()
             let lines = CommandFailure.lines(of: error)
-            let state = standing(of: journal.record).filter { !(error is TakeoverObstacle && $0.hasPrefix("to go on")) }
+            // Before the hold and after the way back, the store may lack the keys to ask with.
+            let isAskable = journal.record.step >= .held && journal.record.abandonment != .done
+            let state = standing(of: journal.record).lines(
+                after: error,
+                hasAPI: isAskable ? await journal.hasAPI() : nil
+            )
             throw CommandFailure(reasons: Array(lines.prefix(1)), details: lines.dropFirst() + state)
         }
     }

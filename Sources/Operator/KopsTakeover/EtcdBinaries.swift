@@ -46,11 +46,25 @@ extension EtcdTools {
                 remedy: "pass a directory with the programs of etcd \(release) as --etcd-binaries"
             )
         }
+        if stated != nil { try await Self.require(release, of: folder.appending("etcd")) }
         self.init(
             release: release,
             etcd: folder.appending("etcd"),
             etcdctl: folder.appending("etcdctl"),
             etcdutl: folder.appending("etcdutl")
+        )
+    }
+
+    /// Another minor release has other flags, and its complaints would be blamed on the snapshot.
+    private static func require(_ release: String, of program: FilePath) async throws {
+        let words = try await SubprocessRunner().result(of: Command(program.string, ["--version"])).text.split(
+            whereSeparator: \.isWhitespace
+        )
+        let found = words.lazy.compactMap { EtcdVersion(reported: String($0)) }.first
+        guard found?.minor != EtcdVersion(release)?.minor else { return }
+        throw CommandFailure(
+            "\(program) \(found.map { "is etcd \($0)" } ?? "does not say its release"), but the cluster runs \(release)",
+            remedy: "pass programs of that minor release as --etcd-binaries, or leave the option out"
         )
     }
 

@@ -12,46 +12,37 @@ import StateStore
 /// A helper lets its API server come back when no new order has come for a while, unless it has been fenced. It lives in
 /// memory, so an answer to a new order proves that its API server has been down without a break.
 final class Freeze {
-    enum Action: String {
-        case prepare, freeze, snapshot, fence, thaw
-    }
+    typealias Action = FreezeOrder.Action
 
     /// For how many seconds a helper waits for the next order.
     static let patience = 120
     private static let manifest = "/etc/kubernetes/manifests/kube-apiserver.manifest"
     private static let pods = "/api/v1/namespaces/kube-system/pods"
 
-    /// Control planes may write only below their backups.
-    let folder: KopsFolder
+    private let folder: KopsFolder
     private let journal: TakeoverJournal
     private let image: String
-    private var action: Action?
+    private let attempt: TakeoverProgress.Attempt
     private var serial: Int
 
-    private var attempt: String { journal.record.attempt ?? "" }
-
-    init(of kops: KopsCluster, _ journal: TakeoverJournal) async throws {
-        (folder, self.journal) = (kops.backups["kopslite"], journal)
+    init(_ attempt: TakeoverProgress.Attempt, of kops: KopsCluster, _ journal: TakeoverJournal) async throws {
+        self.attempt = attempt
+        self.journal = journal
+        folder = kops.freezeFolder
         image = kops.completed.member(at: "spec.containerd.sandboxImage")?.string ?? "registry.k8s.io/pause:3.9"
-        serial =
-            try await folder["order.json"].bytes().flatMap { try? JSONValue(parsing: $0) }?["serial"]?.wholeNumber ?? 0
+        serial = try await folder["order.json"].decoded(as: FreezeOrder.self)?.serial ?? 0
     }
 
-    /// Gives an order, and repeats it at each round of the journal from then on.
+    /// Gives an order, and repeats it at each round of the journal for as long as this object lives.
     func order(_ action: Action) async throws {
-        self.action = action
-        journal.heartbeat = { [weak self] in try await self?.repeatOrder() }
-        try await repeatOrder()
+        journal.heartbeat = { [weak self] in try await self?.write(action) }
+        try await write(action)
     }
 
-    private func repeatOrder() async throws {
-        guard let action else { return }
+    private func write(_ action: Action) async throws {
         serial += 1
-        let order: JSONValue = [
-            "attempt": .string(attempt), "serial": .int(serial), "action": .string(action.rawValue),
-            "machine": .string(journal.record.controlPlanes.first ?? ""),
-        ]
-        try await folder["order.json"].write(order.encoded())
+        let order = FreezeOrder(attempt: attempt.id, serial: serial, action: action, machine: attempt.source)
+        try await folder["order.json"].write(encodeForStore(order))
     }
 
     /// Gives an order, and waits until some machines have carried it out.
@@ -60,7 +51,7 @@ final class Freeze {
         let given = serial
         try await journal.wait("kops' control planes did not \(action)", within: limit, every: .milliseconds(250)) {
             for machine in machines {
-                if try await status(of: machine)["serial"]?.wholeNumber ?? 0 < given {
+                guard let done = try await success(of: machine)?.serial, done >= given else {
                     return "\(machine) has not answered the order to \(action)"
                 }
             }
@@ -68,11 +59,14 @@ final class Freeze {
         }
     }
 
-    private func status(of machine: String) async throws -> JSONValue {
-        let status =
-            try await folder["\(attempt)/\(machine).json"].bytes().flatMap { try? JSONValue(parsing: $0) } ?? [:]
-        if let error = status["error"]?.string { throw CommandFailure("on \(machine), \(error)") }
-        return status
+    private func answer(of machine: String) async throws -> FreezeAnswer? {
+        try await folder["\(attempt.id)/\(machine).json"].decoded(as: FreezeAnswer.self)
+    }
+
+    private func success(of machine: String) async throws -> FreezeAnswer? {
+        let answer = try await answer(of: machine)
+        if let error = answer?.error { throw CommandFailure("on \(machine), \(error)") }
+        return answer
     }
 
     /// Removes the orders and the snapshot, after a thaw.
@@ -83,24 +77,22 @@ final class Freeze {
         var fenced: [String] = []
         for _ in 0..<30 {
             fenced = []
-            for machine in running where journal.record.controlPlanes.contains(machine) {
-                if (try? await status(of: machine))?["fenced"] == true { fenced.append(machine) }
+            for machine in running where attempt.controlPlanes.contains(machine) {
+                if try await answer(of: machine)?.fenced == true { fenced.append(machine) }
             }
             if fenced.isEmpty { return try await folder.clear() }
             try await journal.renew()
             try await journal.world.clock.sleep(for: .seconds(1))
         }
         // The order stays, since a fenced helper that missed it would wait for ever.
-        try await folder["\(attempt)/snapshot"].clear()
+        try await folder["\(attempt.id)/snapshot"].clear()
         journal.progress("\(fenced.joined(separator: ", ")) has not confirmed that its API server is back; check it")
     }
 
     /// Starts new helpers, which ends any earlier ones, and waits until each has all that it needs.
     func prepare() async throws {
         let site = try journal.site
-        let machines = try await site.cloud.machines(of: site.name).filter { $0.role == .controlPlane }.map(\.name)
-        let id = String(UUID().uuidString.lowercased().prefix(8))
-        try await journal.change { ($0.attempt, $0.controlPlanes, $0.step) = (id, machines, .held) }
+        let machines = attempt.controlPlanes
         try await order(.prepare)
         try await journal.wait("kops' API did not come back", within: .seconds(300)) {
             try await journal.asking { _ in nil }
@@ -118,28 +110,25 @@ final class Freeze {
                 "see kubectl describe pods --namespace kube-system --selector app=kopslite-freeze, and journalctl -u 'kopslite-freeze-*' on the machine"
             throw CommandFailure(reasons: failure.reasons, details: [advice])
         }
-        try await deletePods(in: api)
+        try await Self.deletePods(in: api)
     }
 
-    func deletePods(in api: any KubernetesAPI) async throws {
+    static func deletePods(in api: any KubernetesAPI) async throws {
         for pod in try await api.get("\(Self.pods)?labelSelector=app%3Dkopslite-freeze")["items"]?.array ?? [] {
             try await api.delete("\(Self.pods)/\(pod.objectName)")
         }
     }
 
-    /// Has a snapshot taken, and returns its pieces with its digest and the revision that it has to reach.
-    func snapshot() async throws -> (pieces: [KopsFolder], sha256: String, revision: Int) {
-        let machines = journal.record.controlPlanes
-        try await command(.snapshot, on: machines, within: .seconds(60))
-        var taken: JSONValue = [:]
+    /// Has a snapshot taken, and returns its description and its pieces.
+    func snapshot() async throws -> (taken: FreezeAnswer.Snapshot, pieces: [KopsFolder]) {
+        try await command(.snapshot, on: attempt.controlPlanes, within: .seconds(60))
+        var taken: FreezeAnswer.Snapshot?
         try await journal.wait("no snapshot was taken", within: .seconds(900), every: .milliseconds(250)) {
-            taken = try await status(of: machines[0])["snapshot"] ?? [:]
-            return taken == [:] ? "\(machines[0]) takes the snapshot" : nil
+            taken = try await success(of: attempt.source)?.snapshot
+            return taken == nil ? "\(attempt.source) takes the snapshot" : nil
         }
-        let pieces = (0..<max(0, min(taken["pieces"]?.wholeNumber ?? 0, 4096))).map {
-            folder["\(attempt)/snapshot/\($0)"]
-        }
-        return (pieces, taken["sha256"]?.string ?? "", taken["revision"]?.wholeNumber ?? .max)
+        guard let taken else { throw CommandFailure("no snapshot was taken") }
+        return (taken, (0..<taken.pieces).map { folder["\(attempt.id)/snapshot/\($0)"] })
     }
 
     /// A pod that starts the helper as a unit of the machine.
@@ -150,10 +139,10 @@ final class Freeze {
         isARM: Bool,
         _ module: (source: [UInt8], arguments: [String])
     ) throws -> JSONValue {
-        let name = "kopslite-freeze-\(attempt)"
+        let name = "kopslite-freeze-\(attempt.id)"
         let (aside, fence) = ("/etc/kubernetes/\(name).manifest", "/run/\(name).fence")
         let settings: JSONValue = [
-            "attempt": .string(attempt), "machine": .string(machine), "patience": .int(Self.patience),
+            "attempt": .string(attempt.id), "machine": .string(machine), "patience": .int(Self.patience),
             "manifest": .string(Self.manifest), "aside": .string(aside), "fence": .string(fence),
             "module": .string(String(decoding: module.source, as: UTF8.self)),
             "arguments": .array(module.arguments.map(JSONValue.string)),

@@ -11,9 +11,13 @@ struct KopsAddons {
     /// What only kops needs; protokube does their work.
     private static let own = ["dns-controller.", "kops-controller.", "node-termination-handler."]
     static let dnsAutoscaler = "coredns-autoscaler"
-    private static let workloads = ["DaemonSet", "Deployment", "StatefulSet"]
+    static let workloads = ["DaemonSet", "Deployment", "StatefulSet"]
 
     private var addons: [Addon] = []
+    /// The workloads as they run, which people may have edited.
+    private var live: [JSONValue] = []
+    /// `nil` unless the running Corefile differs from the one that kops has rendered.
+    private(set) var editedCorefile: String?
 
     init(of kops: KopsCluster) async throws {
         let folder = kops.folder["addons"]
@@ -46,6 +50,28 @@ struct KopsAddons {
         }
     }
 
+    /// Looks at what runs.
+    mutating func observe(in api: any KubernetesAPI) async throws {
+        for reference in addons.flatMap(\.references) where Self.workloads.contains(reference.kind) {
+            let object = try await api.get(Self.path(of: reference))
+            if object.member(at: "spec.template") != nil { live.append(object) }
+        }
+        // Before 1.36, kops did not delete this one when a cluster gave up DNS.
+        let leftover = try await api.get(TakeoverSite.deployment("dns-controller"))
+        if !controllers.contains(TakeoverSite.deployment("dns-controller")),
+            let name = leftover["metadata"]?["labels"]?["addon.kops.k8s.io/name"]?.string
+        {
+            addons.append(Addon(name: name, objects: [leftover]))
+        }
+        let running = try await api.get("/api/v1/namespaces/kube-system/configmaps/coredns")["data"]?["Corefile"]?
+            .string
+        if running != object("ConfigMap", named: "coredns")?["data"]?["Corefile"]?.string { editedCorefile = running }
+    }
+
+    func object(_ kind: String, named name: String) -> JSONValue? {
+        (live + addons.flatMap(\.objects)).first { $0["kind"]?.string == kind && $0.objectName == name }
+    }
+
     /// The paths in the API of the objects that the commit deletes, the workloads first.
     var controllers: [String] {
         let objects = addons.flatMap { addon in
@@ -54,12 +80,14 @@ struct KopsAddons {
             }
         }
         let isWorkload = { (object: ObjectReference) in Self.workloads.contains(object.kind) }
-        return (objects.filter(isWorkload) + objects.filter { !isWorkload($0) }).map { object in
-            let kind = object.kind.lowercased()
-            let group = object.group.isEmpty ? "/api/v1" : "/apis/\(object.apiVersion)"
-            let scope = object.kind.hasPrefix("Cluster") ? "" : "/namespaces/\(object.namespace ?? "kube-system")"
-            return "\(group)\(scope)/\(kind.hasSuffix("y") ? kind.dropLast() + "ies" : kind + "s")/\(object.name)"
-        }
+        return (objects.filter(isWorkload) + objects.filter { !isWorkload($0) }).map(Self.path)
+    }
+
+    private static func path(of object: ObjectReference) -> String {
+        let kind = object.kind.lowercased()
+        let group = object.group.isEmpty ? "/api/v1" : "/apis/\(object.apiVersion)"
+        let scope = object.kind.hasPrefix("Cluster") ? "" : "/namespaces/\(object.namespace ?? "kube-system")"
+        return "\(group)\(scope)/\(kind.hasSuffix("y") ? kind.dropLast() + "ies" : kind + "s")/\(object.name)"
     }
 
     /// Why the objects of one of our add-ons cannot take the place of kops'; `nil` if they can.
@@ -76,7 +104,6 @@ struct KopsAddons {
             if old == nil, Self.workloads.contains(reference.kind) { return "kops has not made its \(reference)" }
             kept.append(old.map { KeptSelector(reference: reference, live: $0).applied(to: object) } ?? object)
         }
-        let changes = ImmutableFields.changes(from: theirs, to: Addon(name: name, objects: kept))
-        return changes.first.map { String($0.prefix { $0 != ";" }) }
+        return ImmutableFields.refusals(from: theirs, to: Addon(name: name, objects: kept)).first
     }
 }

@@ -11,10 +11,10 @@ import StateStore
 ///
 /// - Source: kops `pkg/apis/kops/registry` and `upup/pkg/fi/secrets`.
 struct KopsCluster: Sendable {
-    /// Tokens that kops has made for years, and that no API server takes any more.
+    /// Tokens that kops has made for years, and that no API server takes any more, and the password of Weave, which kops has dropped.
     private static let obsoleteSecrets: Set = [
         "admin", "kube", "kube-proxy", "kubelet", "system:controller_manager", "system:dns", "system:logging",
-        "system:monitoring", "system:scheduler",
+        "system:monitoring", "system:scheduler", "weavepassword",
     ]
 
     let name: String
@@ -37,6 +37,9 @@ struct KopsCluster: Sendable {
     var fingerprint: String { digests.joined().utf8.sha256 }
     /// The object that stops an older kops from updating the cluster.
     var versionFile: KopsFolder { folder["kops-version.txt"] }
+
+    /// Where the freeze has its orders and answers, since control planes may write only below their backups.
+    var freezeFolder: KopsFolder { backups["kopslite"] }
 
     /// Reads it.
     ///
@@ -179,9 +182,18 @@ extension Keyset {
         func text(_ value: JSONValue?) -> String? {
             value?.string.flatMap { Data(base64Encoded: $0) }.map { String(decoding: $0, as: UTF8.self) }
         }
+        let trusted = (document["spec"]?["keys"]?.array ?? []).filter { $0["distrustTimestamp"]?.string == nil }
+        // The numbers exceed 64 bits.
+        let isOlder = { (left: String, right: String) in (left.count, left) < (right.count, right) }
+        let certified = trusted.filter { $0["publicMaterial"]?.string?.isEmpty == false }.compactMap {
+            $0["id"]?.scalarText
+        }
+        let primary = document["spec"]?["primaryId"]?.scalarText ?? certified.max(by: isOlder) ?? ""
         var pairs: [Pair] = []
-        for key in document["spec"]?["keys"]?.array ?? [] where key["distrustTimestamp"]?.string == nil {
+        for key in trusted {
             let id = key["id"]?.scalarText ?? ""
+            // Early releases of kops have left such entries, which kops itself skips.
+            if key["publicMaterial"]?.string?.isEmpty != false, id != primary { continue }
             let isBare = name == KeysetName.serviceAccount
             guard let certificate = text(key["publicMaterial"]),
                 let pair = try? Pair(
@@ -199,9 +211,7 @@ extension Keyset {
             }
             pairs.append(pair)
         }
-        // The numbers exceed 64 bits.
-        pairs.sort { ($0.id.count, $0.id) < ($1.id.count, $1.id) }
-        self.init(name: name, primary: document["spec"]?["primaryId"]?.scalarText ?? pairs.last?.id ?? "", pairs: pairs)
+        self.init(name: name, primary: primary, pairs: pairs.sorted { isOlder($0.id, $1.id) })
         guard primaryPair?.isWhole == true else {
             throw CommandFailure(
                 "\(place) lacks the private key of its primary keypair \(primary)",

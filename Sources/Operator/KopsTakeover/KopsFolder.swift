@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterState
 import Core
+import FoundationEssentials
 import StateStore
 
 /// A folder in a store that kops has written.
@@ -18,6 +20,20 @@ struct KopsFolder: Sendable {
     var url: String { place + store.url.drop { $0 != "?" } }
 
     func bytes() async throws -> [UInt8]? { try await store.read(key)?.bytes }
+
+    /// The object as JSON; `nil` if there is none.
+    func decoded<Value: Decodable>(as type: Value.Type) async throws -> Value? {
+        guard let bytes = try await bytes() else { return nil }
+        do { return try JSONDecoder().decodeBounded(type, from: bytes) } catch {
+            throw CommandFailure("\(place) is damaged", remedy: "delete it, and try again")
+        }
+    }
+
+    /// Throws unless objects can be written and removed below it.
+    func proveWritable() async throws {
+        try await self["probe"].write([])
+        try await store.remove(self["probe"].key, when: .always)
+    }
 
     /// The paths below it, at any depth.
     func paths() async throws -> [String] {

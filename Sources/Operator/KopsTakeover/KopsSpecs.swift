@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import Catalogue
 import ClusterAPI
 import ClusterState
 import Core
 import KubeAPI
+import NodeBuilders
 
 /// The specs with which kopslite runs a cluster as kops has run it.
 struct KopsSpecs {
@@ -128,14 +130,50 @@ struct KopsSpecs {
     }
 
     /// Leaves an add-on's objects as kops has applied them.
-    mutating func release(addon name: String) {
+    mutating func release(addon name: String) { override(addon: name) { $0["managed"] = false } }
+
+    /// Puts patches before the operator's own.
+    mutating func patch(addon name: String, with patches: [JSONValue]) {
+        guard !patches.isEmpty else { return }
+        override(addon: name) { $0["patches"] = .array(patches + ($0["patches"]?.array ?? [])) }
+    }
+
+    private mutating func override(addon name: String, _ edit: (inout JSONValue) -> Void) {
         var overrides = cluster["spec"]?["addonOverrides"]?.array ?? []
-        if !overrides.contains(where: { $0["name"]?.string == name }) { overrides.append(["name": .string(name)]) }
-        add([
-            "addonOverrides": .array(
-                overrides.map { $0["name"]?.string == name ? $0.overlaid(with: ["managed": false]) : $0 }
-            )
-        ])
+        let place = overrides.firstIndex { $0["name"]?.string == name } ?? overrides.count
+        if place == overrides.count { overrides.append(["name": .string(name)]) }
+        edit(&overrides[place])
+        add(["addonOverrides": .array(overrides)])
+    }
+
+    /// Keeps what the running CoreDNS has beyond ours, and returns a line for each such thing.
+    mutating func keepDNS(as theirs: KopsAddons, in resolved: ResolvedCluster) throws -> [String] {
+        guard let running = theirs.object("Deployment", named: "coredns") else { return [] }
+        var kept: [String] = []
+        let own = try KubernetesRelease(resolved.kubernetesVersion.description).image(of: "kube-dns")
+        if cluster.member(at: "spec.kubeDNS.coreDNSImage") == nil,
+            let image = AddonContinuity.images(of: running, in: "containers")["coredns"],
+            AddonContinuity.isNewer(image, than: own)
+        {
+            add(["kubeDNS": ["coreDNSImage": .string(image)]])
+            kept.append("the newer image \(image), as spec.kubeDNS.coreDNSImage")
+        }
+        if let strategy = running.member(at: "spec.strategy") {
+            let change: JSONValue = ["spec": ["strategy": strategy.overlaid(with: ["$patch": "replace"])]]
+            patch(addon: "kube-dns", with: [["target": ["kind": "Deployment", "name": "coredns"], "patch": change]])
+        }
+        let stated = [cluster, kops.completed].map { $0.member(at: "spec.kubeDNS.externalCoreFile")?.string }
+        guard let corefile = stated[0] == stated[1] ? theirs.editedCorefile ?? stated[0] : stated[0] else {
+            return kept
+        }
+        // The name has come from kops' hosts file or from its records in DNS, and neither is kept up.
+        let rewrite = Catalogue.apiRewrite(of: kops.name, in: resolved.network.dnsDomain)
+        let lines = corefile.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+            line.split(whereSeparator: \.isWhitespace).first == "kubernetes"
+                ? "\(line.prefix(while: \.isWhitespace))\(rewrite)\n\(line)" : String(line)
+        }
+        add(["kubeDNS": ["externalCoreFile": .string(lines.joined(separator: "\n"))]])
+        return kept + ["the cluster's own Corefile, as spec.kubeDNS.externalCoreFile"]
     }
 
     /// The cluster's document first.

@@ -78,9 +78,9 @@ struct Rehearsal {
         guard let running = stated.flatMap({ EtcdVersion(reported: $0) }) else {
             throw CommandFailure("\(file.place) is damaged", remedy: "try again once kops has taken the next backup")
         }
-        guard (5...6).contains(running.minor) else {
+        guard running.minor >= 5, running.isSupported else {
             throw CommandFailure(
-                "it runs etcd \(running), but only 3.5 and 3.6 can be taken over",
+                "it runs etcd \(running), but only 3.5 to 3.7 can be taken over",
                 remedy: running.minor < 5
                     ? "upgrade etcd under kops first" : "create a new cluster from its files instead"
             )

@@ -14,15 +14,17 @@ struct TakeoverAbandonment {
 
     /// What it loses, in a sentence.
     static func loss(of record: TakeoverRecord, _ store: TakeoverImport) async throws -> String {
-        let time = record.frozen?.formatted(.iso8601) ?? "the freeze"
+        guard let cutover = record.progress.cutover, record.step >= (cutover.hold.isPrepared ? .terminated : .claimed)
+        else {
+            return "This loses no write, because no new control plane has the snapshot."
+        }
+        let time = cutover.frozen.formatted(.iso8601)
         if try await store.hasStarted() {
             return
                 "This loses every write to the API since \(time), because kops' volumes have none of them. Pods that were started since"
                 + " then are stopped, and the machines that kopslite has launched are terminated without a drain."
         }
-        guard record.step >= .claimed else {
-            return "This loses no write, because no new control plane has been launched."
-        }
+
         return "This loses no write yet, but a new control plane may start at any moment; its writes would be lost."
     }
 
@@ -31,7 +33,7 @@ struct TakeoverAbandonment {
         var advice: [String] = []
         if record.abandonment != .done {
             try await journal.change { $0.abandonment = .begun }
-            if let before = record.before { advice = try await giveBack(as: before) }
+            if let hold = record.progress.hold { advice = try await giveBack(hold) }
             try await TakeoverHold(journal: journal).releaseKops()
             try await journal.change { $0.abandonment = .done }
         }
@@ -45,51 +47,62 @@ struct TakeoverAbandonment {
         return advice
     }
 
-    private func giveBack(as before: JSONValue) async throws -> [String] {
-        let (site, hold) = (try journal.site, TakeoverHold(journal: journal))
+    /// kops' API comes back first, so that no refusal of what is only tidied up can keep it away.
+    private func giveBack(_ hold: TakeoverProgress.Hold) async throws -> [String] {
+        let site = try journal.site
         let kops = try await KopsCluster(journal.name, in: record.source, journal.world)
-        let freeze = try await Freeze(of: kops, journal)
-        var advice: [String] = []
-        if record.step >= .terminated {
-            advice = try await undoSwitch(at: site, before)
-        } else if record.attempt != nil {
-            try await freeze.order(.thaw)
-        }
-        try await site.cloud.resumeLaunches(of: site.name, before: before)
+        var freeze: Freeze?
+        if let attempt = record.progress.attempt { freeze = try await Freeze(attempt, of: kops, journal) }
+        if record.step < .terminated { try await freeze?.order(.thaw) }
+        if record.step >= .held { try await exchangeMachines(hold, at: site) }
+        // Before dns-controller runs again, whose records this would remove too.
+        let zone =
+            record.step >= .terminated
+            ? await ClusterZone(of: site.name, in: journal.repository, journal.world)?.clear() : nil
         journal.progress("waiting for kops' API")
         try await journal.wait("kops' API did not come back", within: .seconds(1200)) {
             try await journal.asking { api in
-                try await hold.releaseControllers(in: api)
-                try await freeze.deletePods(in: api)
+                try await TakeoverHold(journal: journal).releaseControllers(hold, in: api)
+                try await Freeze.deletePods(in: api)
                 return nil
             }
         }
-        try await freeze.clear()
+        var advice = record.step >= .held ? try await tidyUp(hold, at: site) : []
+        try await site.cloud.resumeLaunches(of: site.name, for: InstanceRole.allCases, before: hold.before)
+        if let freeze { try await freeze.clear() } else { try await kops.freezeFolder.clear() }
+        if let zone { advice.append(zone) }
         if kops.fingerprint != record.fingerprint {
             advice.append("kops' store has changed meanwhile, so run kops update cluster --yes.")
         }
         return advice
     }
 
-    private func undoSwitch(at site: TakeoverSite, _ before: JSONValue) async throws -> [String] {
+    /// Our machines serve until the groups are able to launch those of kops in their place.
+    private func exchangeMachines(_ hold: TakeoverProgress.Hold, at site: TakeoverSite) async throws {
         try await site.cloud.suspendLaunches(of: site.name)
+        journal.progress("giving the volumes and templates back")
+        try await journal.renewing { try await site.cloud.restoreLaunches(of: site.name, to: hold.before) }
+        if record.step >= .terminated {
+            try await site.cloud.resumeLaunches(of: site.name, for: [.controlPlane], before: hold.before)
+        }
         journal.progress("terminating the machines that kopslite has launched")
         var leaving: Set<String> = []
         try await journal.wait("the new machines did not end", within: .seconds(900)) {
             // A launch may have been under way.
-            leaving.formUnion(
-                try await site.cloud.machines(of: site.name).filter { $0.launchDigest != LaunchDigest() }.map(\.name)
-            )
+            leaving.formUnion(try await site.cloud.machines(of: site.name).filter { !$0.isLaunchedByKops }.map(\.name))
             return try await site.cloud.terminate(leaving.sorted(), of: site.name).first.map {
                 "\($0) has not ended yet"
             }
         }
-        let hasStarted = try await TakeoverImport(name: site.name, repository: journal.repository, world: journal.world)
-            .hasStarted()
-        var advice = await ClusterZone(of: site.name, in: journal.repository, journal.world)?.clear().map { [$0] } ?? []
-        journal.progress("giving the volumes, templates and roles back")
+        try await site.cloud.resumeLaunches(of: site.name, for: [.controlPlane], before: hold.before)
+    }
+
+    private func tidyUp(_ hold: TakeoverProgress.Hold, at site: TakeoverSite) async throws -> [String] {
+        let hasStarted = try await journal.store.hasStarted()
+        var advice: [String] = []
+        journal.progress("giving the roles and groups back")
         let kept = try await journal.renewing {
-            try await site.cloud.restore(site.name, to: before, keepingVolumes: hasStarted)
+            try await site.cloud.restore(site.name, to: hold.before, keepingVolumes: hasStarted)
         }
         if !kept.isEmpty {
             advice.append(

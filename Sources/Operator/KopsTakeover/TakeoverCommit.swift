@@ -10,6 +10,7 @@ import StateStore
 /// The point of no return: hands the add-ons and the rest of the cloud over, and deletes what only kops has needed.
 struct TakeoverCommit {
     let journal: TakeoverJournal
+    let hold: TakeoverProgress.Hold
 
     /// The update that it makes.
     static func update(
@@ -39,10 +40,17 @@ struct TakeoverCommit {
             if let reason = try await journal.asking({ _ in nil }) {
                 throw CommandFailure("nothing is committed, because \(reason)")
             }
-            try await journal.renewing {
-                _ = try await Self.update(of: name, in: repository, world, expecting: digest).plan()
+            try await journal.renewing { try await site.requireLaterWrites() }
+        }
+        if journal.record.additions == nil {
+            let expected = journal.record.step == .switched ? digest : nil
+            let additions = try await journal.renewing {
+                try await site.additions(in: Self.update(of: name, in: repository, world, expecting: expected).plan())
             }
-            try await journal.change { $0.step = .committing }
+            try await journal.change { record in
+                record.additions = additions
+                record.progress = .committing(hold)
+            }
         }
         let folder = KopsFolder(store: try world.store(at: journal.record.source), parts: [name])
         // First, since kops delete cluster would take everything with it.
@@ -58,17 +66,18 @@ struct TakeoverCommit {
         try await journal.wait("kops' controllers could not be deleted", within: .seconds(300)) {
             try await journal.asking { api in
                 for path in journal.record.controllers { try await api.delete(path) }
-                try await TakeoverHold(journal: journal).releaseControllers(in: api)
+                try await TakeoverHold(journal: journal).releaseControllers(hold, in: api)
                 return nil
             }
         }
-        let before = journal.record.before ?? [:]
+        let before = hold.before
         let left = try await journal.renewing { try await site.cloud.clearAfterKops(site.cluster, before: before) }
-        try await journal.change { $0.step = .committed }
+        try await journal.reach(.committed(hold))
         let unmanaged = try await repository.existing(name).spec.addonOverrides.filter { $0.managed == false }.map(
             \.name
         )
         return left
+            + (journal.record.additions?.lines ?? []).map { "\($0), which no spec declares and updates leave alone" }
             + unmanaged.map { "the add-on \($0), which nobody updates while spec.addonOverrides says managed: false" }
             + [
                 "the other objects that kops has applied, such as its LimitRange and your own, which nobody updates",
@@ -76,4 +85,16 @@ struct TakeoverCommit {
                 "its store \(folder.place), which holds the keys of the CA and of tokens in clear; delete it, or rotate these keys",
             ]
     }
+}
+
+extension TakeoverSite {
+    /// What the update of the commit leaves alone.
+    func additions(in plan: UpdatePlan) async throws -> CloudAdditions {
+        try await cloud.additions(in: plan.found, beside: plan.desired.cloud)
+    }
+}
+
+extension CloudAdditions {
+    /// One for each object.
+    var lines: [String] { map { "\($0): \($1.joined(separator: ", "))" }.sorted() }
 }

@@ -29,7 +29,8 @@ struct TakeoverHold {
         Array((Self.raisedVersion + journal.repository.store.url.prefix { $0 != "?" }.utf8.sha256.prefix(12)).utf8)
     }
 
-    func begin() async throws {
+    /// Holds kops itself, and notes what ``suspend(_:)`` will change.
+    func begin() async throws -> TakeoverProgress.Hold {
         let (file, site) = (try file, try journal.site)
         let found = try await file.store.read(file.key)
         if found?.bytes != mark {
@@ -37,33 +38,39 @@ struct TakeoverHold {
             try await file.store.write(mark, to: file.key, when: found.map { .version($0.version) } ?? .absent)
         }
         let api = try await journal.api()
-        if journal.record.before == nil {
-            var held: [String: Int] = [:]
-            for name in Self.addons + journal.record.controllerNames where name != KopsAddons.dnsAutoscaler {
-                let live = try await api.get(TakeoverSite.deployment(name))
-                guard live["metadata"]?["labels"]?["addon.kops.k8s.io/name"]?.string != nil else { continue }
-                held[name] = live["spec"]?["replicas"]?.wholeNumber
-            }
-            let before = try await site.cloud.state(of: site.cluster)
-            try await journal.change { ($0.before, $0.held) = (before, held) }
+        var held: [String: Int] = [:]
+        for name in Self.addons + journal.record.controllerNames where name != KopsAddons.dnsAutoscaler {
+            let live = try await api.get(TakeoverSite.deployment(name))
+            guard live["metadata"]?["labels"]?["addon.kops.k8s.io/name"]?.string != nil else { continue }
+            held[name] = live["spec"]?["replicas"]?.wholeNumber
         }
+        return TakeoverProgress.Hold(before: try await site.cloud.state(of: site.cluster), replicas: held)
+    }
+
+    /// Stops the launches and the controllers, after which the workers are known.
+    func suspend(_ noted: TakeoverProgress.Hold) async throws -> TakeoverProgress.Hold {
+        let site = try journal.site
+        let api = try await journal.api()
         try await site.cloud.suspendLaunches(of: site.name)
-        for name in journal.record.held.keys.sorted() {
+        for name in noted.replicas.keys.sorted() {
             try await api.merge(["spec": ["replicas": 0]], into: TakeoverSite.deployment(name))
         }
-        let (machines, nodes) = (try await site.cloud.machines(of: site.name), try await api.nodesByName())
-        try await journal.change { record in
-            record.workers = machines.filter { $0.role == .node }.map(\.name)
-            record.readyWorkers = record.workers.filter { nodes[$0]?.isReady == true }
-            record.step = .held
-        }
+        let nodes = try await api.nodesByName()
+        var hold = noted
+        hold.workers = try await site.cloud.machines(of: site.name).filter { $0.role == .node }.map(\.name)
+        hold.readyWorkers = hold.workers.filter { nodes[$0]?.isReady == true }
+        return hold
     }
 
     /// Throws if kops has touched its store since the plan.
     func requireUnchanged() async throws {
         let kops = try await KopsCluster(journal.name, in: journal.record.source, journal.world)
         guard kops.fingerprint == journal.record.fingerprint else { throw changed }
-        guard journal.record.step >= .held else { return }
+        if journal.record.step >= .held { try await requireNoUpdate() }
+    }
+
+    /// Throws if `kops update` has been forced to run; this takes a single request.
+    func requireNoUpdate() async throws {
         if try await file.bytes() != mark { throw changed }
     }
 
@@ -74,8 +81,8 @@ struct TakeoverHold {
     }
 
     /// Lets the held Deployments run again, as far as they still exist and nobody else has scaled them.
-    func releaseControllers(in api: any KubernetesAPI) async throws {
-        for (name, replicas) in journal.record.held.sorted(by: <) {
+    func releaseControllers(_ hold: TakeoverProgress.Hold, in api: any KubernetesAPI) async throws {
+        for (name, replicas) in hold.replicas.sorted(by: <) {
             let path = TakeoverSite.deployment(name)
             guard try await api.get(path)["spec"]?["replicas"]?.wholeNumber == 0 else { continue }
             try await api.merge(["spec": ["replicas": .int(replicas)]], into: path)

@@ -50,9 +50,8 @@ struct TakeoverImport: Sendable {
 
     /// Verifies a snapshot, and stores it as the only backup, whose name it returns.
     func write(
-        snapshot pieces: [KopsFolder],
-        sha256: String,
-        revision: Int,
+        snapshot taken: FreezeAnswer.Snapshot,
+        from pieces: [KopsFolder],
         with tools: EtcdTools
     ) async throws -> String {
         try await PrivateDirectory.with { directory in
@@ -64,18 +63,23 @@ struct TakeoverImport: Sendable {
                 permissions: .ownerReadWrite
             )
             defer { try? file.close() }
-            for piece in pieces { try file.writeAll(await piece.bytes() ?? []) }
+            for piece in pieces {
+                guard let bytes = try await piece.bytes() else {
+                    throw CommandFailure("the snapshot does not verify: \(piece.place) is missing")
+                }
+                try file.writeAll(bytes)
+            }
             let snapshot = ForeignSnapshot(path, tools: tools, runner: SubprocessRunner())
             let facts: SnapshotFacts
             do { facts = try await snapshot.examine() } catch let failure as Failure {
                 throw CommandFailure("the snapshot does not verify: \(failure.message)")
             }
-            guard facts.sha256 == sha256 else {
+            guard facts.sha256 == taken.sha256 else {
                 throw CommandFailure("the snapshot does not verify: it has changed on its way")
             }
-            guard facts.revision >= revision else {
+            guard facts.revision >= taken.revision else {
                 throw CommandFailure(
-                    "the snapshot does not verify: it ends at revision \(facts.revision), but etcd has reached \(revision)"
+                    "the snapshot does not verify: it ends at revision \(facts.revision), but etcd has reached \(taken.revision)"
                 )
             }
             // Those of earlier attempts lack later writes.
@@ -108,8 +112,10 @@ struct TakeoverImport: Sendable {
             }
             try await place.registers.write(rebuilt.record, to: .record, replacing: nil)
         }
-        try await repository.store.remove(pendingMark, when: .always)
     }
+
+    /// Once the restore is ordered, no machine would found a cluster anyway.
+    func removePendingMark() async throws { try await repository.store.remove(pendingMark, when: .always) }
 
     /// Whether a control plane has begun with the snapshot, so that there may be later writes.
     func hasStarted() async throws -> Bool {

@@ -47,8 +47,10 @@ final class TakeoverJournal {
     }
 
     var site: TakeoverSite {
-        get throws { try TakeoverSite(of: Cluster(document: record.specs.first ?? [:]), in: repository, world) }
+        get throws { try TakeoverSite(of: Cluster(document: record.cluster), in: repository, world) }
     }
+
+    var store: TakeoverImport { TakeoverImport(name: name, repository: repository, world: world) }
 
     /// The cluster's API, with the imported CA.
     func api() async throws -> any KubernetesAPI {
@@ -61,9 +63,11 @@ final class TakeoverJournal {
         var next = record
         edit(&next)
         let key = try ClusterLayout(clusterName: name).takeover()
-        condition = .version(try await repository.store.write(encodeForStore(next), to: key, when: condition))
+        condition = .version(try await repository.store.write(next.encoded(), to: key, when: condition))
         record = next
     }
+
+    func reach(_ progress: TakeoverProgress) async throws { try await change { $0.progress = progress } }
 
     func renew() async throws {
         try await lease.change { _ in }
@@ -112,6 +116,9 @@ final class TakeoverJournal {
             try await world.clock.sleep(for: pause)
         }
     }
+
+    /// Whether the API is seen to serve the cluster's data.
+    func hasAPI() async -> Bool { (try? await api().clusterIdentity()) == record.identity }
 
     /// Runs a check of the API, for which one that does not answer is a reason to wait.
     func asking(_ check: (any KubernetesAPI) async throws -> String?) async throws -> String? {

@@ -15,7 +15,9 @@ package struct TakeoverPlan {
     /// The URLs of kops' store and of ours.
     let source, target: String
     var fingerprint = "", kopsVersion = "", identity = "", rehearsal = ""
-    var specs: [JSONValue] = []
+    /// The imported Cluster, and the other specs.
+    var document: JSONValue
+    var otherSpecs: [JSONValue] = []
     /// The keysets and secrets.
     var imports: [String] = []
     var needsInternalName = false
@@ -28,11 +30,19 @@ package struct TakeoverPlan {
     /// Why each add-on stays as kops has applied it; `nil` for one that is handed over.
     var addons: [String: String?] = [:]
     var controllers: [String] = []
+    var additions: CloudAdditions = [:]
+    /// What the add-ons keep of kops' releases and settings.
+    var keptOfAddons: [String] = []
     package internal(set) var warnings: [String] = []
 
-    init(cluster: String, source: String, target: String) {
-        (self.cluster, self.source, self.target) = (cluster, source, target)
+    init(cluster: String, source: String, target: String, document: JSONValue) {
+        self.cluster = cluster
+        self.source = source
+        self.target = target
+        self.document = document
     }
+
+    private var specs: [JSONValue] { [document] + otherSpecs }
 
     private var controlPlanes: [String] { machines.filter { $0.role == .controlPlane }.map(\.name).sorted() }
 
@@ -41,7 +51,8 @@ package struct TakeoverPlan {
             source: source,
             fingerprint: fingerprint,
             kopsVersion: kopsVersion,
-            specs: specs,
+            cluster: document,
+            otherSpecs: otherSpecs,
             needsInternalName: needsInternalName,
             identity: identity,
             controllers: controllers
@@ -67,18 +78,20 @@ package struct TakeoverPlan {
         let workers = Count.of(machines.count - controlPlanes.count, "worker")
         let steps = [
             "Stop kops update, the launches of all groups, and kops' DNS controller, autoscaler and termination handler.",
+            "Make the changes below, and boot new control planes beside those of kops, which still serve.",
             "Stop the API servers, and take a snapshot of etcd. They come back by themselves if this command vanishes.",
-            "Terminate the control planes \(controlPlanes.joined(separator: ", ")).",
+            "Terminate the control planes \(controlPlanes.joined(separator: ", ")), and start the new ones from the snapshot. Pods on kops' \(workers) keep running.",
             "Park kops' volumes \(volumes.sorted(by: <).map { "\($1) (\($0))" }.joined(separator: ", ")), which keep their data.",
-            "Make the changes below, and launch new control planes from the snapshot. Pods on kops' \(workers) keep running.",
+
         ]
         let handed = addons.filter { $0.value == nil }.keys.sorted()
         let left = addons.compactMapValues(\.self).sorted(by: <).map {
             "Leave the add-on \($0) as kops has applied it, because \($1)."
         }
         let deleted = record.controllerNames
-        let commit =
+        let commit: [String] =
             ["Hand over the add-ons \(handed.joined(separator: ", ")) in place."] + left
+            + keptOfAddons.map { "Keep \($0)." } + additions.lines.map { "Leave alone \($0)." }
             + [
                 "Delete kops' controllers \(deleted.joined(separator: ", ")).",
                 "Rename config in kops' store, and make the changes below.",
@@ -88,7 +101,7 @@ package struct TakeoverPlan {
             ["Will import from \(source) into \(target):"] + (references + imports).map { "  \($0)" },
             ["The switch, with --yes:"] + steps.enumerated().map { "  \($0 + 1). \($1)" } + Self.lines(of: switching),
             [
-                "Outage: expect no API for 3 to 10 minutes, which is one boot of a control plane and two test restores. Meanwhile",
+                "Outage: expect no API for 1 to 3 minutes, which is one snapshot, two test restores and one start of etcd. Meanwhile",
                 "nothing is scheduled or healed, and pods that need a leader's lease may exit.",
             ],
             ["The commit, later and with --commit:"] + commit.map { "  \($0)" }

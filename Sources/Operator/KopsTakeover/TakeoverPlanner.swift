@@ -18,6 +18,8 @@ struct TakeoverPlanner {
     private let world: any World
     private var specs: KopsSpecs
     private var obstacles: [String]
+    /// `nil` unless it has answered.
+    private var api: (any KubernetesAPI)?
 
     init(_ kops: KopsCluster, options: TakeoverOptions, in repository: ClusterRepository, _ world: any World) {
         (self.kops, self.options, self.repository, self.world) = (kops, options, repository, world)
@@ -27,7 +29,12 @@ struct TakeoverPlanner {
 
     /// - Throws: ``CommandFailure`` with every obstacle.
     mutating func plan() async throws -> TakeoverPlan {
-        var plan = TakeoverPlan(cluster: kops.name, source: kops.folder.store.url, target: repository.store.url)
+        var plan = TakeoverPlan(
+            cluster: kops.name,
+            source: kops.folder.store.url,
+            target: repository.store.url,
+            document: specs.cluster
+        )
         plan.fingerprint = kops.fingerprint
         plan.imports =
             kops.keysets.keys.sorted().map { "keyset/\($0)" } + kops.secrets.keys.sorted().map { "secret/\($0)" }
@@ -44,7 +51,9 @@ struct TakeoverPlanner {
                 ]
             )
         }
-        (plan.specs, plan.needsInternalName) = (specs.documents, specs.needsInternalName)
+        plan.document = specs.cluster
+        plan.otherSpecs = Array(specs.documents.dropFirst())
+        plan.needsInternalName = specs.needsInternalName
         return plan
     }
 
@@ -90,7 +99,8 @@ struct TakeoverPlanner {
         }
         await noting { planner in
             let survey = try await site.cloud.survey(of: cluster)
-            planner.obstacles += survey.obstacles
+            planner.obstacles += try await survey.obstacles + site.cloud.refusedWrites(of: site.name)
+            plan.warnings += survey.warnings
             planner.specs.add(survey.settings)
             (plan.volumes, plan.machines) = (survey.volumes, survey.machines)
             let stored = planner.kops.groups.compactMap { $0["metadata"]?["name"]?.string }
@@ -109,7 +119,9 @@ struct TakeoverPlanner {
         await noting { try await $0.handOverAddons(of: resolved, at: site, &plan) }
         let before = try await preview(.switching)
         let after = try await preview(.committed)
-        (plan.location, plan.switching) = (before.location, before.changes)
+        plan.location = before.plan.location
+        plan.switching = before.changes
+        plan.additions = try await site.additions(in: after.plan)
         plan.committing = after.changes.filter { change in !before.changes.contains(change) }
         plan.warnings += after.warnings
         for change in after.changes + before.changes {
@@ -121,7 +133,7 @@ struct TakeoverPlanner {
                     "kopslite \(fault); run kops update cluster --yes, and if that changes nothing, create a new cluster instead"
                 )
             }
-            obstacles += change.notes.filter { $0.hasPrefix("the caller lacks") || $0.hasPrefix("a quota") }.map {
+            obstacles += change.obstacles.map {
                 "for \(change.resource), \($0)"
             }
         }
@@ -132,7 +144,12 @@ struct TakeoverPlanner {
         let nodes: [String: JSONValue]
         do {
             let api = try await site.api(with: authority)
-            (plan.identity, nodes) = (try await api.clusterIdentity() ?? "", try await api.nodesByName())
+            guard let identity = try await api.clusterIdentity() else {
+                throw CommandFailure("it has no namespace kube-system")
+            }
+            plan.identity = identity
+            nodes = try await api.nodesByName()
+            self.api = api
             // kops' autoscaler of DNS is deleted.
             let replicas = try await api.get(TakeoverSite.deployment("coredns"))["spec"]?["replicas"]?.wholeNumber ?? 0
             if replicas > site.cluster.spec.kubeDNS?.replicas ?? 2 {
@@ -154,16 +171,24 @@ struct TakeoverPlanner {
         at site: TakeoverSite,
         _ plan: inout TakeoverPlan
     ) async throws {
-        let theirs = try await KopsAddons(of: kops)
+        var theirs = try await KopsAddons(of: kops)
+        if let api { try await theirs.observe(in: api) }
         plan.controllers = theirs.controllers
         let account = try await (site.cloud as? any SharedAccount)?.account(for: kops.name)
         let resolver = AddonResolver(cluster: cluster, earlier: nil, world: world, account: account)
         plan.addons.updateValue(nil, forKey: "kube-dns")
+        plan.keptOfAddons += try specs.keepDNS(as: theirs, in: cluster)
         for addon in resolver.chosen {
             var objection: String? = "its spec says so"
             do {
                 if addon.isManaged {
-                    objection = theirs.objection(to: try await resolver.objects(of: addon), of: addon.name)
+                    let objects = try await resolver.objects(of: addon)
+                    let continuity = AddonContinuity(of: objects, release: addon.version, after: theirs)
+                    objection = theirs.objection(to: objects, of: addon.name) ?? continuity.objection
+                    if objection == nil {
+                        specs.patch(addon: addon.name, with: continuity.patches)
+                        plan.keptOfAddons += continuity.kept
+                    }
                 }
             } catch let failure as Failure {
                 objection = failure.message
@@ -184,13 +209,14 @@ struct TakeoverPlanner {
         _ = try await declaration.create(in: scratch.store, now: world.now)
         var cluster = try await scratch.resolved(kops.name)
         cluster.takeover = Takeover(stage: stage, workers: [], needsInternalName: specs.needsInternalName)
+        cluster.heritage = KopsHeritage()
         return (cluster, scratch)
     }
 
     /// What an update at a stage would change in the cloud.
     private func preview(
         _ stage: Takeover.Stage
-    ) async throws -> (changes: [PlanEntry], location: CloudLocation?, warnings: [String]) {
+    ) async throws -> (changes: [PlanEntry], plan: UpdatePlan, warnings: [String]) {
         let (cluster, scratch) = try await resolved(stage)
         var request = UpdateRequest(repository: scratch, cluster: cluster)
         (request.isOfTakeover, request.isPreview) = (true, true)
@@ -198,6 +224,6 @@ struct TakeoverPlanner {
         let plan = try await update.plan()
         try plan.refuseRemovalOfMachines()
         let warnings = await update.specWarnings.map(\.description) + update.warnings(about: plan)
-        return (plan.changes.filter { !$0.name.isEmpty && $0.kind != "agent" }.sorted(), plan.location, warnings)
+        return (plan.changes.filter { !$0.name.isEmpty && $0.kind != "agent" }.sorted(), plan, warnings)
     }
 }

@@ -18,6 +18,7 @@ struct TakeoverSite: Sendable {
     init(of cluster: Cluster, in repository: ClusterRepository, _ world: any World) throws {
         var context = world.context(for: repository)
         context.takeover = CloudTakeover(of: cluster)
+        context.checksAccount = true
         context.place = repository.providers.of(cluster).flatMap { CloudPlace(of: cluster.spec, by: $0) }
         guard repository.providers.of(cluster) != nil,
             let cloud = try world.cloud(named: cluster.spec.cloudProvider, among: repository.providers, in: context)
@@ -68,6 +69,20 @@ struct TakeoverSite: Sendable {
         )
     }
 
+    /// The control planes of both tools that nobody has told to end; others may still run while a hook holds them.
+    func controlPlanes() async throws -> [CloudInventory.Machine] {
+        try await cloud.groups(of: name).machines.filter { $0.role == .controlPlane }
+    }
+
+    /// The names of the members of the main etcd cluster.
+    var members: [String] { cluster.spec.etcdClusters.filter { $0.name == "main" }.flatMap(\.etcdMembers).map(\.name) }
+
+    /// Throws if the cloud would refuse one of the writes that are still to come.
+    func requireLaterWrites() async throws {
+        let refusals = try await cloud.refusedWrites(of: name)
+        guard refusals.isEmpty else { throw CommandFailure(reasons: refusals) }
+    }
+
     static func deployment(_ name: String) -> String { "/apis/apps/v1/namespaces/kube-system/deployments/\(name)" }
 }
 
@@ -83,4 +98,8 @@ extension KubernetesAPI {
             first
         }
     }
+}
+
+extension CloudInventory.Machine {
+    var isLaunchedByKops: Bool { launchDigest == LaunchDigest() }
 }

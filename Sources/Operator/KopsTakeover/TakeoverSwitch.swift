@@ -8,155 +8,203 @@ import Core
 import EtcdRecords
 import Foundation
 import KubeAPI
+import StateStore
 
 /// Replaces kops' control planes with ours, one recorded step after the other.
 struct TakeoverSwitch {
+    typealias Hold = TakeoverProgress.Hold
+    typealias Cutover = TakeoverProgress.Cutover
+
     private let journal: TakeoverJournal
     private let site: TakeoverSite
     private let kops: KopsCluster
-    private let freeze: Freeze
     private let etcdBinaries: String?
 
-    private var record: TakeoverRecord { journal.record }
-    private var hold: TakeoverHold { TakeoverHold(journal: journal) }
-    private var store: TakeoverImport {
-        TakeoverImport(name: journal.name, repository: journal.repository, world: journal.world)
-    }
+    private var progress: TakeoverProgress { journal.record.progress }
+    private var holder: TakeoverHold { TakeoverHold(journal: journal) }
+    private var successors: Successors { Successors(journal: journal, site: site) }
 
     init(_ journal: TakeoverJournal, etcdBinaries: String?) async throws {
-        (self.journal, self.etcdBinaries, site) = (journal, etcdBinaries, try journal.site)
+        self.journal = journal
+        self.etcdBinaries = etcdBinaries
+        site = try journal.site
         kops = try await KopsCluster(journal.name, in: journal.record.source, journal.world)
-        freeze = try await Freeze(of: kops, journal)
     }
 
     func run() async throws {
         do {
-            if record.step < .terminated { try await hold.requireUnchanged() }
-            var freezes = 0
-            while record.step < .switched {
-                if record.step == .held { freezes += 1 }
-                guard freezes <= 3 else {
+            if progress.step < .terminated { try await holder.requireUnchanged() }
+            // Nothing stands by for a switch of format 1, so that begins again while it still can.
+            if let cutover = progress.cutover, !cutover.hold.isPrepared, try await isIntact() {
+                try await journal.reach(.freezing(cutover.hold, cutover.attempt))
+            }
+            var attempts: Set<String> = []
+            while progress.step < .switched {
+                if case .freezing(_, let attempt) = progress { attempts.insert(attempt.id) }
+                guard attempts.count < 3 else {
                     throw CommandFailure("kops' API servers have not stayed down in three attempts")
                 }
-                try await advance()
+                try await journal.reach(next())
             }
         } catch {
-            // Nothing of kops is gone yet, so its API servers need not wait for their helpers' patience to end.
-            if record.attempt != nil, await isIntact(after: error) {
-                try? await journal.change { $0.step = .held }
-                if record.step == .held { try? await freeze.order(.thaw) }
-            }
+            // If this fails too, the message names the command that brings an API back.
+            try? await thaw(after: error)
             throw error
         }
     }
 
-    /// Whether kops' control planes can serve again; after an obstacle, they are the only ones that can.
-    private func isIntact(after error: any Error) async -> Bool {
-        guard record.step == .fenced, !(error is TakeoverObstacle) else { return record.step <= .fenced }
-        return (try? await remainingControlPlanes()) == record.controlPlanes
+    /// Whether nobody has told any of kops' control planes to end.
+    private func isIntact() async throws -> Bool {
+        guard case .switching(.fenced, let cutover) = progress else { return progress.step < .fenced }
+        return try await Set(site.controlPlanes().map(\.name)).isSuperset(of: cutover.attempt.controlPlanes)
     }
 
-    /// Those of kops that nobody has told to end; the others may still run while a hook holds them.
-    private func remainingControlPlanes() async throws -> [String] {
-        let staying = try await site.cloud.groups(of: site.name).machines.map(\.name)
-        return record.controlPlanes.filter(staying.contains)
+    /// Lets kops' API servers come back at once, if they can; after an obstacle, they are the only ones that can.
+    private func thaw(after error: any Error) async throws {
+        guard let hold = progress.hold, let attempt = progress.attempt, progress.step <= .fenced else { return }
+        if !(error is TakeoverObstacle), try await !isIntact() { return }
+        if progress.cutover != nil { try await journal.reach(.freezing(hold, attempt)) }
+        try await Freeze(attempt, of: kops, journal).order(.thaw)
+        try await journal.wait("kops' API did not come back", within: .seconds(Freeze.patience)) {
+            try await journal.asking { _ in nil }
+        }
     }
 
-    private func advance() async throws {
-        let (before, store) = (record.before ?? [:], store)
-        switch record.step {
+    /// Takes one step, and returns where that has led.
+    private func next() async throws -> TakeoverProgress {
+        switch progress {
         case .planned:
             journal.progress("importing the specs, keys and secrets")
-            let (specs, kops) = (record.specs, kops)
-            try await journal.renewing { try await store.write(specs, withKeysOf: kops) }
-            try await journal.change { ($0.specs, $0.step) = (Array(specs.prefix(1)), .imported) }
+            let specs = [journal.record.cluster] + journal.record.otherSpecs
+            try await journal.renewing { [store = journal.store, kops] in try await store.write(specs, withKeysOf: kops)
+            }
+            return .imported
         case .imported:
             journal.progress("holding kops, its controllers, and the launches of its groups")
-            try await hold.begin()
-        case .held: try await takeSnapshot()
+            try await kops.freezeFolder.proveWritable()
+            try await KopsFolder(store: journal.repository.authenticated.base, parts: [site.name, "rollout"])
+                .proveWritable()
+            return .holding(try await holder.begin())
+        case .holding(let hold): return .held(try await holder.suspend(hold))
+        case .held(var hold) where !hold.isPrepared:
+            // A record of format 1 gets its new format before the cloud changes.
+            try await journal.reach(progress)
+            try await update()
+            hold.isPrepared = true
+            return .held(hold)
+        case .held(let hold):
+            try await successors.launch(before: hold.before)
+            return .switching(.snapshotted, try await takeSnapshot(hold))
+        case .freezing(let hold, let attempt):
+            try await Freeze(attempt, of: kops, journal).order(.thaw)
+            return .held(hold)
+        case .switching(let stage, let cutover): return try await next(after: stage, of: cutover)
+        case .switched, .committing, .committed, .finished: return progress
+        }
+    }
+
+    private func next(after stage: Cutover.Stage, of cutover: Cutover) async throws -> TakeoverProgress {
+        let verification = TakeoverVerification(journal: journal, site: site, cutover: cutover)
+        let again = TakeoverProgress.freezing(cutover.hold, cutover.attempt)
+        switch stage {
         case .snapshotted:
-            if try await fence(record.controlPlanes) { try await journal.change { $0.step = .fenced } }
-        case .fenced: try await terminate()
+            return try await fence(cutover.attempt.controlPlanes, of: cutover) ? .switching(.fenced, cutover) : again
+        case .fenced: return try await terminate(cutover) ? .switching(.terminated, cutover) : again
         case .terminated:
+            try await journal.store.orderRestore(of: cutover.backup, members: site.members)
+            // The API comes first, and needs no further write to the cloud.
+            if cutover.hold.isPrepared, cutover.outage == nil {
+                return .switching(stage, try await verification.awaitAPI())
+            }
             journal.progress("parking kops' volumes")
-            try await site.cloud.parkVolumes(of: site.name, before: before)
-            try await store.orderRestore(
-                of: record.backup ?? "",
-                members: site.cluster.spec.etcdClusters.first { $0.name == "main" }?.etcdMembers.map(\.name) ?? []
-            )
-            try await freeze.folder.clear()
-            try await journal.change { $0.step = .parked }
+            try await site.cloud.parkVolumes(of: site.name, before: cutover.hold.before)
+            try await journal.store.removePendingMark()
+            try await kops.freezeFolder.clear()
+            return .switching(.parked, cutover)
         case .parked:
             try await site.refuseNewVolumesOfKops()
-            try await update(changingCloud: true)
-            try await journal.change { $0.step = .claimed }
+            if !cutover.hold.isPrepared { try await update() }
+            return .switching(.claimed, cutover)
         case .claimed:
-            journal.progress("launching the new control planes")
-            try await site.cloud.resumeLaunches(of: site.name, before: before)
-            try await journal.change { $0.step = .launched }
-        default:
-            try await TakeoverVerification(journal: journal, site: site).run()
-            try await journal.change { $0.step = .switched }
+            journal.progress("letting the groups launch machines again")
+            try await site.cloud.resumeLaunches(of: site.name, for: InstanceRole.allCases, before: cutover.hold.before)
+            return .switching(.launched, cutover)
+        case .launched:
+            if cutover.outage == nil { return .switching(stage, try await verification.awaitAPI()) }
+            try await verification.awaitWorkers()
+            return .switched(cutover)
         }
     }
 
-    /// Publishes the generation; unless it changes the cloud, it only makes sure that it could.
-    private func update(changingCloud: Bool) async throws {
-        let (name, repository, world, progress) = (journal.name, journal.repository, journal.world, journal.progress)
-        try await journal.renewing {
-            var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+    /// Publishes the generation, and gives the cloud all that our machines need.
+    private func update() async throws {
+        try await journal.renewing { [site, repository = journal.repository, report = journal.progress] in
+            var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(site.name))
             request.isOfTakeover = true
-            if !changingCloud { try await ClusterUpdate(request, in: world).plan().refuseRemovalOfMachines() }
-            request.leavesMachines = !changingCloud
-            let update = try ClusterUpdate(request, in: world)
-            try await update.apply(update.plan(), progress: progress)
+            let update = try ClusterUpdate(request, in: site.world)
+            let plan = try await update.plan()
+            try plan.refuseRemovalOfMachines()
+            try await update.apply(plan, progress: report)
         }
     }
 
-    private func takeSnapshot() async throws {
-        // An earlier run may have left the API servers stopped.
-        if record.attempt != nil { try await freeze.order(.thaw) }
-        // All that can be done before the outage is.
-        try await update(changingCloud: false)
-        let (cluster, world, binaries, store) = (site.cluster, journal.world, etcdBinaries, store)
+    private func takeSnapshot(_ hold: Hold) async throws -> Cutover {
         try await PrivateDirectory.with { directory in
-            let tools = try await journal.renewing {
-                try await EtcdTools(for: cluster, in: binaries, downloadingTo: directory, world)
+            let tools = try await journal.renewing { [site, etcdBinaries] in
+                try await site.requireLaterWrites()
+                return try await EtcdTools(for: site.cluster, in: etcdBinaries, downloadingTo: directory, site.world)
             }
+            try await holder.requireUnchanged()
+            let machines = try await site.controlPlanes().filter(\.isLaunchedByKops).map(\.name)
+            guard
+                let attempt = TakeoverProgress.Attempt(
+                    id: String(UUID().uuidString.lowercased().prefix(8)),
+                    controlPlanes: machines
+                )
+            else {
+                throw TakeoverObstacle("kops' control planes have gone before a snapshot was taken")
+            }
+            try await journal.reach(.freezing(hold, attempt))
+            let freeze = try await Freeze(attempt, of: kops, journal)
+            defer { withExtendedLifetime(freeze) {} }
             try await freeze.prepare()
             journal.progress("stopping kops' API servers")
-            try await journal.change { $0.frozen = world.now }
-            try await freeze.command(.freeze, on: record.controlPlanes, within: .seconds(180))
+            let frozen = journal.world.now
+            try await freeze.command(.freeze, on: machines, within: .seconds(180))
             journal.progress("taking and verifying the snapshot")
-            let (pieces, sha256, revision) = try await freeze.snapshot()
-            let backup = try await journal.renewing {
-                try await store.write(snapshot: pieces, sha256: sha256, revision: revision, with: tools)
+            let (taken, pieces) = try await freeze.snapshot()
+            let backup = try await journal.renewing { [store = journal.store] in
+                try await store.write(snapshot: taken, from: pieces, with: tools)
             }
-            try await journal.change { ($0.backup, $0.step) = (backup, .snapshotted) }
+            return Cutover(hold: hold, attempt: attempt, frozen: frozen, backup: backup)
         }
     }
 
-    /// Makes sure that API servers have been down since the snapshot, and stay so; otherwise it goes back to take another.
-    private func fence(_ machines: [String]) async throws -> Bool {
+    /// Returns whether API servers have been down since the snapshot, in which case they stay so.
+    private func fence(_ machines: [String], of cutover: Cutover) async throws -> Bool {
         do {
-            try await freeze.command(.fence, on: machines, within: .seconds(30))
+            try await Freeze(cutover.attempt, of: kops, journal).command(.fence, on: machines, within: .seconds(30))
             return true
         } catch let failure as CommandFailure {
             journal.progress(
                 "\(failure.reasons.joined(separator: "; ")), so there may be writes after the snapshot; taking another"
             )
-            try await journal.change { $0.step = .held }
             return false
         }
     }
 
-    private func terminate() async throws {
-        try await hold.requireUnchanged()
-        guard try await fence(remainingControlPlanes()) else { return }
+    /// Returns `false` if the snapshot is outdated.
+    private func terminate(_ cutover: Cutover) async throws -> Bool {
+        try await holder.requireNoUpdate()
+        let machines = cutover.attempt.controlPlanes
+        let remaining = try await site.controlPlanes().map(\.name).filter(machines.contains)
+        if remaining.count == machines.count, let reason = try await successors.obstacle() {
+            throw CommandFailure("the new control planes no longer stand by: \(reason)")
+        }
+        guard try await fence(remaining, of: cutover) else { return false }
         journal.progress("terminating kops' control planes")
-        _ = try await site.cloud.terminate(record.controlPlanes, of: site.name)
-        journal.heartbeat = {}
-        try await journal.change { $0.step = .terminated }
+        _ = try await site.cloud.terminate(machines, of: site.name)
+        return true
     }
 }
 

@@ -13,8 +13,10 @@ struct TakeoverVerification {
 
     let journal: TakeoverJournal
     let site: TakeoverSite
+    let cutover: TakeoverProgress.Cutover
 
-    func run() async throws {
+    /// Returns the cutover with its outage.
+    func awaitAPI() async throws -> TakeoverProgress.Cutover {
         try await journal.wait("the new control planes did not serve", within: .seconds(1200)) {
             if let reason = try await restoreObstacle() { return reason }
             // An API server that cannot decrypt a Secret lists none.
@@ -23,11 +25,14 @@ struct TakeoverVerification {
                 return nil
             }
         }
-        if journal.record.outage == nil {
-            let seconds = Int(journal.world.now.timeIntervalSince(journal.record.frozen ?? journal.world.now))
-            try await journal.change { $0.outage = seconds }
-        }
-        journal.progress("the API serves the cluster's data again, after \(journal.record.outage ?? 0) s")
+        let seconds = Int(journal.world.now.timeIntervalSince(cutover.frozen))
+        journal.progress("the API serves the cluster's data again, after \(seconds) s")
+        var done = cutover
+        done.outage = seconds
+        return done
+    }
+
+    func awaitWorkers() async throws {
         // The snapshot says that they are ready, so only a renewed lease proves that they are there.
         var first: [String: JSONValue]?
         try await journal.wait("kops' workers did not find the new control planes", within: .seconds(600)) {
@@ -39,7 +44,7 @@ struct TakeoverVerification {
                     _ in first
                 }
                 first = first ?? renewals
-                let silent = journal.record.readyWorkers.filter { existing.contains($0) && renewals[$0] == first?[$0] }
+                let silent = cutover.hold.readyWorkers.filter { existing.contains($0) && renewals[$0] == first?[$0] }
                 return silent.first.map {
                     "\(Count.of(silent.count, "worker")) of kops, such as \($0), has not reported since the switch"
                 }
@@ -55,8 +60,11 @@ struct TakeoverVerification {
         }
         let controlPlanes = try await site.cloud.machines(of: site.name).filter { $0.role == .controlPlane }
         // One that was on its way from kops' template would keep ours from being launched; the old ones may wait at a hook.
-        let strays = controlPlanes.filter { $0.launchDigest == LaunchDigest() }.map(\.name)
-        _ = try await site.cloud.terminate(Set(strays + journal.record.controlPlanes).sorted(), of: site.name)
+        let strays = controlPlanes.filter(\.isLaunchedByKops).map(\.name)
+        _ = try await site.cloud.terminate(Set(strays + cutover.attempt.controlPlanes).sorted(), of: site.name)
+        if controlPlanes.count(where: { !$0.isLaunchedByKops && $0.state == "running" }) < site.members.count {
+            try await site.cloud.resumeLaunches(of: site.name, for: [.controlPlane], before: cutover.hold.before)
+        }
         guard record.voters.isEmpty || record.isRebuilt || record.operation.map(Self.isRestore) == true else {
             return nil
         }

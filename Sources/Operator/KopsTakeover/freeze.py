@@ -5,11 +5,14 @@ It runs as a transient unit, whose ExecStopPost puts the API server back unless 
 by an order, an error or the alarm that each new order postpones, the cluster serves again.
 """
 import base64
+import contextlib
+import errno
 import glob
 import hashlib
 import json
 import os
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -85,6 +88,17 @@ def take_snapshot() -> None:
         status['error'] = str(error)
 
 
+def hasten(servers: 'list[str]') -> None:
+    """Kills an API server that has closed its port, and would now wait half a minute for its clients' watches."""
+    with socket.socket() as probe:
+        probe.settimeout(1)
+        if probe.connect_ex(('127.0.0.1', 443)) != errno.ECONNREFUSED:
+            return
+    for path in servers:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(int(os.path.basename(path)), signal.SIGKILL)
+
+
 def follow(order: 'dict[str, Any]', snapshot: threading.Thread) -> None:
     if order['action'] == 'prepare':
         os.stat(SETTINGS['manifest'])
@@ -95,7 +109,8 @@ def follow(order: 'dict[str, Any]', snapshot: threading.Thread) -> None:
         # Somebody has run kops' nodeup, so writes may have been accepted since.
         if os.path.exists(SETTINGS['manifest']):
             raise OSError(f"{SETTINGS['manifest']} has come back")
-        if processes('kube-apiserver'):
+        if servers := processes('kube-apiserver'):
+            hasten(servers)
             return
     if order['action'] == 'snapshot' and order['machine'] == SETTINGS['machine'] and not snapshot.ident:
         snapshot.start()

@@ -174,6 +174,8 @@ actor Reporter: PipelineReport {
         status.activity = summary.activity
         status.failure = failure
         status.tasksDone = summary.done
+        let open = zip(steps, states).first { $0.isEssential && !$1.hasConverged }
+        status.isStandingBy = open?.0 is StandbyStep && open?.1.failure?.kind == .waiting ? true : nil
         health.steps = Dictionary(zip(steps.map(\.name), states)) { $1 }
         emit()
     }

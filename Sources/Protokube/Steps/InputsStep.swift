@@ -15,18 +15,20 @@ struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
     var termination: TerminationSettings?
     /// What carries the API servers' addresses besides the store.
     var carriers: [String]
+    var awaitsSnapshot: Bool
 
     init(_ config: NodeConfig) {
         etcdClusters = config.controlPlane?.etcdClusters.map(\.name) ?? []
         apiAddress = config.network.apiAddress
         terminationQueue = config.controlPlane?.terminationQueue
         termination = config.controlPlane?.termination
+        awaitsSnapshot = config.controlPlane?.awaitsSnapshot == true
         carriers = (config.usesGossip == true ? ["gossip"] : []) + (config.controlPlane?.names == nil ? [] : ["DNS"])
     }
 
     var description: String {
         "etcd \(etcdClusters.joined(separator: " and "))" + (apiAddress.map { ", API servers at \($0)" } ?? "")
-            + queue + carriers.map { ", \($0)" }.joined()
+            + queue + carriers.map { ", \($0)" }.joined() + (awaitsSnapshot ? ", a takeover" : "")
     }
 
     private var queue: String { terminationQueue.map { ", the queue \($0)" } ?? "" }

@@ -7,13 +7,21 @@ import FoundationEssentials
 package enum StoredFormat {
     private struct Header: Decodable { let format: Int }
 
-    /// The newest format that this release reads.
+    /// The newest format that this release reads, unless a reader names its own.
     package static let current = 1
 
     /// Throws if an object has a newer format; whatever else may be wrong with it is left to its reader.
-    package static func check(_ bytes: [UInt8], of what: some CustomStringConvertible) throws(Failure) {
+    package static func check(
+        _ bytes: [UInt8],
+        of what: some CustomStringConvertible,
+        reading current: Int = current
+    ) throws(Failure) {
         guard mentionsFormat(bytes) else { return }
-        try check(format: (try? JSONDecoder().decode(Header.self, from: Data(bytes)))?.format, of: what)
+        try check(
+            format: (try? JSONDecoder().decode(Header.self, from: Data(bytes)))?.format,
+            of: what,
+            reading: current
+        )
     }
 
     /// The generic `firstRange(of:)` would take a sixth of a command's time.
@@ -34,7 +42,11 @@ package enum StoredFormat {
     }
 
     /// The same for what is not JSON.
-    package static func check(format: Int?, of what: some CustomStringConvertible) throws(Failure) {
+    package static func check(
+        format: Int?,
+        of what: some CustomStringConvertible,
+        reading current: Int = current
+    ) throws(Failure) {
         guard let format, format > current else { return }
         throw Failure(
             .permanent,

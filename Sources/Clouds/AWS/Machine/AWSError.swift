@@ -67,6 +67,9 @@ struct AWSError: Error {
         case "DependencyViolation", "VolumeInUse", "ResourceInUse", "ScalingActivityInProgress", "IncorrectState",
             "InvalidIPAddress.InUse":
             return Failure(.waiting, code: "aws-in-use", text, hint: "delete what still uses it, and try again")
+        case "DryRunOperation": return Failure(.permanent, code: Failure.awsDryRun, text)
+        case "LimitExceeded" where message.contains("policy size"):
+            return Failure(.permanent, code: "aws-refused", text, hint: "move statements to a managed policy")
         case "IncorrectModificationState":
             // The modification under way may be this very one, whose response was lost.
             return Failure(.waiting, code: "aws-in-use", text, hint: "try again when the volume has been modified")
@@ -105,4 +108,6 @@ struct AWSError: Error {
 extension Failure {
     /// The code of a call about something that does not exist.
     package static let awsAbsence = "aws-not-found"
+    /// The code of a dry run that would have succeeded.
+    package static let awsDryRun = "aws-dry-run"
 }

@@ -111,7 +111,7 @@ struct Membership {
 
     /// Throws if the group would launch nothing in this instance's place.
     func requireSuccessor() throws {
-        guard group.list("SuspendedProcesses").contains(where: { $0["ProcessName"] == "Launch" }) else { return }
+        guard !group.launches else { return }
         throw Failure(
             .permanent,
             code: "aws-launch-suspended",
@@ -132,7 +132,7 @@ extension AWSClient {
     fileprivate func launchFailure(of group: AWSAnswer) async -> String? {
         let serving = group.list("Instances").count { $0["LifecycleState"] == "InService" }
         guard serving < Int(group["DesiredCapacity"]) ?? 0 else { return nil }
-        if group.list("SuspendedProcesses").contains(where: { $0["ProcessName"] == "Launch" }) {
+        if !group.launches {
             return "its process Launch is suspended"
         }
         let query: JSONValue = ["AutoScalingGroupName": .string(group["AutoScalingGroupName"]), "MaxRecords": 20]

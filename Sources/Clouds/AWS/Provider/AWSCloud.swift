@@ -44,13 +44,14 @@ package struct AWSCloud: SharedAccount, APIAddressing {
         progress: @Sendable (PlanEntry) -> Void
     ) async throws {
         let found = if let known = trusted as? AWSSnapshot { known } else { try await look(at: desired.clusterName) }
-        let (target, files, groups) = try await found.work(for: desired)
+        let work = try await found.work(for: desired)
+        let target = work.target
         try target.check(approved: approved)
         // Trimming deletes instances and may wait for minutes, so it must not start unannounced.
-        let trimmed = found.groupsToTrim(to: groups)
+        let trimmed = found.groupsToTrim(to: work.groups)
         let early = target.changes.filter { $0.kind == AutoscalingGroup.kind && trimmed.contains($0.name) }
         for change in early { progress(change) }
-        try await found.trim(to: groups)
+        try await found.trim(to: work.groups)
         if case .byGroups(let launch) = desired.launch, launch.isRerun { await found.account.doubtAbsences() }
         let account = found.account
         try await target.apply(
@@ -61,7 +62,7 @@ package struct AWSCloud: SharedAccount, APIAddressing {
         ) { change in
             if !early.contains(change) { progress(change) }
         }
-        try files?.write(progress)
+        try work.files?.write(progress)
     }
 
     package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {

@@ -33,20 +33,22 @@ data:
                   lameduck 5s
               }
               ready
-              kubernetes ${spec.clusterDNSDomain} in-addr.arpa ip6.arpa {
-                  pods insecure
-                  fallthrough in-addr.arpa ip6.arpa
-                  ttl 30
-              }
-              prometheus :9153
-              forward . ${dns.upstreams} {
-                  max_concurrent 1000
-              }
-              cache 30
-              loop
-              reload
-              loadbalance
-          }
+      - "    ${dns.apiRewrite}"
+      - |2-
+            kubernetes ${spec.clusterDNSDomain} in-addr.arpa ip6.arpa {
+                pods insecure
+                fallthrough in-addr.arpa ip6.arpa
+                ttl 30
+            }
+            prometheus :9153
+            forward . ${dns.upstreams} {
+                max_concurrent 1000
+            }
+            cache 30
+            loop
+            reload
+            loadbalance
+        }
       - $each: dns.stubs
         $then: |-
           ${item.key}:53 {
@@ -119,6 +121,10 @@ spec:
             - $if: dns.hasOneControlPlane
               weight: 100
               podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-scheduler}}, topologyKey: kubernetes.io/hostname}
+      topologySpreadConstraints:
+        $if: dns.spreadsOverZones
+        $then:
+        - {labelSelector: {matchLabels: {k8s-app: kube-dns}}, maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}
       dnsPolicy: Default
       nodeSelector: {kubernetes.io/os: linux}
       priorityClassName: system-cluster-critical

@@ -36,6 +36,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     package var foundArchitectures: [String: [Architecture]] = [:]
     /// `nil` unless the cluster is being taken over from kops.
     package var takeover: Takeover?
+    /// `nil` unless the cluster has come from kops.
+    package var heritage: KopsHeritage?
     /// The public key with which machines are launched.
     public var sshCredential: SSHCredential?
     private let cloud: ChosenCloud

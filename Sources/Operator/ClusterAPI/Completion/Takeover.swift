@@ -20,6 +20,17 @@ package struct Takeover: Sendable, Equatable {
     }
 }
 
+/// What stays with a cluster that has come from kops.
+package struct KopsHeritage: Sendable, Equatable {
+    /// `nil` until the commit has recorded them.
+    package var additions: CloudAdditions?
+
+    package init(additions: CloudAdditions? = nil) { self.additions = additions }
+}
+
+/// The parts of cloud objects that no spec declares and that updates leave alone, by the objects' references.
+package typealias CloudAdditions = [String: [String]]
+
 extension ResolvedCluster {
     /// Whether the cluster can still be given back to kops, whose add-ons and cloud objects therefore stay as they are.
     package var canReturnToKops: Bool { takeover.map { $0.stage != .committed } ?? false }

@@ -173,6 +173,7 @@ struct GenerationRenderer {
         if !variables.isEmpty { controlPlane.variables = Dictionary(uniqueKeysWithValues: variables) }
         controlPlane.tokenWebhook = cluster.addonNeeds.lazy.compactMap(\.tokenWebhook).first
         controlPlane.names = names
+        if cluster.canReturnToKops { controlPlane.awaitsSnapshot = true }
         var complete = config
         complete.controlPlane = controlPlane
         controlPlane.addons = try Catalogue.standard.builtInAddons(of: cluster, controlPlane: complete).map(\.name)

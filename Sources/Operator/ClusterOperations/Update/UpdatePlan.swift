@@ -27,10 +27,10 @@ public struct UpdatePlan {
     /// The store as it was checked; whatever else goes into the generation has to be read here.
     let view: ClusterRepository
     /// The objects for nodes and the resources in the cloud, as far as they do not depend on missing keys.
-    let desired: (objects: [String: [UInt8]], cloud: DesiredCloud)
+    package let desired: (objects: [String: [UInt8]], cloud: DesiredCloud)
     package let removal: MachineRemoval
     /// What the cloud had; `nil` if the request leaves it alone.
-    let found: (any CloudSnapshot)?
+    package let found: (any CloudSnapshot)?
     /// The account and region that the changes are for; `nil` if the cloud has none.
     public let location: CloudLocation?
     /// The request's ``UpdateRequest/scope``.

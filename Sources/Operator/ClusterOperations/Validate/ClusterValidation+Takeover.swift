@@ -11,7 +11,8 @@ extension ClusterValidation {
         let old = observation.machines.map(\.name).filter(takeover.workers.contains).sorted()
         let names = old.prefix(3).joined(separator: ", ") + (old.count > 3 ? ", …" : "")
         var (state, next) = (
-            "kops has launched \(Count.of(old.count, "worker")) (\(names))", takeover.nextCommand(for: cluster.name)
+            "kops has launched \(Count.of(old.count, "worker")) (\(names))",
+            takeover.stage.nextCommand(for: cluster.name)
         )
         if old.isEmpty {
             state = "no worker of kops is left"

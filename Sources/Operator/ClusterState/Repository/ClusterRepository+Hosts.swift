@@ -17,7 +17,9 @@ extension ClusterRepository {
         case .byEnrollment: cluster.hosts = try await addresses.hosts()
         case .byGroups:
             cluster.instances = try await addresses.groups()
-            cluster.takeover = try await takeover(of: cluster.name)?.record.takeover
+            let record = try await takeover(of: cluster.name)?.record
+            cluster.takeover = record?.takeover
+            cluster.heritage = record.map { KopsHeritage(additions: $0.additions) }
         case .onThisHost, .withTickets:
             let recorded = try await addresses.all()
             (cluster.addressed, cluster.recordedAddresses) = (Set(recorded.keys), recorded)

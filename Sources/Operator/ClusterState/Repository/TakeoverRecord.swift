@@ -1,61 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 package import Core
-package import FoundationEssentials
+import FoundationEssentials
 package import StateStore
 
 /// The progress of a takeover from kops, from which any operator can finish it or give the cluster back.
 ///
-/// - Shape: JSON at `rollout/takeover.json`, which stays when the takeover is finished.
-package struct TakeoverRecord: Codable, Sendable, Equatable {
-    /// The last step that is complete; the next one may have been begun.
-    package enum Step: String, Codable, Sendable, CaseIterable, Comparable {
-        case planned, imported, held, snapshotted, fenced, terminated, parked, claimed, launched, switched
-        case committing, committed, finished
-
-        package static func < (left: Self, right: Self) -> Bool {
-            allCases.firstIndex(of: left) ?? 0 < allCases.firstIndex(of: right) ?? 0
-        }
-    }
-
+/// It is stored as a ``StoredTakeover``, and stays when the takeover is finished.
+package struct TakeoverRecord: Sendable, Equatable {
     package enum Abandonment: String, Codable, Sendable {
         case begun
         /// Only this store is left to be cleared.
         case done
     }
 
-    package var step = Step.planned
+    package var progress = TakeoverProgress.planned
     package var abandonment: Abandonment?
     /// The URL of kops' state store.
-    package var source: String
+    package let source: String
     /// The digest of what kops' store has held, and the release that has last updated the cluster.
-    package var fingerprint, kopsVersion: String
-    /// The imported specs, starting with the cluster's; the groups only until they are written.
-    package var specs: [JSONValue]
-    var needsInternalName: Bool
+    package let fingerprint, kopsVersion: String
+    /// The imported Cluster.
+    package let cluster: JSONValue
+    /// The other imported specs, until they are written.
+    package let otherSpecs: [JSONValue]
+    let needsInternalName: Bool
     /// The UID of the namespace `kube-system`, which tells the cluster's data from any other.
-    package var identity: String
+    package let identity: String
     /// The paths in the API of kops' own controllers.
-    package var controllers: [String]
-    /// The cloud's objects before the switch.
-    package var before: JSONValue?
-    /// The replicas of the Deployments that are scaled to zero, by name.
-    package var held: [String: Int] = [:]
-    /// kops' machines, and the workers among them that were ready.
-    package var controlPlanes: [String] = [], workers: [String] = [], readyWorkers: [String] = []
-    /// The ID of the last freeze, and when that has begun.
-    package var attempt: String?
-    package var frozen: Date?
-    /// The name of the backup that has the snapshot.
-    package var backup: String?
-    /// For how many seconds there was no API.
-    package var outage: Int?
+    package let controllers: [String]
+    /// `nil` until the commit has listed them.
+    package var additions: CloudAdditions?
 
     package init(
         source: String,
         fingerprint: String,
         kopsVersion: String,
-        specs: [JSONValue],
+        cluster: JSONValue,
+        otherSpecs: [JSONValue],
         needsInternalName: Bool,
         identity: String,
         controllers: [String]
@@ -63,11 +45,14 @@ package struct TakeoverRecord: Codable, Sendable, Equatable {
         self.source = source
         self.fingerprint = fingerprint
         self.kopsVersion = kopsVersion
-        self.specs = specs
+        self.cluster = cluster
+        self.otherSpecs = otherSpecs
         self.needsInternalName = needsInternalName
         self.identity = identity
         self.controllers = controllers
     }
+
+    package var step: TakeoverProgress.Step { progress.step }
 
     /// The names of the workloads among the controllers.
     package var controllerNames: [String] {
@@ -79,21 +64,25 @@ package struct TakeoverRecord: Codable, Sendable, Equatable {
         guard step != .finished else { return nil }
         let stage: Takeover.Stage =
             abandonment != nil || step < .switched ? .switching : step == .switched ? .switched : .committed
-        return Takeover(stage: stage, workers: Set(workers), needsInternalName: needsInternalName)
+        return Takeover(stage: stage, workers: Set(progress.hold?.workers ?? []), needsInternalName: needsInternalName)
     }
+
+    package func encoded() throws -> [UInt8] { try encodeForStore(StoredTakeover(self)) }
 }
 
-extension Takeover {
-    /// The command that brings it forward.
+extension Takeover.Stage {
+    /// The command that brings a takeover forward.
     package func nextCommand(for cluster: String) -> String {
-        switch stage {
+        switch self {
         case .switching: "kopslite adopt cluster \(cluster) --yes"
         case .switched: "kopslite adopt cluster \(cluster) --commit"
         case .committed:
             "kopslite rolling-update cluster \(cluster) --yes, and then kopslite update cluster \(cluster) --yes"
         }
     }
+}
 
+extension Takeover {
     /// Says that something has to wait for its next step.
     package func refusal(of what: String, in cluster: String) -> CommandFailure {
         let (state, wayBack) =
@@ -104,7 +93,7 @@ extension Takeover {
             }
         return CommandFailure(
             reasons: ["\(what) while \(cluster) \(state)"],
-            details: ["to go on: \(nextCommand(for: cluster))"]
+            details: ["to go on: \(stage.nextCommand(for: cluster))"]
                 + (wayBack ? ["to give it back: kopslite adopt cluster \(cluster) --abandon"] : [])
         )
     }
@@ -116,8 +105,8 @@ extension ClusterRepository {
         let key = try ClusterLayout(clusterName: name).takeover()
         guard let object = try await store.read(key) else { return nil }
         if object.isRejected { throw Failure(rejecting: key, in: store) }
-        try StoredFormat.check(object.bytes, of: key)
-        guard let record = try? JSONDecoder().decodeBounded(TakeoverRecord.self, from: object.bytes) else {
+        try StoredFormat.check(object.bytes, of: key, reading: StoredTakeover.newestFormat)
+        guard let record = try? JSONDecoder().decodeBounded(StoredTakeover.self, from: object.bytes).record else {
             throw CommandFailure(
                 "\(store.url)/\(key) is damaged",
                 remedy: "restore it from an earlier version in the bucket"
@@ -130,9 +119,9 @@ extension ClusterRepository {
     package func finishTakeover(of name: String) async throws {
         guard let found = try await takeover(of: name), found.record.step == .committed else { return }
         var record = found.record
-        (record.step, record.before, record.workers, record.readyWorkers) = (.finished, nil, [], [])
+        record.progress = .finished
         try await store.write(
-            encodeForStore(record),
+            record.encoded(),
             to: ClusterLayout(clusterName: name).takeover(),
             when: .version(found.version)
         )

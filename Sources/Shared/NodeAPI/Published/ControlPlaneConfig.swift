@@ -30,6 +30,8 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     package var tokenWebhook: TokenWebhook?
     /// Where control planes keep the cluster's names; `nil` if they do not.
     public var names: PublishedNames?
+    /// Whether the cluster's data comes from a takeover, so that a machine offers no API before that; `nil` means no.
+    package var awaitsSnapshot: Bool?
 
     /// Creates a configuration from its parts.
     public init(

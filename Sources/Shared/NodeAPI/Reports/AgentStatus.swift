@@ -45,6 +45,8 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var featureLevel: Int?
     /// Whether the machine works; `nil` if its nodeup does not check that.
     package var health: HealthReport?
+    /// Whether a control plane lacks nothing but the snapshot of a takeover; `nil` means no.
+    package var isStandingBy: Bool?
     /// The generation that the machine has rolled back; ``generation`` is then the one whose settings it has.
     package var failedGeneration: Int?
     /// The last few generations with which the machine has worked, oldest first.

@@ -73,7 +73,7 @@ struct AWSTakeoverTests {
 
     @Test(.tier(.soak)) func fromEachStepItIsGivenBack() async throws {
         try await KopsAccount.with("minimal-dns-none") { account in
-            for step in TakeoverRecord.Step.allCases where step > .planned && step < .switched {
+            for step in TakeoverProgress.Step.allCases where step > .planned && step < .switched {
                 try await account.trying { try await $0.abandon(killedBefore: "record \(step)") }
             }
             try await account.trying { try await $0.abandon(killedBefore: nil) }

@@ -16,6 +16,11 @@ struct KopsAccount: Sendable {
         }
     static let remedy: Comment = "the corpus or micromamba is missing; see CONTRIBUTING.md"
 
+    /// Whether the accounts that the program kops has built are at hand.
+    static let hasDirect =
+        AddonCorpus.folder.map { FileManager.default.fileExists(atPath: "\($0)/../kops-direct") } == true
+    static let directRemedy: Comment = "on request: the corpus has no folder kops-direct; see Tests/README.md"
+
     let cluster: String
     /// A snapshot of a real etcd.
     let snapshot: [UInt8]

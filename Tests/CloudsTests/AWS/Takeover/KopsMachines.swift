@@ -31,6 +31,10 @@ actor KopsMachines {
     private(set) var pods: Set<String> = []
     private(set) var snapshots = 0
     private(set) var isRestored = false
+    /// Whether one of kops' API servers has ever been stopped.
+    private(set) var hasFrozen = false
+    private var boots = true
+    private let kops: KopsFolder
 
     private let cluster: String
     private let cloud: AWSCloud
@@ -45,6 +49,7 @@ actor KopsMachines {
 
     init(_ account: KopsAccount, cloud: AWSCloud, kops: KopsFolder, store: any StateStore) {
         (cluster, snapshot, self.cloud, self.store) = (account.cluster, account.snapshot, cloud, store)
+        self.kops = kops
         folder = kops["backups/etcd/main/kopslite"]
     }
 
@@ -54,7 +59,11 @@ actor KopsMachines {
         controlPlanes.contains { $0.launchDigest == LaunchDigest() && helpers[$0.name]?.isStopped != true }
     }
 
+    var serves: Bool { kopsServes || isRestored && hasOwnControlPlane }
+
+    func breakBoot() { boots = false }
     func atEachTick(_ body: @escaping @Sendable () async throws -> Void) { onTick = body }
+    /// Changes in the account reach the machines only through this.
     func noteChange() { hasNews = true }
     func replaceSnapshot(with bytes: [UInt8]) { snapshot = bytes }
 
@@ -66,7 +75,7 @@ actor KopsMachines {
         for machine in helpers.keys.sorted() { try await follow(order, on: machine) }
         if kopsServes { hasServedSinceSnapshot = true }
         if hasOwnControlPlane, !isRestored { try await restore() }
-        #expect(!(kopsServes && hasOwnControlPlane), "both tools have a control plane")
+        #expect(!(kopsServes && hasOwnControlPlane && isRestored), "both tools have an API")
     }
 
     private func look() async throws {
@@ -86,7 +95,10 @@ actor KopsMachines {
         }
         guard let serial = order["serial"]?.wholeNumber, serial != helper.serial else { return }
         (helper.serial, helper.heard) = (serial, now)
-        if order["action"] != "prepare" { helper.isStopped = true }
+        if order["action"] != "prepare" {
+            helper.isStopped = true
+            hasFrozen = true
+        }
         if order["action"] == "fence" { helper.isFenced = true }
         if order["action"] == "snapshot", order["machine"]?.string == machine, helper.snapshot == nil {
             try await folder["\(helper.attempt)/snapshot/0"].write(snapshot)
@@ -102,7 +114,7 @@ actor KopsMachines {
     /// As protokube does.
     private func restore() async throws {
         let place = EtcdPlace(cluster, "main", in: ClusterRepository(store: store).store)
-        let held = try #require(await place.registers.read(.record), "a control plane has no order to restore")
+        guard let held = try await place.registers.read(.record) else { return try await standBy() }
         var record = held.value
         guard case .restore(let restore) = record.operation else {
             isRestored = true
@@ -116,17 +128,43 @@ actor KopsMachines {
         isRestored = true
     }
 
+    private func standBy() async throws {
+        let signed = ClusterRepository(store: store).store
+        for machine in controlPlanes where !machine.isLaunchedByKops {
+            for agent in boots ? ["nodeup", "protokube"] : ["nodeup"] {
+                let phase: AgentPhase = agent == "protokube" ? .waiting : boots ? .converged : .failed
+                var report = AgentStatus(
+                    agent: agent,
+                    instance: machine.name,
+                    instanceGroup: machine.instanceGroup,
+                    phase: phase,
+                    started: now,
+                    updated: now
+                )
+                if agent == "protokube" { report.isStandingBy = true }
+                if !boots {
+                    report.failure = AgentFailure(code: "asset-missing", message: "kubelet cannot be downloaded")
+                }
+                try await signed.write(
+                    report.encoded(),
+                    to: ClusterLayout(clusterName: cluster).status(of: agent, on: machine.name),
+                    when: .always
+                )
+            }
+        }
+    }
+
     func answer(_ request: HTTPRequest) async throws -> HTTPResponse {
         try await look()
-        guard kopsServes || isRestored && hasOwnControlPlane else {
+        guard serves else {
             throw FetchError(.transient, code: "connection-refused", "no API server answers")
         }
         let path = request.url.prefix { $0 != "?" }.split(separator: "/").dropFirst(2).map(String.init)
-        let document = try serve(request.method, path, (try? JSONValue(parsing: request.body)) ?? [:])
+        let document = try await serve(request.method, path, (try? JSONValue(parsing: request.body)) ?? [:])
         return HTTPResponse(status: document == nil ? 404 : 200, body: try (document ?? [:]).encoded())
     }
 
-    private func serve(_ method: String, _ path: [String], _ body: JSONValue) throws -> JSONValue? {
+    private func serve(_ method: String, _ path: [String], _ body: JSONValue) async throws -> JSONValue? {
         func list(_ names: some Sequence<String>, with fields: JSONValue = [:]) -> JSONValue {
             ["items": .array(names.map { fields.overlaid(with: ["metadata": ["name": .string($0)]]) })]
         }
@@ -138,8 +176,11 @@ actor KopsMachines {
         case ("GET", "leases"):
             return list(machines.map(\.name), with: ["spec": ["renewTime": .string(now.formatted(.iso8601))]])
         case ("GET", "nodes"):
+            let spec = try await String(decoding: kops["cluster-completed.spec"].bytes() ?? [], as: UTF8.self)
+            let version = try #require(spec.firstMatch(of: /kubernetesVersion: v?(\S+)/)?.1)
             let status: JSONValue = [
-                "conditions": [["type": "Ready", "status": "True"]], "nodeInfo": ["kubeletVersion": "v1.32.0"],
+                "conditions": [["type": "Ready", "status": "True"]],
+                "nodeInfo": ["kubeletVersion": .string("v\(version)")],
             ]
             return list(machines.map(\.name), with: ["status": status])
         case ("GET", _) where isDeployment:

@@ -7,9 +7,11 @@ import Foundation
 import HTTP
 import ObjectStores
 import Operations
+import Processes
 import StateStore
 import Synchronization
 import SystemPackage
+import TestSupport
 import Testing
 
 @testable import ClusterState
@@ -19,8 +21,11 @@ import Testing
 
 /// An operator before a running cluster of kops, with an empty store of kopslite.
 struct KopsScene: Sendable {
-    /// Decides, from the description of a write, what happens just before it; throwing kills the process.
+    /// Decides, from the description of a write, what happens just before it; throwing anything but a ``Denial`` kills the process.
     typealias Interference = @Sendable (String) async throws -> Void
+
+    /// AWS refuses the write.
+    struct Denial: Error {}
 
     let account: KopsAccount
     let bench: AWSBench
@@ -28,12 +33,15 @@ struct KopsScene: Sendable {
     let machines: KopsMachines
     /// The command that shows the plan.
     let adopt: String
+    let etcdBinaries: String
     private let clock: TestClock
     private let start = (date: Date(), instant: ContinuousClock.now)
 
     init(_ account: KopsAccount, addons mirror: String) throws {
         var bench = AWSBench(endpoint: account.endpoint)
-        bench.variables = ["KOPS_CLUSTER_NAME": account.cluster, "AWS_REGION": "us-east-1"]
+        bench.variables = [
+            "KOPS_CLUSTER_NAME": account.cluster, "AWS_REGION": "us-east-1", "KOPSLITE_HELM": AddonCorpus.helm,
+        ]
         let store = try openStore(
             "s3://kops",
             context: StoreContext(http: CurlClient(), environment: bench.environment)
@@ -46,8 +54,8 @@ struct KopsScene: Sendable {
         let etcd =
             try FileManager.default.contentsOfDirectory(atPath: releases.string).filter { $0.hasPrefix("3.5.") }.max()
             ?? ""
-        adopt =
-            "adopt cluster --from s3://kops --etcd-binaries \(releases)/\(etcd) --set spec.assets.mirrors[0]=\(mirror)"
+        etcdBinaries = "\(releases)/\(etcd)"
+        adopt = "adopt cluster --from s3://kops --etcd-binaries \(etcdBinaries) --set spec.assets.mirrors[0]=\(mirror)"
     }
 
     var now: Date { start.date + (clock.now - start.instant) / .seconds(1) }
@@ -67,6 +75,15 @@ struct KopsScene: Sendable {
         let context = CommandContext(world: Process(self, interfere), console: transcript.console()) { _ in [] }
         let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
         return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
+    }
+
+    /// For the parts of a takeover, without its command.
+    var world: any World { Process(self) { _ in } }
+
+    /// Applies traits of `Tests/servers/kops-past`.
+    func age(_ traits: [String]) async throws {
+        let words = TestPaths.server("kops-past") + [account.endpoint, account.cluster] + traits
+        try await SubprocessRunner().run(Command(words[0], Array(words.dropFirst())), failing: "not-aged", .permanent)
     }
 
     @discardableResult
@@ -100,7 +117,7 @@ struct KopsScene: Sendable {
 
         private func admit(_ write: String? = nil) async throws {
             if isKilled.withLock({ $0 }) { throw CancellationError() }
-            do { if let write { try await interfere(write) } } catch {
+            do { if let write { try await interfere(write) } } catch let error where !(error is Denial) {
                 isKilled.withLock { $0 = true }
                 throw error
             }
@@ -108,9 +125,13 @@ struct KopsScene: Sendable {
 
         func send(_ request: HTTPRequest) async throws -> HTTPResponse {
             let action = AWSWire.action(of: request)
-            let isWrite = !["GET", "HEAD"].contains(request.method) && AWSWire.isWrite(action)
+            let isWrite =
+                !["GET", "HEAD"].contains(request.method) && AWSWire.isWrite(action)
+                && !request.body.contains("DryRun=true".utf8)
             let target = action.isEmpty ? request.url.split(separator: "/").dropFirst(2).joined(separator: "/") : action
-            try await admit(isWrite ? "\(request.method) \(target)" : nil)
+            do { try await admit(isWrite ? "\(request.method) \(target)" : nil) } catch is Denial {
+                return AWSWire.refusal(403, "AccessDenied")
+            }
             if request.url.hasPrefix("https://api.internal.") { return try await scene.machines.answer(request) }
             if request.url.hasPrefix("file:") { return try await CurlClient().send(request) }
             let response = try await scene.bench.wire.send(request)

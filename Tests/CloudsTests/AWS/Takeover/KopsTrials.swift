@@ -38,18 +38,22 @@ extension KopsScene {
         try await expectCommitted()
         #expect(await run("adopt cluster --abandon --yes").text.contains("cannot be given back"))
 
-        for worker in try await record?.workers ?? [] {
-            try await bench.client.call(.ec2, "TerminateInstances", ["InstanceId": [.string(worker)]])
-        }
-        try await succeed("update cluster --yes")
-        #expect(try await record?.step == .finished)
-        #expect(try await succeed("update cluster") == "No changes need to be applied\n")
+        try await replaceWorkers()
         #expect(try await objects.subtracting(lasting()).filter { !$0.hasPrefix("kops-controller-") } == [])
 
         try await succeed("delete cluster --yes")
         let left = try await bench.left(withParts: true)
         #expect(left.count { $0.hasPrefix("vol-") } == objects.count { $0.hasPrefix("vol-") }, "kops' volumes stay")
         #expect(left.filter { !objects.contains($0) || !leftOfKops.contains($0) } == [])
+    }
+
+    func replaceWorkers() async throws {
+        for worker in try await record?.progress.hold?.workers ?? [] {
+            try await bench.client.call(.ec2, "TerminateInstances", ["InstanceId": [.string(worker)]])
+        }
+        try await succeed("update cluster --yes")
+        #expect(try await record?.step == .finished)
+        #expect(try await succeed("update cluster") == "No changes need to be applied\n")
     }
 
     func expectCommitted() async throws {
@@ -64,7 +68,7 @@ extension KopsScene {
         let before = try await account.state()
         let result = await run("\(adopt) --yes") { if $0 == fatal { throw CancellationError() } }
         try #require((result.code == 0) == (fatal == nil), "\(result.text)")
-        let hasServed = fatal == nil || fatal == "record switched"
+        let hasServed = await machines.isRestored
         #expect(
             try await succeed("adopt cluster --abandon").contains(hasServed ? "loses every write" : "loses no write")
         )
@@ -78,7 +82,8 @@ extension KopsScene {
         let parked = Set(
             after.subtracting(before).filter { $0.contains(" Name=parked/") }.map { $0.prefix { $0 != " " } }
         )
-        #expect(parked.count == (keepsVolumes ? 2 : 0), comment)
+        let volumes = before.count { $0.contains(/\sName=.*\.etcd-/) }
+        #expect(parked.count == (keepsVolumes ? volumes : 0), comment)
         #expect(after.symmetricDifference(before).filter { !parked.contains($0.prefix { $0 != " " }) } == [], comment)
         #expect(try await stored() == [], comment)
         #expect(await machines.kopsServes, comment)

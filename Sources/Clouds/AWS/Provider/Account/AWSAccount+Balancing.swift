@@ -13,6 +13,8 @@ extension AWSAccount {
     }
 
     /// The resources of a type, such as `TargetGroup`, that have one of the names and the cluster's tag.
+    ///
+    /// If kops has replaced one, its newest revision stands under that name.
     func balancing<Kind: AWSObject>(
         _: Kind.Type,
         _ type: String,
@@ -20,20 +22,20 @@ extension AWSAccount {
     ) async throws -> [(name: String, id: String, found: AWSAnswer, tags: Tags)] {
         let ahead = listedAhead.removeValue(forKey: type)
         let all: [AWSAnswer] = if let ahead { ahead.listed } else { try await listing(of: type) }
-        let listed = all.filter { wanted.contains($0["\(type)Name"]) }
+        let listed = all.filter { BalancerRevision.may($0["\(type)Name"], beOneOf: wanted) }
         let known: [AWSAnswer] = ahead?.tags ?? []
         let missing = Set(listed.map { $0["\(type)Arn"] }).subtracting(known.map { $0["ResourceArn"] })
         let described = try await known + tagDescriptions(of: missing.sorted())
-        return listed.compactMap { found in
-            let (name, id) = (found["\(type)Name"], found["\(type)Arn"])
-            guard let tags = described.first(where: { $0["ResourceArn"] == id })?.tags,
-                names.owns(tags)
-            else {
-                note(taken: Kind.reference(name))
+        let candidates = listed.map { BalancerRevision($0, of: type, among: described) }
+        return wanted.compactMap { name in
+            let revisions = BalancerRevision.all(of: name, among: candidates, names)
+            guard let newest = revisions.last else {
+                if candidates.contains(where: { $0.name == name }) { note(taken: Kind.reference(name)) }
                 return nil
             }
-            remember(id, as: Kind.kind, name)
-            return (name, id, found, Tags(tags))
+            superseded.formUnion(revisions.dropLast().map(\.name))
+            remember(newest.id, as: Kind.kind, name)
+            return (name, newest.id, newest.found, Tags(newest.tags.filter { $0.key != BalancerRevision.tag }))
         }
     }
 
@@ -47,22 +49,21 @@ extension AWSAccount {
         let cluster = names.cluster
         let wanted =
             BalancedService.allCases.map { $0.balancer(of: cluster) } + BalancedService.targetGroups(of: cluster)
-        var ids: [String] = balancers.filter { wanted.contains($0["LoadBalancerName"]) }.map { $0["LoadBalancerArn"] }
-        ids += targets.filter { wanted.contains($0["TargetGroupName"]) }.map { $0["TargetGroupArn"] }
-        let candidates = [
+        let kinds = [
             (ControllerResource.Form.balancer, "LoadBalancer", balancers), (.targetGroup, "TargetGroup", targets),
         ]
-        var others: [ControllerResource] = []
-        for (form, type, listed) in candidates {
-            for found in listed where networks.contains(found["VpcId"]) && !wanted.contains(found["\(type)Name"]) {
-                others.append(
-                    .init(form: form, title: found["\(type)Name"], id: found["\(type)Arn"], network: found["VpcId"])
-                )
-            }
+        let ids = kinds.flatMap { _, type, listed in
+            listed.filter { networks.contains($0["VpcId"]) || BalancerRevision.may($0["\(type)Name"], beOneOf: wanted) }
+                .map { $0["\(type)Arn"] }
         }
-        let tags = try await tagDescriptions(of: ids + others.map(\.id))
-        othersBalancing = others.filter { other in
-            tags.contains { $0["ResourceArn"] == other.id && names.isMarkedAsOwned($0.tags) }
+        let tags = try await tagDescriptions(of: ids)
+        othersBalancing = kinds.flatMap { form, type, listed in
+            let all = listed.map { BalancerRevision($0, of: type, among: tags) }
+            let own = wanted.map { BalancerRevision.all(of: $0, among: all, names).last?.name ?? $0 }
+            return all.filter {
+                networks.contains($0.found["VpcId"]) && !own.contains($0.name) && names.isMarkedAsOwned($0.tags)
+            }
+            .map { ControllerResource(form: form, title: $0.name, id: $0.id, network: $0.found["VpcId"]) }
         }
         listedAhead["LoadBalancer"] = (listed: balancers, tags: tags)
         listedAhead["TargetGroup"] = (listed: targets, tags: tags)

@@ -19,6 +19,8 @@ actor AWSAccount {
     private var listings: [String: [TaggedResource]] = [:]
     /// The load balancers and target groups that controllers have created, if they were looked for.
     var othersBalancing: [ControllerResource] = []
+    /// The names of the load balancers and target groups that kops has replaced, but not deleted.
+    var superseded: Set<String> = []
     /// The objects whose deletion AWS has accepted.
     private(set) var deleted: Set<ResourceReference> = []
     /// The objects whose creation AWS has accepted.

@@ -27,25 +27,35 @@ struct AccountCheck {
         let caller = try await ifPossible { try await account.caller(asking: client) }
         guard let caller else { return changes }
         let (doubted, missing) = try await denied(among: actions, of: changes, to: caller["Arn"])
-        var plan = Self.noting("the caller lacks", missing, in: changes)
-        plan = Self.noting("the caller may lack", doubted.subtracting(missing), in: plan)
+        var plan = Self.noting(missing, isCertain: true, in: changes)
+        plan = Self.noting(doubted.subtracting(missing), isCertain: false, in: plan)
         for quota in Quota.all {
             guard let excess = try await excess(over: quota, of: changes, in: caller["Account"]),
                 let place = plan.firstIndex(where: { $0.kind == quota.kind && $0.action == .create })
             else { continue }
-            plan[place].notes.append("a quota is too low: \(excess)")
+            let note = "a quota is too low: \(excess)"
+            plan[place].notes.append(note)
+            plan[place].obstacles.append(note)
         }
         return plan
     }
 
+    /// Those of some actions that the caller certainly lacks.
+    func missing(among actions: Set<String>) async throws -> Set<String> {
+        try await denied(among: actions, of: [], to: account.caller()["Arn"]).missing
+    }
+
     /// Names each action at the first change that needs it.
-    private static func noting(_ words: String, _ actions: Set<String>, in changes: [PlanEntry]) -> [PlanEntry] {
+    private static func noting(_ actions: Set<String>, isCertain: Bool, in changes: [PlanEntry]) -> [PlanEntry] {
         var rest = actions
         return changes.map { change in
             var change = change
             let own = rest.intersection(NeededPermissions.of(change))
             rest.subtract(own)
-            if !own.isEmpty { change.notes.append("\(words) \(own.sorted().joined(separator: ", "))") }
+            guard !own.isEmpty else { return change }
+            let note = "the caller \(isCertain ? "lacks" : "may lack") \(own.sorted().joined(separator: ", "))"
+            change.notes.append(note)
+            if isCertain { change.obstacles.append(note) }
             return change
         }
     }

@@ -39,6 +39,7 @@ enum NeededPermissions {
         AdditionalRoute.kind: ["ec2:CreateRoute"],
         DHCPAssociation.kind: ["ec2:AssociateDhcpOptions"],
         IAMRole.kind: ["iam:CreateRole", "iam:TagRole"],
+        TakeoverPolicy.kind: ["iam:CreatePolicy", "iam:AttachRolePolicy", "iam:DetachRolePolicy", "iam:DeletePolicy"],
         InstanceProfile.kind: ["iam:CreateInstanceProfile", "iam:AddRoleToInstanceProfile", "iam:PassRole"],
         OIDCProvider.kind: ["iam:CreateOpenIDConnectProvider", "iam:TagOpenIDConnectProvider"],
         // Auto Scaling makes sure that the caller could launch the template.
@@ -115,7 +116,7 @@ enum NeededPermissions {
         case (AutoscalingGroup.kind, let field) where !isNew:
             return ["min-size", "max-size", "subnets", "template-version"].contains(field)
                 ? "autoscaling:UpdateAutoScalingGroup" : nil
-        case (IAMRole.kind, "policy"): return "iam:PutRolePolicy"
+        case (IAMRole.kind, "policy"), (IAMRole.kind, "additional-policy"): return "iam:PutRolePolicy"
         case (OIDCProvider.kind, "audiences") where adds && !isNew: return "iam:AddClientIDToOpenIDConnectProvider"
         case (TargetGroup.kind, "settings"): return "elasticloadbalancing:ModifyTargetGroupAttributes"
         case (TargetGroup.kind, "health-check") where !isNew: return "elasticloadbalancing:ModifyTargetGroup"

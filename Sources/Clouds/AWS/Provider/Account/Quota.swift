@@ -26,12 +26,15 @@ struct Quota: Sendable {
         guard added > 0 else { return nil }
         let used = try await usage(by: account, client)
         guard used + added > Self.initial else { return nil }
-        let query: JSONValue = ["ServiceCode": .string(service), "QuotaCode": .string(code)]
-        let answer = try await client.json(.quotas, "GetServiceQuota", query)
-        guard let text = answer["Quota"]?["Value"]?.scalarText, let value = Double(text),
-            let limit = Int(exactly: value), used + added > limit
+        guard let limit = try await Self.value(code, of: service, client), used + added > limit
         else { return nil }
         return "\(client.region) has \(used) of the \(limit) \(title) that its quota allows, and the plan adds \(added)"
+    }
+
+    static func value(_ code: String, of service: String, _ client: AWSClient) async throws -> Int? {
+        let query: JSONValue = ["ServiceCode": .string(service), "QuotaCode": .string(code)]
+        let answer = try await client.json(.quotas, "GetServiceQuota", query)
+        return answer["Quota"]?["Value"]?.scalarText.flatMap { Double($0) }.flatMap { Int(exactly: $0) }
     }
 
     /// Leaves out what may not count: VPCs that others share, and addresses of own pools, of services and of Local Zones.

@@ -71,7 +71,12 @@ struct AdditionalRoute: AWSObject {
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
         let id = try await account.id(of: RouteTable.kind, table)
         if found == nil { try await Mark.route.set(destination, on: id, in: account) }
-        try await account.ec2(found?.target == nil ? "CreateRoute" : "ReplaceRoute", parameters(in: id))
+        var exists = found?.target != nil
+        // kops marks none of its routes.
+        if !exists, account.adoptsFromKops {
+            exists = try await RouteTable.all(in: account).first { $0.name == table }?.route(to: destination) != nil
+        }
+        try await account.ec2(exists ? "ReplaceRoute" : "CreateRoute", parameters(in: id))
     }
 
     func remove(in account: AWSAccount) async throws {

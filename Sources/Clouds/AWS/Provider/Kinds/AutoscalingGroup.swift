@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// Keeps an instance group's machines running; their number may vary between its limits.
-struct AutoscalingGroup: AWSObject {
+struct AutoscalingGroup: AWSObject, Tagged {
     static let kind = "autoscaling-group"
     static let lingers = true
     static let latest = "$Latest"
@@ -17,9 +17,9 @@ struct AutoscalingGroup: AWSObject {
     var maxSize: Int
     let template: String
     let subnets: Links<Subnet>
-    let targetGroups: Links<TargetGroup>
+    var targetGroups: Links<TargetGroup>
     /// The names of classic load balancers.
-    let loadBalancers: Set<String>
+    var loadBalancers: Set<String>
     let mix: MixedInstances?
     let suspendedProcesses: Set<String>
     /// Whether a spot instance is replaced as soon as it is at risk.

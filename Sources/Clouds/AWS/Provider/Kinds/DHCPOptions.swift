@@ -6,12 +6,12 @@ import Core
 /// The name server and the search domain of the machines in the cluster's own VPC.
 ///
 /// - Source: kops `pkg/model/awsmodel/network.go`.
-struct DHCPOptions: AWSObject {
+struct DHCPOptions: AWSObject, Tagged {
     static let kind = "dhcp-options"
     static let nameServer = "AmazonProvidedDNS"
 
     let name: String
-    let tags: Tags
+    var tags: Tags
     var id = ""
 
     /// The options themselves follow from the region, and EC2 lets nobody change them.

@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// The disk of an etcd member, which protokube attaches.
-struct EBSVolume: AWSObject {
+struct EBSVolume: AWSObject, Tagged {
     static let kind = "volume"
     /// The tag with the key that the spec has chosen, since EC2 reports the account's default key just like it.
     static let keyTag = "kopslite.io/kms-key"
@@ -15,7 +15,7 @@ struct EBSVolume: AWSObject {
     /// In GiB.
     let size: Int
     let settings: EBSSettings
-    let tags: Tags
+    var tags: Tags
     var id = ""
 
     var attributes: [String: AttributeValue] {

@@ -4,13 +4,13 @@ import CloudObjects
 import Core
 
 /// The way out of private subnets for IPv6, through which nobody can connect to them.
-struct EgressOnlyGateway: AWSObject {
+struct EgressOnlyGateway: AWSObject, Tagged {
     static let kind = "egress-only-gateway"
 
     let name: String
     /// The name of the cluster's own VPC.
     let vpc: String
-    let tags: Tags
+    var tags: Tags
     var id = ""
 
     /// It is only looked for in a VPC with an ``IPv6Block``, so it must not outlive that.

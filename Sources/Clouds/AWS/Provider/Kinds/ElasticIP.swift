@@ -4,11 +4,11 @@ import CloudObjects
 import Core
 
 /// The public address of a NAT gateway.
-struct ElasticIP: AWSObject {
+struct ElasticIP: AWSObject, Tagged {
     static let kind = "elastic-ip"
 
     let name: String
-    let tags: Tags
+    var tags: Tags
     var id = ""
 
     var attributes: [String: AttributeValue] { ["tags": tags.attribute] }

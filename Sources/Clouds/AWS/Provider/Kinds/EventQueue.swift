@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// The queue in SQS from which the control plane learns that AWS is about to take a machine away.
-struct EventQueue: AWSObject {
+struct EventQueue: AWSObject, Tagged {
     static let kind = "queue"
 
     let name: String
@@ -15,7 +15,7 @@ struct EventQueue: AWSObject {
     let policy: JSONValue
     /// The security group whose tag tells of the queue, and which is therefore written before it and deleted after it.
     let marked: String
-    let tags: Tags
+    var tags: Tags
     var url = ""
 
     var attributes: [String: AttributeValue] {

@@ -6,7 +6,7 @@ import ClusterAPI
 import Core
 
 /// A rule of EventBridge with its target, which sends one kind of event to the ``EventQueue``.
-struct EventRule: AWSObject {
+struct EventRule: AWSObject, Tagged {
     static let kind = "event-rule"
     /// The ID of its one target, as in kops.
     static let targetID = "1"
@@ -16,7 +16,7 @@ struct EventRule: AWSObject {
     let queue: String
     /// ARNs by ID.
     let targets: [String: String]
-    let tags: Tags
+    var tags: Tags
     var state = "ENABLED"
     var arn = ""
 

@@ -6,11 +6,13 @@ import ClusterAPI
 import Core
 
 /// What a role's machines, or the pods of a service account, may do: an IAM role with one inline policy of the same name.
-struct IAMRole: AWSObject {
+struct IAMRole: AWSObject, Tagged {
     static let kind = "iam-role"
     static let trustsCreation = true
     /// The tag with the name of the service account that a role is for.
     static let serviceAccountTag = "service-account.kops.k8s.io/name"
+    /// The tag of a role that has kops' second inline policy.
+    static let additionalTag = "kopslite.io/additional-policy"
     static let ec2Trust: JSONValue = [
         "Version": "2012-10-17",
         "Statement": [["Effect": "Allow", "Principal": ["Service": "ec2.amazonaws.com"], "Action": "sts:AssumeRole"]],
@@ -21,12 +23,20 @@ struct IAMRole: AWSObject {
     /// `nil` until it has been added.
     var policy: JSONValue?
     /// The ARNs of the managed policies that it also has.
-    let attached: Set<String>
+    var attached: Set<String>
     /// The ARN of the policy that limits all others.
-    let boundary: String?
+    var boundary: String?
     var tags: Tags
     /// The name of the provider whose tokens it takes, without which it would not be found again.
     var provider: String?
+    /// The second inline policy, in which a role that has come from kops keeps `additionalPolicies`.
+    var additional: JSONValue?
+
+    static func additionalName(of role: String) -> String { "additional.\(role)" }
+
+    static func policy(of statements: [JSONValue]) -> JSONValue {
+        ["Version": "2012-10-17", "Statement": .array(statements)]
+    }
 
     var attributes: [String: AttributeValue] {
         var attributes: [String: AttributeValue] = [
@@ -34,6 +44,7 @@ struct IAMRole: AWSObject {
             "managed-policies": .stated(["attached": .set(attached), "boundary": boundary.map(AttributeValue.text)]),
         ]
         attributes["policy"] = policy.map { .text($0.line) }
+        attributes["additional-policy"] = additional.map { .text($0.line) }
         attributes["provider"] = provider.map(OIDCProvider.reference)
         return attributes
     }
@@ -81,40 +92,58 @@ struct IAMRole: AWSObject {
             await account.note(taken: reference(name))
             return nil
         }
-        var policy: AWSAnswer?
+        var policy: JSONValue?
+        var additional: JSONValue?
         var attached: Set<String> = []
         if !account.isForDeletion {
             async let managed = Self.attachedPolicies(of: name, in: account)
-            policy = try await account.client.unlessAbsent {
-                try await $0.call(.iam, "GetRolePolicy", ["RoleName": .string(name), "PolicyName": .string(name)])
+            policy = try await inlinePolicy(name, of: name, in: account)
+            if account.adoptsFromKops || role.tags[additionalTag] != nil {
+                additional = try await inlinePolicy(additionalName(of: name), of: name, in: account)
             }
-            attached = try await managed
+            attached = try await managed.filter { !$0.hasSuffix("/\(TakeoverPolicy.name(for: name))") }
         }
         let boundary = role["PermissionsBoundary", "PermissionsBoundaryArn"]
         return Self(
             name: name,
             trust: document(role.part("AssumeRolePolicyDocument")),
-            policy: policy.map { document($0.part("PolicyDocument")) },
+            policy: policy,
             attached: attached,
             boundary: boundary.isEmpty ? nil : boundary,
             tags: Tags(role.tags),
-            provider: provider(in: document(role.part("AssumeRolePolicyDocument")))
+            provider: provider(in: document(role.part("AssumeRolePolicyDocument"))),
+            additional: additional
         )
     }
 
-    private static func attachedPolicies(of name: String, in account: AWSAccount) async throws -> Set<String> {
+    static func inlinePolicy(_ name: String, of role: String, in account: AWSAccount) async throws -> JSONValue? {
+        try await account.client.unlessAbsent {
+            let found = try await $0.call(
+                .iam,
+                "GetRolePolicy",
+                ["RoleName": .string(role), "PolicyName": .string(name)]
+            )
+            return document(found.part("PolicyDocument"))
+        }
+    }
+
+    static func attachedPolicies(of name: String, in account: AWSAccount) async throws -> Set<String> {
         let attached = try await account.client.unlessAbsent {
             try await $0.list("AttachedPolicies", .iam, "ListAttachedRolePolicies", ["RoleName": .string(name)])
         }
         return Set((attached ?? []).map { $0["PolicyArn"] })
     }
 
-    private static func document(_ found: AWSAnswer) -> JSONValue {
+    static func document(_ found: AWSAnswer) -> JSONValue {
         (try? JSONValue(parsing: Array(found.document.utf8))) ?? .string(found.text)
     }
 
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws {
         if let found {
+            // Before the tag by which it is found.
+            if additional == nil, found.additional != nil {
+                try await deletePolicy(Self.additionalName(of: name), account)
+            }
             try await account.retag("Role", name, from: found.tags, to: tags)
             if changed.contains("trust") {
                 try await call("UpdateAssumeRolePolicy", ["PolicyDocument": .string(trust.line)], account)
@@ -130,14 +159,31 @@ struct IAMRole: AWSObject {
         for arn in attached.subtracting(found?.attached ?? []).sorted() {
             try await call("AttachRolePolicy", ["PolicyArn": .string(arn)], account)
         }
-        guard changed.contains("policy"), let policy else { return }
-        try await call("PutRolePolicy", ["PolicyName": .string(name), "PolicyDocument": .string(policy.line)], account)
+        var writes = [
+            (field: "policy", name: name, document: policy),
+            ("additional-policy", Self.additionalName(of: name), additional),
+        ]
+        // IAM limits their sum at every moment.
+        if additional?.policySize ?? 0 < found?.additional?.policySize ?? 0 { writes.reverse() }
+        for (field, name, document) in writes where changed.contains(field) {
+            guard let document else { continue }
+            try await call(
+                "PutRolePolicy",
+                ["PolicyName": .string(name), "PolicyDocument": .string(document.line)],
+                account
+            )
+        }
     }
 
-    func remove(in account: AWSAccount) async throws {
+    func deletePolicy(_ name: String, _ account: AWSAccount) async throws {
         try await account.client.unlessAbsent { _ in
             try await call("DeleteRolePolicy", ["PolicyName": .string(name)], account)
         }
+    }
+
+    func remove(in account: AWSAccount) async throws {
+        try await deletePolicy(name, account)
+        if tags.values[Self.additionalTag] != nil { try await deletePolicy(Self.additionalName(of: name), account) }
         try await detach(attached, account)
         do {
             try await call("DeleteRole", [:], account)
@@ -210,6 +256,9 @@ extension AWSAccount {
 }
 
 extension JSONValue {
+    /// The size of a policy, for which IAM counts no white space.
+    var policySize: Int { line.count { !$0.isWhitespace } }
+
     /// The document in one line, with sorted keys.
     var line: String { String(decoding: (try? encoded(pretty: false)) ?? [], as: UTF8.self) }
 }

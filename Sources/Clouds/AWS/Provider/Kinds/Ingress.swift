@@ -36,7 +36,7 @@ struct Ingress: AWSObject {
 
     /// The security group's name.
     let name: String
-    let rules: Set<Rule>
+    var rules: Set<Rule>
     /// The description of each rule.
     var note: String?
 

@@ -4,13 +4,13 @@ import CloudObjects
 import Core
 
 /// The network's connection to the internet.
-struct InternetGateway: AWSObject {
+struct InternetGateway: AWSObject, Tagged {
     static let kind = "internet-gateway"
 
     let name: String
     /// `nil` until it is attached.
     let vpc: String?
-    let tags: Tags
+    var tags: Tags
     var id = ""
 
     var attributes: [String: AttributeValue] {

@@ -7,7 +7,7 @@ import Core
 import FoundationEssentials
 
 /// A public key for SSH, which cloud-init authorizes; it is named after the key, so another key is another object.
-struct KeyPair: AWSObject, Linkable {
+struct KeyPair: AWSObject, Linkable, Tagged {
     static let kind = "key-pair"
     static let terraformType = "aws_key_pair"
     static let cloudFormationType = "EC2::KeyPair"
@@ -15,7 +15,7 @@ struct KeyPair: AWSObject, Linkable {
     let name: String
     /// Empty if it was found.
     var publicKey = ""
-    let tags: Tags
+    var tags: Tags
     var id = ""
 
     var attributes: [String: AttributeValue] { ["tags": tags.attribute] }

@@ -7,12 +7,12 @@ import FoundationEssentials
 import StateStore
 
 /// The roles' reader keys in Secrets Manager; plans compare their IDs, which the secret's description lists.
-struct KeySecret: AWSObject {
+struct KeySecret: AWSObject, Tagged {
     static let kind = "secret"
 
     let name: String
     let summary: String
-    let tags: Tags
+    var tags: Tags
     var keys: RoleKeys?
     /// What the tags of ``DiscoveryStore`` name; they are not among the ``tags``.
     var discoveryLocations: [DiscoveryLocation] = []

@@ -6,7 +6,7 @@ import Core
 import FoundationEssentials
 
 /// What a group's next machines are launched with; every change is a new version.
-struct LaunchTemplate: AWSObject {
+struct LaunchTemplate: AWSObject, Tagged {
     static let kind = "launch-template"
 
     enum Option: String, CaseIterable {

@@ -5,17 +5,17 @@ import ClusterAPI
 import Core
 
 /// A network load balancer, without its ``Listener``.
-struct LoadBalancer: AWSObject {
+struct LoadBalancer: AWSObject, Tagged {
     static let kind = "load-balancer"
     static let immutable: Set = ["scheme"]
 
     let name: String
     let isInternal: Bool
     let subnets: Links<Subnet>
-    let securityGroups: Links<SecurityGroup>
+    var securityGroups: Links<SecurityGroup>
     /// The cluster's own internet gateway, which has to be attached for as long as a public load balancer exists.
     let gateway: String?
-    let tags: Tags
+    var tags: Tags
     /// Elastic IP addresses by their IDs, or private addresses if it is internal; AWS chooses the others.
     var addresses: [Link<Subnet>: String] = [:]
     /// For templates, in which they are part of the load balancer.

@@ -4,7 +4,7 @@ import CloudObjects
 import Core
 
 /// The way out of a zone's private subnets.
-struct NATGateway: AWSObject {
+struct NATGateway: AWSObject, Tagged {
     static let kind = "nat-gateway"
     static let immutable: Set = ["subnet", "address", "state"]
     static let lingers = true
@@ -14,7 +14,7 @@ struct NATGateway: AWSObject {
     let address: Link<ElasticIP>
     /// The cluster's own internet gateway, which has to be attached for as long as this exists.
     let gateway: String?
-    let tags: Tags
+    var tags: Tags
     var isDeleting = false
     var id = ""
     /// The IDs of the network interfaces that it was found with.

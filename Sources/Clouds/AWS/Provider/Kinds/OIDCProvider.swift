@@ -7,14 +7,14 @@ import Core
 /// Makes IAM accept the tokens of the cluster's service accounts, for the roles that trust it.
 ///
 /// It has no thumbprint, since IAM knows the authorities behind the certificates of S3.
-struct OIDCProvider: AWSObject {
+struct OIDCProvider: AWSObject, Tagged {
     static let kind = "oidc-provider"
 
     /// The issuer without its scheme, as in the ARN.
     let name: String
     let location: DiscoveryLocation
     let audiences: Set<String>
-    let tags: Tags
+    var tags: Tags
     /// Empty unless it was found.
     var arn = ""
 

@@ -4,7 +4,7 @@ import CloudObjects
 import Core
 
 /// The routes of some subnets, with a default route; other routes are left alone.
-struct RouteTable: AWSObject {
+struct RouteTable: AWSObject, Tagged {
     /// Where the default route leads.
     enum Exit: Sendable {
         case internet(Link<InternetGateway>)
@@ -32,8 +32,8 @@ struct RouteTable: AWSObject {
     /// `nil` without a default route.
     let exit: Exit?
     /// The names of the cluster's own subnets that use it.
-    let subnets: Set<String>
-    let tags: Tags
+    var subnets: Set<String>
+    var tags: Tags
     var id = ""
     /// The IDs of the associations, by the name of the subnet, or by its ID if it is somebody else's.
     var associations: [String: String] = [:]

@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// The firewall of a role's machines or of a load balancer, without its ``Ingress``, since groups admit each other.
-struct SecurityGroup: AWSObject {
+struct SecurityGroup: AWSObject, Tagged {
     static let kind = "security-group"
 
     let name: String

@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// The part of the network in one zone.
-struct Subnet: AWSObject {
+struct Subnet: AWSObject, Tagged {
     static let kind = "subnet"
     static let typeTag = "SubnetType"
 

@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// The machines behind a load balancer, which their autoscaling groups register.
-struct TargetGroup: AWSObject {
+struct TargetGroup: AWSObject, Tagged {
     static let kind = "target-group"
     /// Two checks, ten seconds apart, decide whether a machine gets connections.
     static let healthCheck = (interval: 10, timeout: 5, threshold: 2)
@@ -25,7 +25,7 @@ struct TargetGroup: AWSObject {
     let name: String
     let vpc: Link<VPC>
     let port: Int
-    let tags: Tags
+    var tags: Tags
     /// Not compared, since the name decides it.
     var transport = "TCP"
     var settings = Self.standardSettings

@@ -5,7 +5,7 @@ import ClusterAPI
 import Core
 
 /// The cluster's own network.
-struct VPC: AWSObject {
+struct VPC: AWSObject, Tagged {
     static let kind = "vpc"
 
     let name: String

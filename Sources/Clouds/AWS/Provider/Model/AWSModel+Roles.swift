@@ -33,8 +33,10 @@ extension AWSModel {
         if role == .node, !groupsWithWarmPoolHook.isEmpty {
             statements.append(Self.allowing(["autoscaling:CompleteLifecycleAction"], on: groupsWithWarmPoolHook))
         }
-        if isCommitted { statements += additional ?? [] }
-        let policy: JSONValue = ["Version": "2012-10-17", "Statement": .array(statements)]
+        // Moved into one policy, they would count twice for a moment, or be missing for a moment.
+        let isSeparate = rolesWithAdditionalPolicy.contains(name) && additional?.isEmpty == false
+        if isCommitted, !isSeparate { statements += additional ?? [] }
+        let policy = IAMRole.policy(of: statements)
         guard policy.line.count <= Self.policyLimit else {
             throw Failure(
                 .permanent,
@@ -49,7 +51,10 @@ extension AWSModel {
             policy: policy,
             attached: Set(external?.texts(role.policyKey(in: external)) ?? []),
             boundary: settings.part("iam")?.text("permissionsBoundary"),
-            tags: tags(name).adding([AWSAccount.regionTag: region])
+            tags: tags(name).adding([AWSAccount.regionTag: region]).adding(
+                isSeparate ? [IAMRole.additionalTag: "1"] : [:]
+            ),
+            additional: isSeparate ? additional.map(IAMRole.policy(of:)) : .none
         )
     }
 

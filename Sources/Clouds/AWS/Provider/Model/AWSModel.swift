@@ -24,6 +24,8 @@ struct AWSModel {
     var pinned = PinnedDefaults()
     /// The ID of the account, if service accounts have roles.
     var account = ""
+    /// The roles that were found with kops' second inline policy.
+    var rolesWithAdditionalPolicy: Set<String> = []
 
     var cluster: ResolvedCluster { declaration.cluster }
     var spec: ClusterSpec { cluster.cluster.spec }

@@ -94,7 +94,9 @@ struct AWSListings {
         let roles = try await IAMRole.all(in: account)
         let own = try await profiles
         let bare = roles.map(\.name).filter { name in !own.contains { $0.name == name } }
-        let parts: [[Object]] = try await [roles, own, InstanceProfile.fromKops(for: bare, in: account)]
+        let parts: [[Object]] = try await [
+            roles, own, InstanceProfile.fromKops(for: bare, in: account), TakeoverPolicy.all(in: account),
+        ]
         return Array(parts.joined())
     }
 

@@ -50,10 +50,11 @@ struct AWSSnapshot: CloudSnapshot {
     }
 
     func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
-        let (target, files, _) = try await work(for: desired)
+        let work = try await work(for: desired)
+        let files = work.files
         let networks = objects.compactMap { $0 as? VPC }
-        let changes = target.changes.map { DHCPAssociation.explained($0, among: networks) }.warning(
-            of: try await warnings(about: desired)
+        let changes = work.target.changes.map { DHCPAssociation.explained($0, among: networks) }.warning(
+            of: try await warnings(about: desired) + work.warnings
         )
         if files == nil, cloud.checksAccount {
             return try await AccountCheck(account, isPreview: cloud.isPreview).run(on: changes)
@@ -61,10 +62,19 @@ struct AWSSnapshot: CloudSnapshot {
         return try (changes + (files?.changes() ?? [])).sorted()
     }
 
-    /// What is done by calls, what is written as a template, and the groups that the calls are to bring about.
-    func work(
-        for desired: DesiredCloud
-    ) async throws -> (target: Target, files: TemplateFiles?, groups: [AutoscalingGroup]) {
+    /// What an update has to do.
+    struct Work {
+        /// What is done by calls.
+        let target: Target
+        /// What is written as a template.
+        let files: TemplateFiles?
+        /// The groups that the calls are to bring about.
+        let groups: [AutoscalingGroup]
+        let additions: CloudAdditions
+        let warnings: [String]
+    }
+
+    func work(for desired: DesiredCloud) async throws -> Work {
         guard case .byGroups(var declaration) = desired.launch else {
             throw Failure(.permanent, code: "cloud-mismatch", "\(desired.clusterName) is not declared for AWS")
         }
@@ -84,11 +94,14 @@ struct AWSSnapshot: CloudSnapshot {
             queueSurvey: try await QueueSurvey(for: declaration.cluster.cluster.spec, after: self),
             formerIssuers: FormerIssuers(of: declaration.cluster, in: self),
             pinned: await PinnedDefaults(of: declaration.cluster, in: self),
-            account: declaration.cluster.cluster.oidcAudiences == nil ? "" : try await account.number()
+            account: declaration.cluster.cluster.oidcAudiences == nil ? "" : try await account.number(),
+            rolesWithAdditionalPolicy: Set(
+                objects.compactMap { $0 as? IAMRole }.filter { $0.additional != nil }.map(\.name)
+            )
         )
         let resources = try model.resources()
         try await refuseOwnIDs(in: resources)
-        try refuseOthersRoutes(in: resources)
+        if !account.adoptsFromKops { try refuseOthersRoutes(in: resources) }
         try model.overrides?.refuseNeighborsRules(in: resources)
         var declared: [Target.Object] = []
         for resource in resources { declared.append(await keepingControllersRules(in: resource.erased)) }
@@ -100,8 +113,13 @@ struct AWSSnapshot: CloudSnapshot {
         try await refuseTakenNames(of: new, in: model.sharedResources.zone)
         var found = try managed(besides: declared) + model.queueSurvey.overlooked + aliases
         declared = declared.map { ($0 as? Subnet)?.keepingInternalRole(among: objects) ?? $0 }
+        var inherited = InheritedParts(of: declaration.cluster, names: account.names)
+        declared = try inherited.keeping(found, in: declared)
         if account.adoptsFromKops {
-            (declared, found) = try TakeoverScope(declaration.cluster.takeover, of: self).narrowing(declared, found)
+            (declared, found) = try await TakeoverScope(declaration.cluster.takeover, of: self).narrowing(
+                declared,
+                found
+            )
         }
         if model.needsHostNames, let place = found.firstIndex(where: { $0 is VPC }), let vpc = found[place] as? VPC {
             found[place] = try await vpc.readingHostNames(in: account).erased
@@ -109,11 +127,16 @@ struct AWSSnapshot: CloudSnapshot {
         // Also for a template, since this refuses what must not be changed.
         let direct = try target(declared: declared, found: found, retaining: desired.retained)
         if !direct.changes.isEmpty { try await cloud.offers.checkTypes(of: declaration.cluster, account.client) }
-        guard let files = try cloud.target.files(for: resources, of: model, in: account) else {
-            return (direct, nil, declared.compactMap { $0 as? AutoscalingGroup })
-        }
+        let warnings = try await AWSLimits(of: self).check(declared, changing: direct.changes)
+        let files = try cloud.target.files(for: resources, of: model, in: account)
         let untemplated = objects.filter { $0 is KeySecret || $0 is DiscoveryStore }
-        return (try Target(declared: model.untemplated, found: untemplated), files, [])
+        return Work(
+            target: files == nil ? direct : try Target(declared: model.untemplated, found: untemplated),
+            files: files,
+            groups: files == nil ? declared.compactMap { $0 as? AutoscalingGroup } : [],
+            additions: inherited.kept,
+            warnings: warnings
+        )
     }
 }
 

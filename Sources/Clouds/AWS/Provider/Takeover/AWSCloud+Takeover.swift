@@ -30,19 +30,64 @@ extension AWSCloud: KopsAdopting {
         try await KopsState(of: cluster, in: look(at: cluster.metadata.name)).document
     }
 
+    package func refusedWrites(of clusterName: String) async throws -> [String] {
+        checksAccount ? try await LaterWrites(found: look(at: clusterName)).refusals() : []
+    }
+
+    package func additions(in found: (any CloudSnapshot)?, beside desired: DesiredCloud) async throws -> CloudAdditions
+    {
+        let snapshot = if let known = found as? AWSSnapshot { known } else { try await look(at: desired.clusterName) }
+        return try await snapshot.work(for: desired).additions
+    }
+
     package func suspendLaunches(of clusterName: String) async throws {
         let client = try await client(clusterName)
-        for group in try await client.autoscalingGroups(of: clusterName) {
-            try await client.call(.autoscaling, "SuspendProcesses", Self.launches(of: group["AutoScalingGroupName"]))
+        for group in try await client.autoscalingGroups(of: clusterName) where group.launches {
+            let launches = Self.launches(of: group["AutoScalingGroupName"])
+            // This changes nothing, but proves that the suspension can be undone.
+            try await client.call(.autoscaling, "ResumeProcesses", launches)
+            try await client.call(.autoscaling, "SuspendProcesses", launches)
         }
     }
 
-    package func resumeLaunches(of clusterName: String, before: JSONValue) async throws {
-        let (client, groups) = (try await client(clusterName), try KopsState(before).groups)
-        for name in try await client.autoscalingGroups(of: clusterName).map({ $0["AutoScalingGroupName"] })
-        where groups[name]?.launches != false {
+    package func launchSuccessors(of clusterName: String, before: JSONValue) async throws {
+        let client = try await client(clusterName)
+        for (name, group) in try KopsState(before).groups.sorted(by: { $0.key < $1.key })
+        where group.role == .controlPlane {
+            try await Self.resize(name, to: 2 * group.maxSize, with: client)
             try await client.call(.autoscaling, "ResumeProcesses", Self.launches(of: name))
         }
+    }
+
+    package func resumeLaunches(of clusterName: String, for roles: [InstanceRole], before: JSONValue) async throws {
+        let client = try await client(clusterName)
+        let states = try KopsState(before).groups
+        for group in try await client.autoscalingGroups(of: clusterName) {
+            let name = group["AutoScalingGroupName"]
+            guard roles.contains(states[name]?.role ?? .node) else { continue }
+            if let state = states[name], state.role == .controlPlane, Int(group["MaxSize"]) != state.maxSize {
+                // The group must not be the one to choose between two control planes.
+                let staying = group.list("Instances").filter { !$0["LifecycleState"].hasPrefix("Terminat") }
+                guard staying.count <= state.maxSize else {
+                    throw Failure(
+                        .waiting,
+                        code: "aws-in-use",
+                        "\(name) still has \(staying.map { $0["InstanceId"] }.joined(separator: " and "))",
+                        hint: "try again"
+                    )
+                }
+                try await Self.resize(name, to: state.maxSize, with: client)
+            }
+            guard !group.launches, states[name]?.launches != false else { continue }
+            try await client.call(.autoscaling, "ResumeProcesses", Self.launches(of: name))
+        }
+    }
+
+    private static func resize(_ group: String, to size: Int, with client: AWSClient) async throws {
+        let sizes: JSONValue = [
+            "AutoScalingGroupName": .string(group), "MaxSize": .int(size), "DesiredCapacity": .int(size),
+        ]
+        try await client.call(.autoscaling, "UpdateAutoScalingGroup", sizes)
     }
 
     private static func launches(of group: String) -> JSONValue {
@@ -77,7 +122,12 @@ extension AWSCloud: KopsAdopting {
         )
         let left = listed.flatMap { $0.list("instancesSet") }.filter { $0["instanceState", "name"] != "terminated" }
         for instance in left where instance["instanceState", "name"] != "shutting-down" {
-            try await DetachedInstance.terminate(instance["instanceId"], with: client)
+            do {
+                try await DetachedInstance.terminate(instance["instanceId"], with: client)
+            } catch let failure as Failure where failure.kind == .permanent {
+                // Its group terminates it anyway, only later.
+                guard Membership(of: instance["instanceId"], among: groups) != nil else { throw failure }
+            }
         }
         return left.map { $0["instanceId"] }
     }
@@ -89,28 +139,26 @@ extension AWSCloud: KopsAdopting {
         }
     }
 
+    package func restoreLaunches(of clusterName: String, to before: JSONValue) async throws {
+        try await KopsRestore(to: KopsState(before), from: look(at: clusterName)).restoreLaunches()
+    }
+
     package func restore(_ clusterName: String, to before: JSONValue, keepingVolumes: Bool) async throws -> [String] {
         try await KopsRestore(to: KopsState(before), from: look(at: clusterName)).run(keepingVolumes: keepingVolumes)
     }
 
     package func clearAfterKops(_ cluster: Cluster, before: JSONValue) async throws -> [String] {
         let found = try await look(at: cluster.metadata.name)
-        let (client, names, state) = (found.account.client, found.account.names, try KopsState(before))
-        // Our own policy has these statements by now, and a role with another inline policy could not be deleted.
-        for role in state.policies.keys.sorted() {
-            let query: JSONValue = ["RoleName": .string(role)]
-            for policy in try await client.list("PolicyNames", .iam, "ListRolePolicies", query).map(\.text)
-            where policy.hasPrefix("additional.") {
-                try await client.call(
-                    .iam,
-                    "DeleteRolePolicy",
-                    ["RoleName": .string(role), "PolicyName": .string(policy)]
-                )
-            }
-        }
+        let names = found.account.names
+        let state = try KopsState(before)
         try await found.account.listBalancingAhead(in: found.networkIDs)
+        var balancing = await found.account.superseded
         for group in await found.account.othersBalancing where group.title.hasPrefix("kops-controller-") {
-            try await group.remove(in: found.account)
+            do {
+                try await group.remove(in: found.account)
+            } catch let failure as Failure where failure.code == "aws-in-use" && !balancing.isEmpty {
+                balancing.insert(group.title)
+            }
         }
         var roles = found.objects.compactMap { $0 as? IAMRole }.filter { $0.tags.values[AWSAccount.regionTag] == nil }
             .map(\.name)
@@ -123,6 +171,12 @@ extension AWSCloud: KopsAdopting {
         let aliases = found.objects.compactMap { $0 as? DNSRecord }.map {
             "any other aliases of \($0.balancer) than the A record \($0.host), which stay when the cluster is deleted"
         }
-        return volumes + aliases + roles.sorted().map { "the IAM role \($0), which kopslite does not use" }
+        let replaced = balancing.sorted().map { "the load balancer or target group \($0), which kops has replaced" }
+        return volumes + aliases + replaced + roles.sorted().map { "the IAM role \($0), which kopslite does not use" }
     }
+}
+
+extension AWSAnswer {
+    /// Whether a listed autoscaling group may launch machines.
+    var launches: Bool { !list("SuspendedProcesses").contains { $0["ProcessName"] == "Launch" } }
 }

@@ -12,13 +12,26 @@ struct KopsRestore {
 
     init(to before: KopsState, from found: AWSSnapshot) { (self.before, self.found) = (before, found) }
 
-    /// Returns the IDs of our own volumes, if they are kept.
-    func run(keepingVolumes: Bool) async throws -> [String] {
+    /// Makes the groups' next machines those of kops, with kops' volumes.
+    func restoreLaunches() async throws {
         // One that `kops update` has made meanwhile is blank, and etcd-manager might take it for the real one.
-        var kept: [String] = []
         for volume in found.kopsVolumes where before.volumes[volume.id] == nil {
             try await park(volume.id, Tags(volume.found.tags))
         }
+        for (id, tags) in before.volumes.sorted(by: { $0.key < $1.key }) {
+            let isUntouched = found.kopsVolumes.contains {
+                $0.id == id && !$0.found.tags.keys.contains { $0.hasPrefix(Tags.parkedPrefix) }
+            }
+            if !isUntouched { try await account.retag(id, from: Tags(tags).parked(account.names), to: Tags(tags)) }
+        }
+        for case let template as LaunchTemplate in found.objects { try await deleteOwnVersions(of: template) }
+        for case let group as AutoscalingGroup in found.objects { try await restore(group, resizing: false) }
+    }
+
+    /// Restores the rest, and returns the IDs of our own volumes, if they are kept.
+    func run(keepingVolumes: Bool) async throws -> [String] {
+        try await restoreRecords()
+        var kept: [String] = []
         for object in found.objects {
             if let volume = object as? EBSVolume {
                 if keepingVolumes {
@@ -29,18 +42,14 @@ struct KopsRestore {
                 }
             }
             if let secret = object as? KeySecret { try await secret.delete(in: account) }
-            if let template = object as? LaunchTemplate { try await deleteOwnVersions(of: template) }
+            if let policy = object as? TakeoverPolicy { try await policy.delete(in: account) }
         }
         for object in found.objects {
-            if let group = object as? AutoscalingGroup { try await restore(group) }
+            if let group = object as? AutoscalingGroup { try await restore(group, resizing: true) }
             if let role = object as? IAMRole { try await restore(role) }
             if let vpc = object as? VPC { try await release(vpc.id, vpc.tags) }
             if let firewall = object as? SecurityGroup { try await release(firewall.id, firewall.tags) }
         }
-        for (id, tags) in before.volumes.sorted(by: { $0.key < $1.key }) {
-            try await account.retag(id, from: Tags(tags).parked(account.names), to: Tags(tags))
-        }
-        try await restoreRecords()
         return kept
     }
 
@@ -78,18 +87,22 @@ struct KopsRestore {
         )
     }
 
-    private func restore(_ group: AutoscalingGroup) async throws {
+    private func restore(_ group: AutoscalingGroup, resizing: Bool) async throws {
         guard let state = before.groups[group.name] else { return }
         var old = group
-        (old.minSize, old.maxSize, old.version, old.tags) = (
-            state.minSize, state.maxSize, state.templateVersion, Tags(state.tags)
-        )
+        old.version = state.templateVersion
+        old.tags = Tags(state.tags)
+        if resizing { (old.minSize, old.maxSize) = (state.minSize, state.maxSize) }
         let changed = Set(old.attributes.filter { group.attributes[$0.key] != $0.value }.keys)
         if !changed.isEmpty { try await old.put(changed, over: group, in: account) }
     }
 
     private func restore(_ role: IAMRole) async throws {
-        guard let policy = before.policies[role.name] else { return }
+        guard role.provider == nil, role.tags.values[AWSAccount.regionTag] != nil || before.policies[role.name] != nil
+        else { return }
+        let policy = before.policies[role.name]
+        // kops gives a role no policy if it needs none.
+        if policy == nil, role.policy != nil { try await role.deletePolicy(role.name, account) }
         var old = role
         (old.policy, old.tags) = (policy, Tags(role.tags.values.filter { $0.key != AWSAccount.regionTag }))
         try await old.put(policy == role.policy ? [] : ["policy"], over: role, in: account)

@@ -15,6 +15,8 @@ struct KopsState: Codable {
         var templateVersion: String
         var tags: [String: String]
         var launches: Bool
+
+        var role: InstanceRole { tags[AWSNames.controlPlaneTag] == nil ? .node : .controlPlane }
     }
 
     struct Record: Codable {

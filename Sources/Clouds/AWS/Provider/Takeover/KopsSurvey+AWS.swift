@@ -24,6 +24,13 @@ extension KopsSurvey {
             "a rolling update has detached \($0.name) from its group; finish it with kops rolling-update cluster --yes"
         }
         obstacles += Self.obstacles(among: found.tagged, of: found.account.names)
+        obstacles += found.kopsVolumes.compactMap { Self.obstacle(ofEtcd: $0, found.account.names) }
+        let superseded = await found.account.superseded.sorted().joined(separator: ", ")
+        if !superseded.isEmpty {
+            warnings.append(
+                "kops has replaced \(superseded), through which the API will not answer after the switch; delete them first with kops update cluster --yes --prune"
+            )
+        }
         if let balancer = found.objects.lazy.compactMap({ $0 as? LoadBalancer }).first(where: {
             $0.name == BalancedService.api.balancer(of: name)
         }) {
@@ -58,6 +65,17 @@ extension KopsSurvey {
         return lines
     }
 
+    private static func obstacle(ofEtcd volume: TaggedResource, _ names: AWSNames) -> String? {
+        let tags = Tags(volume.found.tags)
+        // Our volumes lack this tag, which is what hides them from the running etcd-manager.
+        guard tags.values["k8s.io/role/control-plane"] != nil else {
+            return
+                "\(volume.text) dates from before kops 1.26, whose etcd-manager would take kopslite's volumes for its own; update and roll the cluster with a later kops"
+        }
+        let excess = tags.adding(tags.parked(names).values).values.count - TagRules.limit
+        return excess > 0 ? "\(volume.text) has no room for the tags that park it; remove \(excess) of its tags" : nil
+    }
+
     /// Our role lets the storage driver move only volumes with its tag, which older and static ones lack.
     private static func obstacles(among resources: [TaggedResource], of names: AWSNames) -> [String] {
         let tag = "ebs.csi.aws.com/cluster"
@@ -77,7 +95,7 @@ extension KopsSurvey {
     private mutating func keep(_ balancer: LoadBalancer, of cluster: Cluster) {
         if balancer.securityGroups.all.isEmpty {
             obstacles.append(
-                "the load balancer \(balancer.name) has no security group, and cannot get one; create a new cluster instead"
+                "the load balancer \(balancer.name) has no security group; have kops 1.29 or later replace it, with kops update cluster --yes and kops rolling-update cluster --yes"
             )
         }
         guard cluster.spec.api?.loadBalancer?.subnets.isEmpty == true else { return }

@@ -19,15 +19,20 @@ struct TakeoverScope {
     private var names: AWSNames { snapshot.account.names }
 
     /// The objects that are to exist, and the found ones that may be changed or deleted.
-    func narrowing(_ declared: [Object], _ found: [Object]) throws -> (declared: [Object], found: [Object]) {
+    func narrowing(_ declared: [Object], _ found: [Object]) async throws -> (declared: [Object], found: [Object]) {
         guard let takeover else { return (declared, withoutOthersRoles(found, declared)) }
         guard takeover.stage != .committed else {
             return (declared.map(admittingWorkers), withoutOthersRoles(found, declared))
         }
         let existing = snapshot.objects.filter { !staysWithKops($0) }
         let wanted = Dictionary(declared.map { ($0.reference, $0) }) { first, _ in first }
-        let kept: [Object] = try existing.map { old in
-            try wanted[old.reference].map { try switched(old, to: $0) } ?? old
+        var kept: [Object] = []
+        for old in existing where !(old is TakeoverPolicy) {
+            if let role = old as? IAMRole, let new = wanted[old.reference] as? IAMRole {
+                kept += try await shared(role, with: new)
+            } else {
+                kept.append(wanted[old.reference].map { switched(old, to: $0) } ?? old)
+            }
         }
         let new = declared.filter { object in
             (object is KeySecret || object is EBSVolume) && !existing.contains { $0.reference == object.reference }
@@ -35,7 +40,7 @@ struct TakeoverScope {
         return (kept + new, existing)
     }
 
-    private func switched(_ found: Object, to wanted: Object) throws -> Object {
+    private func switched(_ found: Object, to wanted: Object) -> Object {
         if wanted is KeySecret || wanted is EBSVolume { return wanted }
         if var template = wanted as? LaunchTemplate, let old = found as? LaunchTemplate {
             template.tags = old.tags
@@ -47,9 +52,7 @@ struct TakeoverScope {
             group.awaitsKeys = new.awaitsKeys
             return group
         }
-        if let role = found as? IAMRole, let new = wanted as? IAMRole, new.provider == nil {
-            return try shared(role, with: new)
-        }
+
         if var vpc = found as? VPC, let new = wanted as? VPC {
             vpc.tags = claimed(vpc.tags, like: new.tags)
             return vpc
@@ -73,24 +76,16 @@ struct TakeoverScope {
     }
 
     /// A role of machines with the statements of both tools, since kops' add-ons and workers still use it.
-    private func shared(_ found: IAMRole, with wanted: IAMRole) throws -> IAMRole {
+    private func shared(_ found: IAMRole, with wanted: IAMRole) async throws -> [Object] {
         let old = found.policy?["Statement"]?.array ?? []
         let added = (wanted.policy?["Statement"]?.array ?? []).filter { !old.contains($0) }
-        let policy: JSONValue = ["Version": "2012-10-17", "Statement": .array(old + added)]
-        guard policy.line.count <= AWSModel.policyLimit else {
-            throw Failure(
-                .permanent,
-                code: "policy-too-large",
-                "the role \(found.name) would need \(policy.line.count) characters for kops' statements and ours, but AWS"
-                    + " allows \(AWSModel.policyLimit)",
-                hint:
-                    "under kops, set spec.iam.useServiceAccountExternalPermissions, which gives add-ons roles of their own"
-            )
-        }
         var role = found
-        role.policy = policy
         role.tags = found.tags.adding([AWSAccount.regionTag: snapshot.account.client.region])
-        return role
+        var merged = role
+        merged.policy = IAMRole.policy(of: old + added)
+        let size = try await AWSLimits(of: snapshot).inlineSizes(of: merged).values.reduce(0, +)
+        guard size > AWSModel.policyLimit, !added.isEmpty else { return [merged] }
+        return [role, TakeoverPolicy(role: role.name, policy: IAMRole.policy(of: added))]
     }
 
     /// kops' workers reach the API servers through the load balancer.

@@ -27,3 +27,8 @@ struct Tags: Sendable, Equatable {
         )
     }
 }
+
+/// A resource with tags.
+protocol Tagged: AWSObject {
+    var tags: Tags { get set }
+}
