@@ -53,6 +53,8 @@ package protocol KopsAdopting: APIAddressing, Autoscaling {
     func parkVolumes(of clusterName: String, before: JSONValue) async throws
     /// Gives back what kops' control planes need to start, which disturbs no running machine.
     func restoreLaunches(of clusterName: String, to before: JSONValue) async throws
+    /// Gives back the DNS records of kops that are missing.
+    func restoreRecords(of clusterName: String, to before: JSONValue) async throws
     /// Undoes the rest of the switch, apart from the suspended launches, once our machines are gone.
     ///
     /// - Returns: The IDs of our own volumes, if they are to be kept.

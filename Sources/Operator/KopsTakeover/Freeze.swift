@@ -69,17 +69,36 @@ final class Freeze {
         return answer
     }
 
+    /// The running machines whose API servers stay down until they hear of a thaw.
+    func fenced() async throws -> [String] {
+        let site = try journal.site
+        var fenced: [String] = []
+        for machine in try await site.cloud.machines(of: site.name).map(\.name)
+        where attempt.controlPlanes.contains(machine) {
+            if try await answer(of: machine)?.fenced == true { fenced.append(machine) }
+        }
+        return fenced
+    }
+
+    /// Lets the API servers come back, and waits for them.
+    func thaw() async throws {
+        try await order(.thaw)
+        try await journal.wait("kops' API did not come back", within: .seconds(300)) {
+            if let machine = try await fenced().first { return "\(machine) has not answered the order to thaw" }
+            // A load balancer without a healthy target also tries the control planes that stand by.
+            for _ in 0..<10 {
+                if let reason = try await journal.asking({ _ in nil }) { return reason }
+            }
+            return nil
+        }
+    }
+
     /// Removes the orders and the snapshot, after a thaw.
     func clear() async throws {
         journal.heartbeat = {}
-        let site = try journal.site
-        let running = try await site.cloud.machines(of: site.name).map(\.name)
         var fenced: [String] = []
         for _ in 0..<30 {
-            fenced = []
-            for machine in running where attempt.controlPlanes.contains(machine) {
-                if try await answer(of: machine)?.fenced == true { fenced.append(machine) }
-            }
+            fenced = try await self.fenced()
             if fenced.isEmpty { return try await folder.clear() }
             try await journal.renew()
             try await journal.world.clock.sleep(for: .seconds(1))

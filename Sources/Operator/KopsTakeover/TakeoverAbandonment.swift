@@ -53,12 +53,21 @@ struct TakeoverAbandonment {
         let kops = try await KopsCluster(journal.name, in: record.source, journal.world)
         var freeze: Freeze?
         if let attempt = record.progress.attempt { freeze = try await Freeze(attempt, of: kops, journal) }
-        if record.step < .terminated { try await freeze?.order(.thaw) }
-        if record.step >= .held { try await exchangeMachines(hold, at: site) }
+        var stuck: [String] = []
+        do {
+            if record.step < .terminated { try await freeze?.order(.thaw) }
+        } catch let error where !(error is CancellationError) {
+            // Fenced machines are replaced instead, and the helpers of the others give up by themselves.
+            journal.heartbeat = {}
+            stuck = try await freeze?.fenced() ?? []
+        }
+        if record.step >= .held { try await exchangeMachines(hold, at: site, including: stuck) }
         // Before dns-controller runs again, whose records this would remove too.
         let zone =
             record.step >= .terminated
             ? await ClusterZone(of: site.name, in: journal.repository, journal.world)?.clear() : nil
+        // Resolvers remember a missing name for long. The tidying repeats this, and reports a refusal.
+        if record.step >= .terminated { try? await site.cloud.restoreRecords(of: site.name, to: hold.before) }
         journal.progress("waiting for kops' API")
         try await journal.wait("kops' API did not come back", within: .seconds(1200)) {
             try await journal.asking { api in
@@ -78,7 +87,11 @@ struct TakeoverAbandonment {
     }
 
     /// Our machines serve until the groups are able to launch those of kops in their place.
-    private func exchangeMachines(_ hold: TakeoverProgress.Hold, at site: TakeoverSite) async throws {
+    private func exchangeMachines(
+        _ hold: TakeoverProgress.Hold,
+        at site: TakeoverSite,
+        including stuck: [String]
+    ) async throws {
         try await site.cloud.suspendLaunches(of: site.name)
         journal.progress("giving the volumes and templates back")
         try await journal.renewing { try await site.cloud.restoreLaunches(of: site.name, to: hold.before) }
@@ -86,7 +99,7 @@ struct TakeoverAbandonment {
             try await site.cloud.resumeLaunches(of: site.name, for: [.controlPlane], before: hold.before)
         }
         journal.progress("terminating the machines that kopslite has launched")
-        var leaving: Set<String> = []
+        var leaving = Set(stuck)
         try await journal.wait("the new machines did not end", within: .seconds(900)) {
             // A launch may have been under way.
             leaving.formUnion(try await site.cloud.machines(of: site.name).filter { !$0.isLaunchedByKops }.map(\.name))
@@ -94,7 +107,7 @@ struct TakeoverAbandonment {
                 "\($0) has not ended yet"
             }
         }
-        try await site.cloud.resumeLaunches(of: site.name, for: [.controlPlane], before: hold.before)
+        try await site.cloud.resumeLaunches(of: site.name, for: InstanceRole.allCases, before: hold.before)
     }
 
     private func tidyUp(_ hold: TakeoverProgress.Hold, at site: TakeoverSite) async throws -> [String] {

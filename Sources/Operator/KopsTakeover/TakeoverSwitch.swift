@@ -63,11 +63,13 @@ struct TakeoverSwitch {
     private func thaw(after error: any Error) async throws {
         guard let hold = progress.hold, let attempt = progress.attempt, progress.step <= .fenced else { return }
         if !(error is TakeoverObstacle), try await !isIntact() { return }
-        if progress.cutover != nil { try await journal.reach(.freezing(hold, attempt)) }
-        try await Freeze(attempt, of: kops, journal).order(.thaw)
-        try await journal.wait("kops' API did not come back", within: .seconds(Freeze.patience)) {
-            try await journal.asking { _ in nil }
+        do {
+            if progress.cutover != nil { try await journal.reach(.freezing(hold, attempt)) }
+        } catch let error where !(error is CommandFailure) {
+            // The store refuses writes. Whoever goes on from this step fences all machines again, and so learns of the thaw.
+            guard try await journal.repository.takeover(of: site.name)?.record.step == .snapshotted else { throw error }
         }
+        try await Freeze(attempt, of: kops, journal).thaw()
     }
 
     /// Takes one step, and returns where that has led.
@@ -96,7 +98,7 @@ struct TakeoverSwitch {
             try await successors.launch(before: hold.before)
             return .switching(.snapshotted, try await takeSnapshot(hold))
         case .freezing(let hold, let attempt):
-            try await Freeze(attempt, of: kops, journal).order(.thaw)
+            try await Freeze(attempt, of: kops, journal).thaw()
             return .held(hold)
         case .switching(let stage, let cutover): return try await next(after: stage, of: cutover)
         case .switched, .committing, .committed, .finished: return progress

@@ -60,9 +60,9 @@ struct AWSLimitTests {
             let role: JSONValue = ["RoleName": .string(Self.role)]
             try await bench.client.call(.iam, "PutRolePolicy", Self.policy("theirs", 6000).overlaid(with: role))
             await expectRefusal(.iam, "PutRolePolicy", Self.policy("more", 4000).overlaid(with: role), in: bench)
-            let field: JSONValue = ["node": .string(Self.statements(4000).line)]
+
             try await expectRefusal(
-                of: "spec.additionalPolicies=\(field.line)",
+                of: "spec.additionalPolicies.node=\(Self.statements(4000).line)",
                 "in theirs), but AWS allows 10240",
                 in: bench
             )
@@ -101,9 +101,7 @@ struct AWSLimitTests {
         try await withCluster { bench in
             func access(_ count: Int) -> String {
                 "spec.nodePortAccess="
-                    + JSONValue.array(
-                        (1...count).flatMap { [.string("10.9.\($0).0/24"), .string("2001:db8:\($0)::/48")] }
-                    ).line
+                    + (1...count).map { "10.9.\($0).0/24,2001:db8:\($0)::/48" }.joined(separator: ",")
             }
             try await bench.succeed("set cluster \(access(29))")
             try await bench.converge()

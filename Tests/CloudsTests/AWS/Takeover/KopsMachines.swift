@@ -33,6 +33,7 @@ actor KopsMachines {
     private(set) var isRestored = false
     /// Whether one of kops' API servers has ever been stopped.
     private(set) var hasFrozen = false
+    private(set) var hasFenced = false
     private var boots = true
     private let kops: KopsFolder
 
@@ -99,7 +100,10 @@ actor KopsMachines {
             helper.isStopped = true
             hasFrozen = true
         }
-        if order["action"] == "fence" { helper.isFenced = true }
+        if order["action"] == "fence" {
+            helper.isFenced = true
+            hasFenced = true
+        }
         if order["action"] == "snapshot", order["machine"]?.string == machine, helper.snapshot == nil {
             try await folder["\(helper.attempt)/snapshot/0"].write(snapshot)
             helper.snapshot = ["revision": 2, "sha256": .string(snapshot.sha256), "pieces": 1]

@@ -67,14 +67,22 @@ struct RefusedWriteTests {
             }
             print("measured: refused \(onlyAfterFreeze ? "after the freeze" : "always"): \(kinds.sorted())")
             for kind in kinds.sorted() {
-                try await account.trying { try await refuse(kind, onlyAfterFreeze: onlyAfterFreeze, in: $0) }
+                try await account.trying { try await refuse(kind, from: onlyAfterFreeze ? .freeze : .start, in: $0) }
             }
         }
     }
 
-    private func refuse(_ kind: String, onlyAfterFreeze: Bool, in scene: KopsScene) async throws {
+    private enum Moment { case start, freeze, fence }
+
+    private func refuse(_ kind: String, from moment: Moment, in scene: KopsScene) async throws {
         let denying: KopsScene.Interference = { write in
-            if Self.kind(of: write) == kind, await scene.machines.hasFrozen || !onlyAfterFreeze {
+            let hasBegun =
+                switch moment {
+                case .start: true
+                case .freeze: await scene.machines.hasFrozen
+                case .fence: await scene.machines.hasFenced
+                }
+            if Self.kind(of: write) == kind, hasBegun {
                 throw KopsScene.Denial()
             }
         }
@@ -83,7 +91,7 @@ struct RefusedWriteTests {
             let result = await scene.run(line, before: denying)
             if result.code != 0 { failures += 1 }
             try await scene.wait(.seconds(1))
-            if !onlyAfterFreeze { #expect(await !scene.machines.hasFrozen, "\(kind): \(result.text)") }
+            if moment == .start { #expect(await !scene.machines.hasFrozen, "\(kind): \(result.text)") }
             guard await !scene.machines.serves else { continue }
             let named = try #require(
                 result.notes.firstMatch(of: /to bring kops' API back: kopslite (.*)/)?.1,
@@ -93,7 +101,17 @@ struct RefusedWriteTests {
             try await scene.wait(.seconds(1))
             #expect(await scene.machines.serves, "\(kind): \(again.text)")
         }
-        #expect(failures > 0, "\(kind) has stopped nothing")
+        // EC2 terminates what a group will not.
+        #expect((failures == 0) == (kind == "TerminateInstanceInAutoScalingGroup"), "\(kind)")
+    }
+
+    /// From then on, the helpers no longer give up by themselves.
+    @Test(arguments: ["direct/default", "direct/ha"]) func soItIsAfterTheFence(name: String) async throws {
+        try await KopsAccount.with(name) { account in
+            for kind in ["PutObject", "PutObject of kops", "TerminateInstanceInAutoScalingGroup"] {
+                try await account.trying { try await refuse(kind, from: .fence, in: $0) }
+            }
+        }
     }
 
     /// Each run is refused the first kind that has not been refused yet.
@@ -113,6 +131,11 @@ struct RefusedWriteTests {
                     }
                     try await scene.wait(.seconds(1))
                     #expect(await scene.machines.serves, "\(result.text)")
+                    let state = try await scene.account.state()
+                    let hasRights = state.contains {
+                        $0.contains("masters.") && $0.contains(/kopslite-takeover|GetSecretValue/)
+                    }
+                    #expect(hasRights, "\(result.text)")
                     if refused.withLock({ $0.count }) == round { break }
                 }
                 print("measured: refused in the commit: \(refused.withLock { $0 })")

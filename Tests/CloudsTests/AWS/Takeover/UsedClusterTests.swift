@@ -75,12 +75,16 @@ struct UsedClusterTests {
 
     @Test func whatCannotWorkIsFoundWhileKopsServes() async throws {
         try await KopsAccount.with("direct/default") { account in
-            for (trait, reason) in [
-                ("full_policy", "characters of inline policies"), ("other_default_route", "the default route of"),
+            for (trait, reasons) in [
+                ("full_policy", ["characters of inline policies"]), ("other_default_route", ["the default route of"]),
+                (
+                    "tuned_control_plane",
+                    ["suspended the process Launch", "heeds the health checks", "not limited to one machine"]
+                ),
             ] {
                 try await account.trying { scene in
                     try await scene.age([trait])
-                    try await scene.expectRefusal([reason])
+                    try await scene.expectRefusal(reasons)
                 }
             }
             try await account.trying { scene in

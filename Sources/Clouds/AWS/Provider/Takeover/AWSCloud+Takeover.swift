@@ -99,11 +99,17 @@ extension AWSCloud: KopsAdopting {
         guard !machines.isEmpty else { return [] }
         let client = try await client(clusterName)
         let groups = try await client.autoscalingGroups(of: clusterName)
+        var refused: Set<String> = []
         for machine in machines {
             guard let member = Membership(of: machine, among: groups) else { continue }
             if !member.isLeaving {
                 let parameters: JSONValue = ["InstanceId": .string(machine), "ShouldDecrementDesiredCapacity": false]
-                try await client.call(.autoscaling, "TerminateInstanceInAutoScalingGroup", parameters)
+                do { try await client.call(.autoscaling, "TerminateInstanceInAutoScalingGroup", parameters) } catch let
+                    failure as Failure where failure.kind == .permanent
+                {
+                    // A dry run has proven EC2's call, of which the group learns by its health check.
+                    refused.insert(machine)
+                }
             } else if member.state == "Terminating:Wait", let group = member.group.tags[AWSNames.groupTag] {
                 let parameters: JSONValue = [
                     "AutoScalingGroupName": member.groupName, "InstanceId": .string(machine),
@@ -126,10 +132,11 @@ extension AWSCloud: KopsAdopting {
                 try await DetachedInstance.terminate(instance["instanceId"], with: client)
             } catch let failure as Failure where failure.kind == .permanent {
                 // Its group terminates it anyway, only later.
-                guard Membership(of: instance["instanceId"], among: groups) != nil else { throw failure }
+                let id = instance["instanceId"]
+                guard Membership(of: id, among: groups) != nil, !refused.contains(id) else { throw failure }
             }
         }
-        return left.map { $0["instanceId"] }
+        return refused.union(left.map { $0["instanceId"] }).sorted()
     }
 
     package func parkVolumes(of clusterName: String, before: JSONValue) async throws {
@@ -143,6 +150,10 @@ extension AWSCloud: KopsAdopting {
         try await KopsRestore(to: KopsState(before), from: look(at: clusterName)).restoreLaunches()
     }
 
+    package func restoreRecords(of clusterName: String, to before: JSONValue) async throws {
+        try await KopsRestore(to: KopsState(before), from: look(at: clusterName)).restoreRecords()
+    }
+
     package func restore(_ clusterName: String, to before: JSONValue, keepingVolumes: Bool) async throws -> [String] {
         try await KopsRestore(to: KopsState(before), from: look(at: clusterName)).run(keepingVolumes: keepingVolumes)
     }
@@ -151,6 +162,7 @@ extension AWSCloud: KopsAdopting {
         let found = try await look(at: cluster.metadata.name)
         let names = found.account.names
         let state = try KopsState(before)
+        for case let policy as TakeoverPolicy in found.objects { try await policy.delete(in: found.account) }
         try await found.account.listBalancingAhead(in: found.networkIDs)
         var balancing = await found.account.superseded
         for group in await found.account.othersBalancing where group.title.hasPrefix("kops-controller-") {

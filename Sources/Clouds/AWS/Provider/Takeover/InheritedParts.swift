@@ -25,10 +25,12 @@ struct InheritedParts {
     /// `nil` until the commit.
     private let recorded: CloudAdditions?
     private let names: AWSNames
+    private let isCommitted: Bool
 
     init(of cluster: ResolvedCluster, names: AWSNames) {
         recorded = cluster.heritage?.additions ?? (cluster.takeover == nil ? [:] : nil)
         self.names = names
+        isCommitted = cluster.takeover?.stage == .committed
     }
 
     /// The declared objects, together with the inherited parts of the found ones.
@@ -101,7 +103,7 @@ struct InheritedParts {
             return new
         }
         if var new = object as? RouteTable, let old = found as? RouteTable {
-            if recorded == nil { try Self.requireRoutes(of: old, in: new) }
+            if recorded == nil, isCommitted { try Self.requireRoutes(of: old, in: new) }
             new.subnets.formUnion(old.subnets.subtracting(new.subnets).filter { keeps("the subnet \($0)", of: old) })
             return new
         }
@@ -156,7 +158,8 @@ struct InheritedParts {
         case "icmpv6", "58": return rule.from == -1 && group != names.role(.node)
         case "tcp" where rule.from == rule.to:
             if rule.from == 22 { return group != balancer }
-            return [443, 8443, Self.controllerPort].contains(rule.from) && [balancer, controlPlane].contains(group)
+            if rule.from == 8443 { return group == controlPlane }
+            return [443, Self.controllerPort].contains(rule.from) && [balancer, controlPlane].contains(group)
         // The ranges around the ports of kops' etcd.
         case "tcp":
             return isFromWorkers && group == controlPlane && (rule.from == 1 || [4000, 65535].contains(rule.to))

@@ -109,7 +109,7 @@ struct KopsRestore {
     }
 
     /// Only those that are missing, since dns-controller may have been faster.
-    private func restoreRecords() async throws {
+    func restoreRecords() async throws {
         guard let names = before.zone, names.count == 2, !before.records.isEmpty else { return }
         let zone = Route53Zone(id: names[0], name: names[1], client: account.client)
         let existing = try await zone.records(named: before.records.map(\.name))

@@ -51,6 +51,7 @@ extension KopsSurvey {
                 "the tag \(tag["Key"]) of the group \(name) is not passed on to its machines; pass it on, or remove it"
             )
         }
+        if group.tags[AWSNames.controlPlaneTag] != nil { lines += obstacles(toStandbyIn: group) }
         let mixed = group.part("MixedInstancesPolicy", "LaunchTemplate", "LaunchTemplateSpecification")
         let stated = Int(mixed["Version"] + group["LaunchTemplate", "Version"])
         let current =
@@ -61,6 +62,22 @@ extension KopsSurvey {
                 "a rolling update of the group \(name) is pending, since \(first["InstanceId"]) has an older launch template;"
                     + " finish it with kops rolling-update cluster --yes"
             )
+        }
+        return lines
+    }
+
+    /// A group of the control plane has to launch exactly one more machine, and to keep it while its API port is closed.
+    private static func obstacles(toStandbyIn group: AWSAnswer) -> [String] {
+        let start = "the group \(group["AutoScalingGroupName"])"
+        let suspended = group.list("SuspendedProcesses").map { $0["ProcessName"] }
+        var lines = ["Launch", "AddToLoadBalancer"].filter(suspended.contains).map {
+            "\(start) has suspended the process \($0); resume it"
+        }
+        if group["HealthCheckType"].contains("ELB") {
+            lines.append("\(start) heeds the health checks of its load balancer; set its type of health check to EC2")
+        }
+        if group["MaxSize"] != "1" || group["DesiredCapacity"] != "1" {
+            lines.append("\(start) is not limited to one machine; set its maximum and its desired capacity to 1")
         }
         return lines
     }

@@ -22,7 +22,9 @@ struct TakeoverScope {
     func narrowing(_ declared: [Object], _ found: [Object]) async throws -> (declared: [Object], found: [Object]) {
         guard let takeover else { return (declared, withoutOthersRoles(found, declared)) }
         guard takeover.stage != .committed else {
-            return (declared.map(admittingWorkers), withoutOthersRoles(found, declared))
+            // The managed policies are deleted afterwards, when the roles are certain to have their statements.
+            let rest = found.filter { !($0 is TakeoverPolicy) }
+            return (declared.map(admittingWorkers), withoutOthersRoles(rest, declared))
         }
         let existing = snapshot.objects.filter { !staysWithKops($0) }
         let wanted = Dictionary(declared.map { ($0.reference, $0) }) { first, _ in first }
