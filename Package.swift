@@ -42,7 +42,7 @@ let catalogue = [
     "calico",
     "cert-manager", "cilium", "cluster-autoscaler", "external-dns", "flannel", "gce-cloud-controller",
     "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-exporter", "node-local-dns",
-    "node-problem-detector",
+    "node-problem-detector", "kube-network-policies", "local-path-provisioner", "metallb",
     "pod-identity-webhook", "snapshot-controller",
     "digitalocean-cloud-controller", "digitalocean-csi-driver", "openstack-cinder-csi-driver",
     "openstack-cloud-controller", "vsphere-cloud-controller", "vsphere-csi-driver",
@@ -281,7 +281,7 @@ let operatorTargets: [Target] = [
         [
             "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI",
             "ClusterOperations", "ClusterState", "Convergence", "Core", "EtcdRecords", "HTTP", "Monitoring",
-            "ObjectStores", "Processes", "StateStore", system,
+            "NodeBuilders", "ObjectStores", "Processes", "StateStore", system,
         ],
         resources: [.embedInCode("Alerts/alerts.yaml"), .embedInCode("Template/functions.tpl")]
     ),
@@ -289,8 +289,8 @@ let operatorTargets: [Target] = [
         "KopsLite",
         [
             "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "ClusterOperations", "ClusterState", "Core",
-            "EtcdRecords", "KopsTakeover", "NodeAPI", "ObjectStores", "PKI", "StateStore", "Toolbox", argumentParser,
-            subprocess, system, yams,
+            "EtcdRecords", "KopsTakeover", "KubeAPI", "NodeAPI", "ObjectStores", "PKI", "StateStore", "Toolbox",
+            argumentParser, subprocess, system, yams,
         ] + providers
     ),
 ]
@@ -336,8 +336,8 @@ let testTargets: [Target] = [
     tests(
         "Nodeup",
         [
-            "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "Monitoring", "NodeBuilders", "NodeOS", "NodeTasks",
-            "PKI", "Platform", "StateStore", argumentParser, system,
+            "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS",
+            "NodeTasks", "PKI", "Platform", "StateStore", argumentParser, system,
         ]
     ),
     tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
@@ -363,7 +363,7 @@ let testTargets: [Target] = [
     tests(
         "Protokube",
         [
-            "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "EtcdRecords", "HTTP", "KubeAPI",
+            "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "EtcdRecords", "HTTP", "KubeAPI", "NodeAPI",
             "NodeBuilders", "NodeOS", "ObjectStores", "Platform", "StateStore", argumentParser, asn1, crypto, log,
             system, x509,
         ]

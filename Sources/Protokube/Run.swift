@@ -105,7 +105,10 @@ struct Run: Sendable {
             steps +=
                 server.run + cloud.machines
                 + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)
-            return steps + clusterSteps(clusterState, reporter, watches, decides)
+            let members = Dictionary(uniqueKeysWithValues: zip(blueprint.etcdClusters, etcd.map(\.runner)))
+            return steps + clusterSteps(clusterState, reporter, watches, decides) + [
+                maintenanceStep(members, witness, watches, decides)
+            ]
         }
     }
 
@@ -125,7 +128,7 @@ struct Run: Sendable {
         func turn(_ subject: RestartTurn.Subject) -> RestartTurn {
             RestartTurn(
                 subject: subject,
-                leases: KubeLeases(name: "kopslite-\(subject.rawValue)-restart", api: api, now: { Date() }),
+                leases: KubeLeases(name: subject.leaseName, api: api, now: { Date() }),
                 identity: boot.instance,
                 api: api,
                 machines: { try await nodeState.inputs().config.controlPlane?.etcdClusters.first?.members.count ?? 1 }

@@ -80,6 +80,9 @@ struct RealCatalogueTests {
         ("cluster-autoscaler", "gce", "clusterAutoscaler: {enabled: true}"),
         ("external-dns", "aws", "externalDns: {provider: external-dns}, dnsZone: example.com"),
         ("node-local-dns", "local", "kubeDNS: {nodeLocalDNS: {enabled: true}}, kubeProxy: {proxyMode: ipvs}"),
+        ("kube-network-policies", "local", "networkPolicies: {enabled: true, failOpen: false}"),
+        ("metallb", "local", "metalLB: {addresses: [192.0.2.10-192.0.2.20]}"),
+        ("local-path-provisioner", "local", "localPathProvisioner: {enabled: true}"),
         ("node-exporter", "local", "nodeExporter: {enabled: true}"),
         ("node-problem-detector", "local", "nodeProblemDetector: {enabled: true}"),
     ]
@@ -128,8 +131,8 @@ struct RealCatalogueTests {
     /// The add-ons that the table of the catalogue's guide calls applied or run, or else the others.
     private static func listed(asTried isTried: Bool) throws -> [String] {
         let guide = try String(contentsOfFile: inRepository("docs/configure/catalogue.md"), encoding: .utf8)
-        return guide.matches(of: /(?m)^\| `([a-z-]+)`.*\| (applied|run|not tried)[^|]*\|$/)
-            .filter { ($0.2 != "not tried") == isTried }.map { String($0.1) }
+        return guide.matches(of: /(?m)^\| `([a-z-]+)`.*\| (applied on request|applied|run|not tried)[^|]*\|$/)
+            .filter { ["applied", "run"].contains($0.2) == isTried }.map { String($0.1) }
     }
 
     @Test func theGuideListsEveryEntry() throws {

@@ -32,6 +32,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     struct Node {
         var boot = 0
         var isCordoned = false
+        var needsReboot = false
         var annotations: [String: JSONValue] = [:]
     }
 
@@ -56,6 +57,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     private var boots = 0
     private var followed: Int?
     private var system: TestSystem?
+    private var volumes: [JSONValue] = []
 
     init(_ repository: ClusterRepository, now: Date) { (self.repository, self.now) = (repository, now) }
 
@@ -66,6 +68,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
     func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.launchDigest[.image] = image }
     func pretend(system: TestSystem?) { self.system = system }
+    func pretend(volumes: [JSONValue]) { self.volumes = volumes }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
 
@@ -85,6 +88,8 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     func tick() async throws {
         ticks += 1
+        for (name, node) in nodes
+        where node.annotations[NodeAnnotation.reboot]?.string == "\(machines[name]?.boot ?? -1)" { reboot(name) }
         for (name, machine) in machines.sorted(by: { $0.key < $1.key }) {
             guard let run = machine.run else { continue }
             machines[name]?.run = run.ticks > 1 ? (run.ticks - 1, run.isAttended) : nil
@@ -94,6 +99,15 @@ actor Fleet: MachineControl, KubernetesAPI {
         for index in pods.indices where pods[index] == nil {
             pods[index] = free.keys.sorted().min { a, b in pods.count { $0 == a } < pods.count { $0 == b } }
         }
+    }
+
+    private func reboot(_ name: String) {
+        #expect(!pods.contains(name) && machines.values.allSatisfy { $0.isReady }, "\(name) could not be spared")
+        boots += 1
+        machines[name]?.boot = boots
+        machines[name]?.isReady = false
+        machines[name]?.run = (Self.bootTicks, false)
+        log.append("reboot \(name)")
     }
 
     private func nodeup(on name: String, isAttended: Bool) async throws {
@@ -107,6 +121,7 @@ actor Fleet: MachineControl, KubernetesAPI {
         let isBroken = config.flags["kubelet"]?["feature-gates"] != nil
         if machine.config != nil, machine.config != config { log.append("apply \(name)") }
         (machines[name]!.config, machines[name]!.isReady) = (config, !isBroken)
+        if nodes[name]?.boot != machine.boot { nodes[name]?.needsReboot = false }
         nodes[name, default: Node()].boot = machine.boot
         for agent in machine.found.role == .node ? ["nodeup"] : ["nodeup", "protokube"] {
             let failure = isBroken ? AgentFailure(code: "kubelet-unhealthy", message: "kubelet exits") : nil
@@ -114,6 +129,7 @@ actor Fleet: MachineControl, KubernetesAPI {
             (status.instanceGroup, status.generation) = (machine.found.instanceGroup, generation.number)
             (status.role, status.started, status.updated) = (machine.found.role, now, now)
             status.looksForGenerations = true
+            status.featureLevel = FeatureLevel.current
             if isBroken { status.workingGenerations = [1] }
             let key = try ClusterLayout(clusterName: Self.cluster).status(of: agent, on: name)
             try await repository.store.write(try status.encoded(), to: key, when: .always)
@@ -211,6 +227,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func get(_ path: String) throws -> JSONValue {
         try admit(isChange: false)
         if TestSystem.serves(path) { return (system ?? TestSystem(nodes: nodes.keys.sorted())).list(at: path) }
+        if path == "/api/v1/persistentvolumes" { return ["items": .array(volumes)] }
         if path == "/version" { return ["gitVersion": "v1.20.2"] }
         if path == "/api/v1/nodes" { return ["items": .array(nodes.keys.sorted().map(node))] }
         if path.hasPrefix("/api/v1/nodes/") { return node(String(path.dropFirst(14))) }
@@ -230,7 +247,10 @@ actor Fleet: MachineControl, KubernetesAPI {
             "metadata": ["name": .string(name), "annotations": .object(node.annotations)],
             "spec": ["unschedulable": .bool(node.isCordoned)],
             "status": [
-                "conditions": [["type": "Ready", "status": isReady ? "True" : "False"]],
+                "conditions": [
+                    ["type": "Ready", "status": isReady ? "True" : "False"],
+                    ["type": "RebootRequired", "status": node.needsReboot ? "True" : "False"],
+                ],
                 "nodeInfo": ["bootID": .string("\(node.boot)")],
             ],
         ]

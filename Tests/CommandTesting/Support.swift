@@ -148,7 +148,10 @@ struct TestKube: KubernetesAPI {
     var nodes: [JSONValue] = []
     var pods: [JSONValue] = []
     /// Other lists, by path.
-    var others: [String: [JSONValue]] = ["/api/v1/configmaps": [], "/api/v1/namespaces": [], "/api/v1/secrets": []]
+    var others: [String: [JSONValue]] = [
+        "/api/v1/configmaps": [], "/api/v1/namespaces": [], "/api/v1/secrets": [], "/api/v1/services": [],
+        "/api/v1/persistentvolumeclaims": [], "/apis/networking.k8s.io/v1/networkpolicies": [],
+    ]
     var leases: [JSONValue] = []
     /// The paths of deleted objects.
     var removals = Bench.Recorder()

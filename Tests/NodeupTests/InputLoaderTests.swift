@@ -191,7 +191,7 @@ import Testing
             ("1.30.9", .containerd, .serving, false, true), ("1.31.0", .containerd, .serving, false, false),
             ("1.31.0", .containerd, .serving, true, true), ("1.31.0", .containerd, .booted, false, true),
             ("1.30.6", .docker, .serving, true, false), ("1.30.6", .docker, .booted, true, false),
-            ("1.30.6", .docker, .new, false, true),
+            ("1.30.6", .docker, .new, false, true), ("1.31.0", .containerd, .rebooted, false, false),
         ]
 
     /// The machine stays entirely as it is, and reports how to make it follow.

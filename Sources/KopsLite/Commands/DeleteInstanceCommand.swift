@@ -4,6 +4,8 @@ import Clouds
 import ClusterAPI
 import ClusterOperations
 import ClusterState
+import Core
+import KubeAPI
 import StateStore
 
 struct DeleteInstanceCommand: ContextCommand {
@@ -48,6 +50,28 @@ struct DeleteInstanceCommand: ContextCommand {
         }
         var deletion = try await checked(among: launched)
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
+        // A machine can be deleted even if the specs cannot be read.
+        if deletion.isThere, let resolved = try? await ClusterResolver(in: repository).resolvedToInspect(cluster) {
+            let loss = await VolumeLoss(
+                on: [machine],
+                of: resolved,
+                isCloudOnly: draining.cloudonly,
+                in: repository,
+                context.world
+            )
+            if yes { try loss.refuse() }
+            // etcd's reports do not show yet that a member is about to go down.
+            if yes, !draining.cloudonly, resolved.maintenance?.reboots != nil,
+                launched.contains(where: { $0.name == machine && $0.role == .controlPlane }),
+                let nodes = try? await context.world.kubeAPI(of: resolved, in: repository).get("/api/v1/nodes")[
+                    "items"
+                ]?.array,
+                let reason = RebootCordon.objection(to: machine, among: nodes)
+            {
+                throw CommandFailure(reason, remedy: "wait until it is back, or add --cloudonly")
+            }
+            for line in loss.warnings { context.console.note("warning: \(line)") }
+        }
         guard yes else {
             context.console.line(
                 deletion.isThere ? "machine/\(machine)" : "leftovers of machine/\(machine), which no longer exists"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Clouds
 import ClusterAPI
 import ClusterState
 import Core
@@ -60,11 +61,7 @@ struct ToolboxPolicy: ContextCommand {
             joins: cluster.facts.launching == .byEnrollment
         )
         if cluster.facts.keys == .admission {
-            access = BucketLocation.access(
-                ofAutoscaled: role,
-                in: ClusterLayout(clusterName: cluster.name),
-                at: repository.store.url
-            )
+            access = cluster.storeAccess(ofAutoscaled: role, at: repository.store.url)
         }
         if onlyJoins { access = StoreAccess(toJoin: ClusterLayout(clusterName: cluster.name)) }
         guard format != .table else {

@@ -32,6 +32,8 @@ struct RollingUpdateClusterCommand: ContextCommand {
     @OptionGroup var selection: GroupOptions
     @Flag(help: "Replace machines even if they are up to date.")
     var force = false
+    @Flag(help: "Also drain and reboot the machines that need a reboot.")
+    var reboot = false
     @Flag(help: "Skip the Kubernetes API: drain nothing, and wait only for machines' reports.")
     var cloudonly = false
     @OptionGroup var rollout: RolloutArguments
@@ -41,6 +43,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
     var abort = false
 
     func validate() throws {
+        if reboot, cloudonly { throw ValidationError("--reboot needs the Kubernetes API, so leave out --cloudonly") }
         if pause, abort { throw ValidationError("--pause and --abort exclude each other") }
         // An unset variable in a script would otherwise choose every machine.
 
@@ -85,6 +88,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
                 "warning: \(group.name) lacks machines; \(failures[group.name] ?? "see kopslite validate cluster \(name)")"
             )
         }
+        for line in plan.warnings { console.note("warning: \(line)") }
         guard !plan.isEmpty else { return console.line("No rolling-update required.") }
         console.line(plan.text)
         console.line()
@@ -97,6 +101,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
         options.groups = selection.groups.items
         options.roles = try SpecRole.all(named: selection.roles.items).filter { !$0.isBastion }.map(\.role)
         (options.isForced, options.isCloudOnly) = (force, cloudonly)
+        options.reboots = reboot
         return options
     }
 }

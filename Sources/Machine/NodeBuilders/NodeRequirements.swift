@@ -37,7 +37,10 @@ package struct NodeRequirements: Sendable {
 
         let first = [runtime, Self.kubelet]
         let running = tasks.compactMap { $0 as? ServiceTask }.filter { $0.ensure == .present && $0.running }.map(\.name)
-        units = first + running.filter { !first.contains($0) && ($0.hasSuffix(".service") || $0.hasSuffix(".mount")) }
+        // A machine works without the copies of its logs.
+        let passedOver = first + ServedLog.allCases.map(\.unit)
+        units =
+            first + running.filter { !passedOver.contains($0) && ($0.hasSuffix(".service") || $0.hasSuffix(".mount")) }
         files = Set(tasks.compactMap { ($0 as? FileTask)?.path })
         let hasDropIn = files.contains { $0.string.contains("/\(Self.kubelet).d/") }
         kubeletArguments = hasDropIn || context.usesKubeadm ? [] : KubeletFlags(context).list.arguments

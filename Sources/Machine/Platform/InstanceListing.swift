@@ -15,6 +15,12 @@ package protocol InstanceListing: Sendable {
     func hasLaunched(node name: String, providerID: String?) -> Bool
 }
 
+/// A cloud whose groups replace a worker that a control plane gives up.
+package protocol InstanceReplacing: InstanceListing {
+    /// Returns once the cloud has accepted that.
+    func replace(_ instance: CloudInstance) async throws
+}
+
 /// A cloud that vouches for its machines, and keeps the keys of the control plane.
 package protocol Attestation: Sendable {
     /// A proof that this machine vouches for a text; it holds no secret, and is valid for more than ten minutes.
@@ -33,6 +39,9 @@ package struct CloudInstance: Sendable {
     package let address: String
     package let isRunning: Bool
     package var publicAddress: String?
+    package var zone = ""
+    /// Whether it has left its group, which would launch nothing in its place.
+    package var isDetached = false
     /// When it was created, in a cloud that gives a new machine the name of an old one.
     package var created: Date?
     /// What tells it from such an old one for certain.

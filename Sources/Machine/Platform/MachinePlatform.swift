@@ -26,6 +26,7 @@ package struct CloudServices: Sendable {
     /// The source of notices in a queue, given its name.
     package var notices: (@Sendable (String) -> any NoticeSource)?
     package var warmPool: (any WarmPoolMember)?
+    package var repair: (any InstanceReplacing)?
     /// A zone of the cloud's DNS, given its ID and its name.
     package var dnsZone: (@Sendable (String, String) -> any DNSZone)?
     /// The machine's credentials for one of the cloud's registries, given its host.

@@ -9,6 +9,8 @@ enum NodeStage: Sendable {
     case new
     /// It was a node before this boot, and its pods have not started yet.
     case booted
+    /// The same after an ordered reboot, which must not get ahead of a rolling update.
+    case rebooted
     /// Its pods are running.
     case serving
 
@@ -21,6 +23,7 @@ enum NodeStage: Sendable {
             return
         }
         self = try await node.read(Self.path) == [UInt8](node.bootID().utf8) ? .serving : .booted
+        if self == .booted, try await node.status(of: PendingReboot.ordered) != nil { self = .rebooted }
     }
 
     /// Whether the machine has been a node, and a run has begun since it booted.
@@ -33,7 +36,9 @@ enum NodeStage: Sendable {
 
     /// Records that a run has converged; writes only once per boot.
     static func noteConverged(on node: any NodeWriter) async throws {
-        guard try await NodeStage(on: node) != .serving else { return }
+        let stage = try await NodeStage(on: node)
+        guard stage != .serving else { return }
+        if stage == .rebooted { try await PendingReboot.noteConverged(on: node) }
         try await node.write(
             [UInt8](node.bootID().utf8),
             to: path,
@@ -45,7 +50,7 @@ enum NodeStage: Sendable {
     func allows(_ change: DisruptiveChange, isAttended: Bool) -> Bool {
         switch (self, change) {
         case (.new, _), (.booted, .drain): true
-        case (.serving, .drain): isAttended
+        case (.serving, .drain), (.rebooted, .drain): isAttended
         case (_, .replacement): false
         }
     }

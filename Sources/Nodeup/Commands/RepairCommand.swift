@@ -28,6 +28,9 @@ struct RepairCommand: AsyncParsableCommand {
             status.started == request.run
         else { return }
 
+        if let boot = request.reboot {
+            return try await PendingReboot.end(boot: boot, on: node, runner: SubprocessRunner())
+        }
         if !request.repairs.isEmpty {
             var check = HealthCheck(ProbeContext(required: try NodeRequirements(inputs), node: node), scope: .machine)
             await HealthCheck.repair(

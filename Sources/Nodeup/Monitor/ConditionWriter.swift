@@ -26,7 +26,7 @@ struct ConditionWriter: Sendable {
         guard conditions != wanted || elapsed >= due else { return }
         wanted = conditions
         do {
-            try await write(with: client(), at: .string(date.formatted(.iso8601)))
+            try await write(with: client(), at: date)
             (failures, due) = (0, elapsed + Self.recheck)
         } catch {
             var random = SystemRandomNumberGenerator()
@@ -36,10 +36,12 @@ struct ConditionWriter: Sendable {
         }
     }
 
-    private func write(with client: KubeClient, at time: JSONValue) async throws {
+    private func write(with client: KubeClient, at date: Date) async throws {
+        let time = JSONValue.string(date.formatted(.iso8601))
         let path = "/api/v1/nodes/\(name)"
         let present = try await client.get(path)?["status"]?["conditions"]?.array ?? []
-        var (changes, events) = ([JSONValue](), [JSONValue]())
+        var changes: [JSONValue] = []
+        var events: [NodeEvent] = []
         for condition in wanted {
             let old = present.first { $0["type"]?.string == condition.type }
             let status = condition.isTrue ? "True" : "False"
@@ -50,21 +52,12 @@ struct ConditionWriter: Sendable {
                 "message": .string(condition.message), "lastHeartbeatTime": time,
                 "lastTransitionTime": isSame ? old?["lastTransitionTime"] ?? time : time,
             ])
-            if condition.isTrue || old?["status"]?.string == "True" { events.append(event(of: condition, at: time)) }
+            if condition.isTrue || old?["status"]?.string == "True" {
+                events.append(NodeEvent(on: name, condition.reason, condition.message, isWarning: condition.isTrue))
+            }
         }
         guard !changes.isEmpty else { return }
         try await client.mergeStrategically(["status": ["conditions": .array(changes)]], into: path + "/status")
-        for event in events { try await client.create(event, in: "/api/v1/namespaces/default/events") }
-    }
-
-    /// `kubectl describe node` looks for events whose UID is the node's name, as kubelet writes them.
-    private func event(of condition: NodeCondition, at time: JSONValue) -> JSONValue {
-        [
-            "apiVersion": "v1", "kind": "Event", "metadata": ["generateName": "nodeup-"],
-            "involvedObject": ["apiVersion": "v1", "kind": "Node", "name": .string(name), "uid": .string(name)],
-            "source": ["component": "nodeup", "host": .string(name)],
-            "type": condition.isTrue ? "Warning" : "Normal", "reason": .string(condition.reason),
-            "message": .string(condition.message), "count": 1, "firstTimestamp": time, "lastTimestamp": time,
-        ]
+        for event in events { try await client.record(event, from: "nodeup", on: name, at: date) }
     }
 }

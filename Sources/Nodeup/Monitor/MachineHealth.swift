@@ -27,6 +27,8 @@ struct MachineHealth: Sendable {
     /// Why the last check for a new generation could not read the store.
     var followFailure: AgentFailure?
     var certificates: [CertificateAge] = []
+    /// Why the machine needs a reboot.
+    var reboot: String?
 
     /// Takes nodeup's report into account; a run that is under way clears nothing.
     mutating func note(_ status: AgentStatus, at now: Date) {
@@ -63,6 +65,7 @@ struct MachineHealth: Sendable {
         samples.set(.nodeupHeartbeat, time: now)
         samples.set(.generation, count: inputs.followed.number)
         samples.set(.driftedTasks, count: driftedTasks)
+        samples.set(.rebootRequired, isTrue: reboot != nil)
         if let lastRun, let end = lastRunEnd {
             samples.set(.lastRunTime, time: end)
             samples.set(.lastRunDuration, to: max(0, end.timeIntervalSince(lastRun.started) * 1000).rounded() / 1000)

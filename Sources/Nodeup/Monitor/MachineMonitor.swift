@@ -21,6 +21,7 @@ struct MachineMonitor {
     private var health = MachineHealth()
     private var inputs: NodeInputs?
     private var nextReading = Duration.zero
+    private var rebootFailures = 0
 
     init(
         node: any NodeWriter,
@@ -34,7 +35,8 @@ struct MachineMonitor {
     /// Looks at the machine once; `elapsed` is a monotonic time.
     mutating func pass(at now: Date, elapsed: Duration) async {
         let before = health.lastRun?.started
-        if let status = await StatusReporter.newest(on: node) { health.note(status, at: now) }
+        let status = await StatusReporter.newest(on: node)
+        if let status { health.note(status, at: now) }
         health.lastCheck = await DriftNote.read(on: node)
         health.followFailure = await FollowNote.read(on: node)
         if elapsed >= nextReading || health.lastRun?.started != before {
@@ -43,6 +45,18 @@ struct MachineMonitor {
             health.certificates = await CertificateAge.read(inputs.map(CertificateAge.paths) ?? [], on: node)
         }
         guard let inputs else { return }
+        do {
+            health.reboot = try await PendingReboot.reason(
+                on: node,
+                isContainer: inputs.facts.isContainer,
+                status: status
+            )
+            if health.reboot != nil, let status { try await followOrder(inputs, run: status.started) }
+            rebootFailures = 0
+        } catch {
+            rebootFailures += 1
+            if rebootFailures == 5 { log("cannot look after a reboot: \(error)") }
+        }
         await file.write(health.samples(of: inputs, at: now))
         // Nothing is known yet that would be better than what the Node says.
         guard health.lastRun != nil || health.problem != nil else { return }
@@ -55,5 +69,14 @@ struct MachineMonitor {
             if writer.failures == 5 { log("the Node's conditions are not renewed: \(error)") }
         }
         self.writer = writer
+    }
+
+    /// Has the machine rebooted if its Node is cordoned and says so.
+    private func followOrder(_ inputs: NodeInputs, run: Date) async throws {
+        guard let own = try await client(inputs).get("/api/v1/nodes/\(inputs.boot.instance)?resourceVersion=0"),
+            own.isCordoned,
+            let boot = own.annotation(NodeAnnotation.reboot), boot == own.bootID
+        else { return }
+        try await RepairRequest(run: run, reboot: boot).send(on: node)
     }
 }

@@ -33,11 +33,17 @@ struct NodeCondition: Sendable, Equatable {
             "[\($0.code)] the machine does not work; \(printable($0.hint, without: Array(inputs.secrets.values)))"
         }
         return [
-            Self("NodeupFailed", failure, else: "NodeupConverged", "nodeup reports no failure"),
+            Self(NodeConditionType.nodeupFailed, failure, else: "NodeupConverged", "nodeup reports no failure"),
             Self("MachineDrifted", health.driftedTasks > 0 ? drift : nil, else: "NoDrift", "no drift is known"),
-            Self("DrainPending", drain, else: "NoDrainPending", "no change waits for a drain"),
+            Self(NodeConditionType.drainPending, drain, else: "NoDrainPending", "no change waits for a drain"),
             Self("CertificateNotRenewed", overdue, else: "CertificatesCurrent", "no renewal is overdue"),
             Self(NodeConditionType.unhealthy, fault, else: "NoFault", "nodeup knows of no fault"),
+            Self(
+                NodeConditionType.rebootRequired,
+                health.reboot,
+                else: "NoRebootRequired",
+                "no update waits for a reboot"
+            ),
         ]
     }
 

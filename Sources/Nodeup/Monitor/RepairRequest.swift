@@ -16,6 +16,8 @@ struct RepairRequest: Codable, Sendable {
     var report: HealthReport?
     /// The subjects of the symptoms to repair.
     var repairs: [String] = []
+    /// The ID of the boot to end.
+    var reboot: String?
 
     /// Returns once it has been carried out.
     func send(on node: any NodeWriter) async throws {

@@ -41,7 +41,8 @@ enum NodeFootprint {
             "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json",
         ].map { FilePath("/var/lib/kopslite").appending($0 as String) } + [
             "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip", UndoRecord.path, UndoRecord.copies,
-            Fallback.path, NodePaths.spareCertificate,
+            Fallback.path, NodePaths.spareCertificate, PendingReboot.ordered, PendingReboot.triedKernel,
+            ServedLog.directory,
         ]
 
     static let controlPlaneFiles: [FilePath] =

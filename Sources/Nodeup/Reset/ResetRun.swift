@@ -22,6 +22,8 @@ struct ResetRun {
     private let packages: (installed: Set<String>, purged: Set<String>)
     /// Whether the container runtime stays with its data, because it was there before or others use it by now.
     private let keepsRuntime: Bool
+    /// The directories that local-path-provisioner has made for claims.
+    private let localVolumes: [String]
 
     /// Decides what to do, without changing anything.
     ///
@@ -36,6 +38,10 @@ struct ResetRun {
             )
         }
         (self.baseline, self.node, self.runner, self.deletesEtcdData) = (baseline, node, runner, deletesEtcdData)
+        let provisioned: FilePath = "/opt/local-path-provisioner"
+        localVolumes =
+            try await node.status(of: provisioned) == nil
+            ? [] : node.list(provisioned).map { "\(provisioned)/\($0.legible)" }
         let known = try await PackagePurge.known(on: node)
         let installed = known.intersection(baseline.packages)
         let isShared = try await PodRemoval(node: node, runner: runner).hasOtherUsers() || baseline.hadContainers
@@ -71,6 +77,7 @@ struct ResetRun {
         var lines = baseline.volumes.compactMap(\.device).map { "etcd's data on the disk \($0)" }
         if !deletesEtcdData { lines += baseline.volumes.compactMap(\.directory).map { "etcd's data in \($0)" } }
         lines = lines.map { $0 + "; name it with --etcd-volume to use it again, or erase it" }
+        lines += localVolumes.map { "the local volume \($0), which no pod can use until this machine joins again" }
         if keepsRuntime { lines.append("the container runtime with its images, which others may be using") }
         let kept = packages.installed.subtracting(packages.purged).sorted()
         if !kept.isEmpty { lines.append("packages that others may need: \(kept.joined(separator: ", "))") }

@@ -90,7 +90,8 @@ extension CatalogueEntry {
         "choices", "clouds", "default", "field", "files", "name", "releases", "settings", "source", "withoutProtocols",
     ]
     private static let filledMembers: Set<String> = [
-        "chart", "fixed", "namespace", "needs", "objects", "patches", "refusals", "replace", "use", "values",
+        "chart", "fixed", "namespace", "needs", "objects", "patches", "provides", "refusals", "replace", "use",
+        "values",
         "warnings",
     ]
 
@@ -113,16 +114,19 @@ extension CatalogueEntry {
         }
         let needs = document["needs"]?.object?.keys.filter { !AddonNeeds.members.contains($0) } ?? []
         found += needs.sorted().map { "there is no need \($0)" }
-        found += Self.ports(in: document["needs"]?["ports"]).filter { !AddonNeeds.isPort($0) }.map {
+        found += Self.texts(in: document["needs"]?["ports"]).filter { !AddonNeeds.isPort($0) }.map {
             "no firewall could admit \($0)"
+        }
+        found += Self.texts(in: document["provides"]).filter { Capability(rawValue: $0) == nil }.map {
+            "there is no capability \($0)"
         }
         if name.isEmpty || field.isEmpty { found.append("an entry needs a name and a field") }
         return found.map { "\(name): \($0)" }
     }
 
-    /// The ports in all branches.
-    private static func ports(in value: JSONValue?) -> [String] {
-        if let members = value?.object { return ports(in: members["$then"]) + ports(in: members["$else"]) }
-        return value?.array?.flatMap(ports) ?? value?.scalarText.map { [$0] } ?? []
+    /// The texts in all branches.
+    private static func texts(in value: JSONValue?) -> [String] {
+        if let members = value?.object { return texts(in: members["$then"]) + texts(in: members["$else"]) }
+        return value?.array?.flatMap(texts) ?? value?.scalarText.map { [$0] } ?? []
     }
 }

@@ -10,6 +10,7 @@ import KubeAPI
 struct KubeLeases: MachineLeases {
     /// The Lease for the API servers' address.
     static let address = "kopslite-api-address"
+    private static let noteAnnotation = "kopslite.io/state"
     private static let collection = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
     private var path: String { "\(Self.collection)/\(name)" }
     /// The only connection error that proves that nobody is listening.
@@ -86,7 +87,8 @@ struct KubeLeases: MachineLeases {
             holder: spec?["holderIdentity"]?.string ?? "",
             transitions: transitions,
             acquired: spec?["acquireTime"]?.string,
-            version: object["metadata"]?["resourceVersion"]?.string
+            version: object["metadata"]?["resourceVersion"]?.string,
+            note: object.annotation(noteAnnotation)
         )
     }
 
@@ -94,6 +96,7 @@ struct KubeLeases: MachineLeases {
         let time = Self.microTime(now())
         var metadata: JSONValue = ["name": .string(name), "namespace": "kube-system"]
         if let version = lease.version { metadata["resourceVersion"] = .string(version) }
+        if let note = lease.note { metadata["annotations"] = .object([Self.noteAnnotation: .string(note)]) }
         return [
             "apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata,
             "spec": [

@@ -10,6 +10,8 @@ struct MachineLease: Sendable, Equatable {
     var acquired: String?
     /// The resource version; `nil` for a Lease that does not exist yet.
     var version: String?
+    /// What else has to change together with the holder.
+    var note: String?
 }
 
 /// Access to a Lease through this machine's own API server: a machine that cannot reach it has no use for the lease.

@@ -5,8 +5,6 @@ import KubeAPI
 import NodeAPI
 
 extension KubeClient {
-    private static let cordonAnnotation = "kopslite.io/cordoned-for-event"
-
     private static let exclusion = "node.kubernetes.io/exclude-from-external-load-balancers"
 
     /// Keeps new pods off a node; returns whether it exists.
@@ -16,7 +14,7 @@ extension KubeClient {
         let path = "/api/v1/nodes/\(name)"
         guard let node = try await get(path) else { return false }
         if node["spec"]?["unschedulable"] != .bool(true) {
-            let marks = JSONValue.object([Self.cordonAnnotation: .string(cause)])
+            let marks = JSONValue.object([NodeAnnotation.eventCordon: .string(cause)])
             try await merge(["metadata": ["annotations": marks], "spec": ["unschedulable": true]], into: path)
         }
         if settings.leavesLoadBalancers, node["metadata"]?["labels"]?[Self.exclusion] == nil {
@@ -28,20 +26,25 @@ extension KubeClient {
     /// Cordons a node and asks its pods to leave; returns why it is not empty yet, or `nil` if it is, or is gone.
     func drain(_ name: String, for cause: String, _ settings: TerminationSettings = .init()) async throws -> String? {
         guard try await cordon(name, for: cause, settings) else { return nil }
-        var eviction = PodEviction(
+        var eviction = eviction
+        eviction.gracePeriod = settings.podGracePeriod
+        return try await eviction.evict(from: name)
+    }
+
+    var eviction: PodEviction {
+        PodEviction(
             get: { (path: String) in try await self.get(path) ?? .null },
             create: { _ = try await self.create($0, in: $1) }
         )
-        eviction.gracePeriod = settings.podGracePeriod
-        return try await eviction.evict(from: name)
     }
 
     /// Undoes ``cordon(_:for:_:)`` with the same cause, and leaves any other.
     func uncordon(_ name: String, after cause: String) async throws {
         let path = "/api/v1/nodes/\(name)"
-        guard let node = try await get(path), node["metadata"]?["annotations"]?[Self.cordonAnnotation]?.string == cause
+        guard let node = try await get(path),
+            node["metadata"]?["annotations"]?[NodeAnnotation.eventCordon]?.string == cause
         else { return }
-        let marks = JSONValue.object([Self.cordonAnnotation: JSONValue.null])
+        let marks = JSONValue.object([NodeAnnotation.eventCordon: JSONValue.null])
         var metadata: JSONValue = ["annotations": marks]
         if node["metadata"]?["labels"]?[Self.exclusion] == "kopslite" {
             metadata["labels"] = .object([Self.exclusion: JSONValue.null])

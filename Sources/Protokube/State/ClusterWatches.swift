@@ -13,12 +13,13 @@ struct ClusterWatches: Sendable {
 
     private static let conditions: FieldMask = ["type": .all, "status": .all]
     private static let annotations = FieldMask(members: [
-        NodeMarking.annotation: .all, InstancesStep.idAnnotation: .all,
+        NodeMarking.annotation: .all, InstancesStep.idAnnotation: .all, NodeAnnotation.eventCordon: .all,
+        NodeAnnotation.updateCordon: .all, NodeAnnotation.reboot: .all,
     ])
     private static let nodeFields: FieldMask = [
         "metadata": ["creationTimestamp": .all, "labels": .all, "annotations": annotations],
         "spec": ["podCIDR": .all, "providerID": .all, "taints": .all, "unschedulable": .all],
-        "status": ["addresses": .all, "conditions": conditions],
+        "status": ["addresses": .all, "conditions": conditions, "nodeInfo": ["bootID": .all]],
     ]
 
     init(client: @escaping @Sendable () async throws -> KubeClient) {

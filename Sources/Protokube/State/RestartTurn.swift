@@ -10,6 +10,8 @@ struct RestartTurn: Sendable {
     enum Subject: String, CaseIterable, Sendable {
         case apiServer = "api-server"
         case controllers
+
+        var leaseName: String { "kopslite-\(rawValue)-restart" }
     }
 
     var subject = Subject.apiServer

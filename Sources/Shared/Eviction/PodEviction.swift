@@ -43,6 +43,16 @@ package struct PodEviction {
         return refusals.first ?? leaving.first
     }
 
+    /// The paths of the DNS replicas of some nodes if no other node could run them, so that their budget would refuse for ever.
+    package func strandedDNS(on names: [String], among nodes: () async throws -> [JSONValue]) async throws -> [String] {
+        var replicas: [JSONValue] = []
+        for name in names { replicas += try await pods(on: name).filter { DNSPlacement.isReplica($0) && $0.isLivePod } }
+        guard !replicas.isEmpty,
+            try await !nodes().contains(where: { !names.contains($0.objectName) && DNSPlacement.isSuitable($0) })
+        else { return [] }
+        return replicas.map { "/api/v1/namespaces/kube-system/pods/\($0.objectName)" }
+    }
+
     /// Asks one pod to leave; returns why the API server has refused, if it has.
     package func evict(pod: JSONValue) async throws -> String? { try await evict(DrainedPod(object: pod)) }
 

@@ -5,9 +5,13 @@ import HTTP
 
 extension KubeClient {
     /// What the only container of the pod at a path has printed.
-    package func log(ofPod path: String) async throws -> String {
-        let response = try await send("GET", path + "/log")
-        try Self.check(response, "GET", path + "/log")
+    package func log(ofPod path: String) async throws -> String { try await text(at: path + "/log") }
+
+    /// An answer that is no object.
+    package func text(at path: String) async throws -> String {
+        // kubelet refuses a request that accepts only JSON.
+        let response = try await send("GET", path, headers: [(name: "Accept", value: "*/*")])
+        try Self.check(response, "GET", path)
         return String(decoding: response.body, as: UTF8.self)
     }
 

@@ -133,6 +133,12 @@ public struct ClusterLayout: Sendable, Equatable {
     package func account() throws(StoreError) -> StoreKey { try key("cloud", "account.json") }
     /// The progress of a rolling update, which only operators read.
     public func rollout() throws(StoreError) -> StoreKey { try key("rollout", "progress.json") }
+    /// Tells control planes, which may not read ``rollout()``, that a rolling update is unfinished.
+    package func rolloutMarker() throws(StoreError) -> StoreKey { try key("etcd", "rolling-update") }
+    /// The last report of a worker that has been replaced by a repair.
+    package func repairReport(of instance: String, turn: Int) throws(StoreError) -> StoreKey {
+        try key("repairs", "\(turn)-\(instance).json")
+    }
     /// The progress of a takeover from kops, which only operators read.
     package func takeover() throws(StoreError) -> StoreKey { try key("rollout", "takeover.json") }
     /// The addresses of the API servers: one object, so that workers need not list.

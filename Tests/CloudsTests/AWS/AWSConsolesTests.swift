@@ -35,7 +35,7 @@ struct AWSConsolesTests {
         let environment = ["AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing"]
         let context = StoreContext(http: ec2, environment: environment, clock: TestClock())
         let cloud = AWSCloud { _ in AWSClient(region: "us-east-1", context: context) }
-        return await MachineConsoles(cloud: cloud, cluster: "demo", providers: .supported).files(
+        return await MachineConsoles(cloud: cloud, cluster: "demo").files(
             of: (1...20).map { "i-\($0)" }
         )
     }

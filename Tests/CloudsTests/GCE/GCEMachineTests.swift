@@ -86,6 +86,28 @@ struct GCEMachineTests {
         }
     }
 
+    @Test func aControlPlaneReplacesOnlyTheWorkersOfAGroupThatAsksForIt() async throws {
+        try await GCEBench.run { bench in
+            try await bench.create()
+            let plane = try await machine(of: "control-plane", in: bench).services
+            let before = try await plane.instances()
+            let worker = try #require(before.first { $0.role == .node })
+            let own = try #require(before.first { $0.role == .controlPlane })
+            await #expect(throws: Failure.self) { try await plane.replace(worker) }
+            try await bench.world.run("set ig nodes spec.repair.after=5m")
+            try await bench.world.run("update cluster --yes")
+            try await bench.fake("settle", [:])
+            await #expect(throws: Failure.self) { try await plane.replace(own) }
+            try await plane.replace(worker)
+            try await bench.fake("settle", [:])
+            let after = try await plane.instances()
+            #expect(after.count == before.count && !after.contains { $0.id == worker.id })
+            #expect(try await bench.world.run("update cluster") == GCEBench.unchanged)
+            try await bench.world.run("delete cluster --yes")
+            #expect(try await bench.objects().keys.sorted() == [])
+        }
+    }
+
     @Test("a group that cannot launch says why") func launchFailure() async throws {
         try await GCEBench.run { bench in
             try await bench.fake("settings", ["stockout": true])

@@ -47,7 +47,7 @@ struct AddonExamples {
         "networking.calico.version": "v3.29.7",
         "authentication.aws.cpuLimit": "1", "authentication.aws.cpuRequest": "20m",
         "cloudConfig.elbSecurityGroup": "sg-0123456789abcdef0", "cloudConfig.nlbSecurityGroupMode": "Managed",
-        "cloudConfig.nodeIPFamilies": ["ipv4"],
+        "cloudConfig.nodeIPFamilies": ["ipv4"], "metalLB.addresses": ["192.0.2.16/28"],
     ]
 
     /// By the start of a field's name.
@@ -55,6 +55,7 @@ struct AddonExamples {
         "addonOverrides.": ["networking.cilium": [:], "addonOverrides": [["name": "cilium"]]],
         "addonOverrides.[].enabled": ["addonOverrides": [["name": "metrics-server"]]],
         "authentication.aws.identityMappings": ["authentication.aws.backendMode": "CRD"],
+        "metalLB.": ["metalLB.addresses": ["192.0.2.0/28"]],
         "clusterAutoscaler.c": ["clusterAutoscaler.expander": "priority"],
         "networking.calico.typhaPrometheus": ["networking.calico.typhaReplicas": 1],
         "networking.calico.vxlanMode": ["networking.calico.encapsulationMode": "vxlan"],

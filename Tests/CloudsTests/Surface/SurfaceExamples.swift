@@ -145,7 +145,8 @@ struct SurfaceExamples {
         "volumeMounts.[].device": "/dev/xvde", "volumeMounts.[].filesystem": "xfs", "volumeMounts.[].path": "/srv/b",
         "kubeDNS.stubDomains": ["example.org": ["10.0.0.2"]], "kubeDNS.externalCoreFile": ". {\n  whoami\n}\n",
         "kubeDNS.affinity": ["nodeAffinity": [:]], "kubeDNS.tolerations": [["operator": "Exists"]],
-        "volumes.[].type": "gp2",
+        "volumes.[].type": "gp2", "reboots.days": ["Mon"], "reboots.hours": "01:00-03:00",
+        "reboots.timeZone": "Europe/Berlin", "repair.after": "5m",
     ]
 
     private static let archive: JSONValue = [
@@ -177,6 +178,7 @@ struct SurfaceExamples {
         "kubeAPIServer.oidc": [
             "kubeAPIServer.oidcIssuerURL": "https://a.example.com", "kubeAPIServer.oidcClientID": "a",
         ],
+        "reboots.": ["reboots.hours": "22:00-04:00"],
         "kubeProxy.enabled": ["networking.cni": [:]],
         "kubelet.evictionSoft": ["kubelet.evictionSoftGracePeriod": "pid.available=2s"],
         "masterKubelet.evictionSoft": ["masterKubelet.evictionSoftGracePeriod": "pid.available=2s"],

@@ -64,6 +64,22 @@ import Testing
         #expect(bench.fileRepository.requests.all.count { $0.hasPrefix(Self.site) } == 2, "each file is read once")
     }
 
+    @Test func localPathIsNoSecondDefaultClass() async throws {
+        let marked = "annotations: {storageclass.kubernetes.io/is-default-class: 'true'}"
+        let classes = ["fast", "local-path"].map {
+            "apiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {name: \($0), \(marked)}\n"
+        }
+        let bench = try await declared(["addon.yaml": classes.joined(separator: "---\n")])
+        // The project's own file is not at hand, so its class is among the operator's.
+        let unmanaged = "spec.addonOverrides[0].name=local-path-provisioner spec.addonOverrides[0].managed=false"
+        try await bench.succeed("set cluster demo.example.com spec.localPathProvisioner.enabled=true \(unmanaged)")
+        let result = await bench.run(Self.update)
+        #expect(
+            result.code == 1 && result.notes.contains("spec.localPathProvisioner.defaultClass: fast is"),
+            "\(result.text)"
+        )
+    }
+
     @Test func aChangeIsPlannedAndRevertedWithoutItsSource() async throws {
         var bench = try await declared(["addon.yaml": Self.configMap("old")])
         try await bench.succeed(Self.update)

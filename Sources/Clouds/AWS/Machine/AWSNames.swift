@@ -13,6 +13,8 @@ package struct AWSNames: Sendable {
     package static let groupTag = "kops.k8s.io/instancegroup"
     /// The tag that marks the control plane's resources.
     package static let controlPlaneTag = "k8s.io/role/master"
+    /// The tag that AWS gives the members of an autoscaling group, and removes when one is detached.
+    package static let memberTag = "aws:autoscaling:groupName"
     /// The tag that marks bastions.
     package static let bastionTag = "k8s.io/role/bastion"
 

@@ -61,6 +61,14 @@ extension EC2Machine: InstanceListing, Attestation {
     func roleKeys() async throws -> RoleKeys { try await client.roleKeys(of: boot.clusterName) }
 }
 
+extension EC2Machine: InstanceReplacing {
+    /// Auto Scaling refuses this for an instance in a warm pool.
+    func replace(_ instance: CloudInstance) async throws {
+        let parameters: JSONValue = ["InstanceId": .string(instance.name), "ShouldDecrementDesiredCapacity": false]
+        try await client.call(.autoscaling, "TerminateInstanceInAutoScalingGroup", parameters)
+    }
+}
+
 extension EC2Machine: WarmPoolMember {
     func targetState() async throws -> String? { try await InstanceIdentity.targetLifecycleState() }
 
@@ -84,6 +92,8 @@ extension CloudInstance {
             isRunning: found.isRunning
         )
         publicAddress = found.publicAddress
+        zone = found.zone
+        isDetached = found.tags[AWSNames.memberTag] == nil
         (details["account"], details["profile"]) = (found.account, found.profile)
     }
 }

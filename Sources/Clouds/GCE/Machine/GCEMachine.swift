@@ -71,7 +71,7 @@ extension GCEMachine: InstanceListing, Attestation {
 
     func instances() async throws -> [CloudInstance] {
         let fields =
-            "id,name,selfLink,description,labels,status,creationTimestamp,networkInterfaces(networkIP,accessConfigs/natIP)"
+            "id,name,zone,selfLink,description,labels,status,creationTimestamp,networkInterfaces(networkIP,accessConfigs/natIP)"
         let (documents, failure) = try await client.survey("instances", filter: names.labelFilter, fields: fields)
         let instances = names.instances(among: documents).map { found in
             var instance = CloudInstance(
@@ -86,6 +86,8 @@ extension GCEMachine: InstanceListing, Attestation {
             instance.id = found.document["id"]?.string
             instance.details = ["path": found.path]
             instance.publicAddress = found.publicAddress
+            instance.zone = found.zone
+            instance.isDetached = found.document["labels"]?[GCENames.detachedLabel] != nil
             return instance
         }
         if let failure { throw PartialListing(instances, because: failure) }
@@ -127,5 +129,15 @@ extension GCEMachine: InstanceListing, Attestation {
         )
         let bytes = Data(base64Encoded: version["payload"]?.text("data") ?? "") ?? Data()
         return try RoleKeys(decoding: String(decoding: bytes, as: UTF8.self))
+    }
+}
+
+extension GCEMachine: InstanceReplacing {
+    /// Its group creates it again; a permission to ask the group itself could not be limited to some groups.
+    func replace(_ instance: CloudInstance) async throws {
+        try await client.change(
+            "DELETE",
+            "projects/\(client.project)/zones/\(instance.zone)/instances/\(instance.name)"
+        )
     }
 }

@@ -8,6 +8,8 @@ package import Core
 package struct GCENames: Sendable {
     package static let clusterLabel = "k8s-io-cluster-name"
     package static let groupLabel = "k8s-io-instance-group"
+    /// The label of a machine that has been taken out of its group.
+    package static let detachedLabel = "kopslite-detached"
     /// How long names and the values of labels may be.
     package static let limit = 63
 

@@ -37,6 +37,7 @@ package struct GCEPlatform: MachinePlatform {
         var services = CloudServices()
         services.volumes = machine
         services.admission = machine
+        services.repair = machine
         services.dnsZone = { CloudDNSZone(id: $0, name: $1, client: machine.client) }
         services.registryCredentials = { _ in try await MetadataServer(context: .live).registryCredentials() }
         return services

@@ -216,7 +216,7 @@ extension CloudInventory.Machine {
         publicAddress = instance.publicAddress
         machineType = document["machineType"]?.string?.resourceName
         launchDigest = LaunchDigest(InstanceTemplate.launch(in: document))
-        isDetached = document["labels"]?[Instance.detachedLabel] != nil
+        isDetached = document["labels"]?[GCENames.detachedLabel] != nil
     }
 }
 
@@ -268,7 +268,7 @@ extension GCECloud: Autoscaling, APIAddressing, MachineConsole {
             let manager = place.manager
         else { return }
         var labels = place.instance.document["labels"] ?? [:]
-        labels[Instance.detachedLabel] = "true"
+        labels[GCENames.detachedLabel] = "true"
         let body: JSONValue = ["labels": labels, "labelFingerprint": place.instance.document["labelFingerprint"] ?? ""]
         try await manager.client.change("POST", "\(place.instance.path)/setLabels", body: body)
         try await place.launchSuccessor()

@@ -38,6 +38,16 @@ package struct GroupLaunch: Sendable, Equatable {
 
     /// What the machines of a role may do in the state store at a URL.
     package func storeAccess(of role: InstanceRole, at url: String) -> StoreAccess {
-        BucketLocation.access(ofAutoscaled: role, in: ClusterLayout(clusterName: cluster.name), at: url)
+        cluster.storeAccess(ofAutoscaled: role, at: url)
+    }
+}
+
+extension ResolvedCluster {
+    /// What the machines that groups launch may do in a store.
+    package func storeAccess(ofAutoscaled role: InstanceRole, at url: String) -> StoreAccess {
+        let layout = ClusterLayout(clusterName: name)
+        let access = BucketLocation.access(ofAutoscaled: role, in: layout, at: url)
+        return role == .controlPlane && !repairDelays.isEmpty
+            ? StoreAccess(forRepairBesides: access, in: layout) : access
     }
 }

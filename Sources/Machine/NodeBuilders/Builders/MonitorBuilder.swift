@@ -9,7 +9,7 @@ struct MonitorBuilder: NodeBuilder {
         return [
             Declare.service(NodeupService.monitor, definition: unit, after: [], restartOn: []),
             Declare.triggeredService(NodeupService.repair, definition: Self.repair, after: []),
-        ]
+        ] + ServedLog.allCases.map { Declare.service($0.unit, definition: $0.definition, after: [], restartOn: []) }
     }
 
     /// The monitor starts it, since it can neither change the machine nor write to the store.

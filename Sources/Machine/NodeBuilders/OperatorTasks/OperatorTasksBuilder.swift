@@ -62,7 +62,7 @@ extension NodeConfig {
     func hasTask(_ id: TaskID) -> Bool { tasks?.contains { $0.name == id.name } == true }
 
     /// Whether `spec.packages` has a package, in any version.
-    func hasPackage(_ name: String) -> Bool { packages.contains { $0.prefix { $0 != "=" } == name } }
+    package func hasPackage(_ name: String) -> Bool { packages.contains { $0.prefix { $0 != "=" } == name } }
 
     /// Those among a machine's tasks that are the operator's.
     package func operatorTasks(among all: [any NodeTask]) -> [any NodeTask] {

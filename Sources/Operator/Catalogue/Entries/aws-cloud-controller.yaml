@@ -1,6 +1,7 @@
 # Only its controller for load balancers runs: kubelet labels its own node, and protokube deletes those of machines that are gone.
 name: aws-cloud-controller
 field: cloudControllerManager
+provides: [loadBalancers]
 clouds: [aws]
 default: true
 releases:

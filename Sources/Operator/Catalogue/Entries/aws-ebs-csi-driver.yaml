@@ -1,5 +1,6 @@
 name: aws-ebs-csi-driver
 field: cloudConfig.awsEBSCSIDriver
+provides: [claims]
 clouds: [aws]
 default: true
 releases: [{version: v1.58.0, kubernetes: ">=1.25.0"}]

@@ -1,5 +1,6 @@
 name: aws-load-balancer-controller
 field: awsLoadBalancerController
+provides: [loadBalancers]
 clouds: [aws]
 chart: true
 namespace: kube-system

@@ -1,5 +1,6 @@
 name: calico
 field: networking.calico
+provides: [policies]
 releases:
 - version: v3.31.3
   kubernetes: ">=1.31.0"

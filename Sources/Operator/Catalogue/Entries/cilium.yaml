@@ -1,5 +1,6 @@
 name: cilium
 field: networking.cilium
+provides: [{$if: settings.enablePolicy != never, $then: policies}]
 chart: true
 namespace: kube-system
 source: https://helm.cilium.io

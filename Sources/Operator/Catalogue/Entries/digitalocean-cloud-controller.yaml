@@ -1,6 +1,7 @@
 # Only its controller for load balancers runs, since kubelet labels its own node.
 name: digitalocean-cloud-controller
 field: cloudControllerManager
+provides: [loadBalancers]
 clouds: [digitalocean]
 releases: [{version: v0.1.45, kubernetes: ">=1.27.0"}]
 source: https://raw.githubusercontent.com/digitalocean/digitalocean-cloud-controller-manager/1f0e05c99d89bc109d02807df788e7431b1e0dd2/releases

@@ -1,6 +1,7 @@
 # The token stays on control planes; the plugin on each node needs none.
 name: digitalocean-csi-driver
 field: cloudConfig.csiDriver
+provides: [claims]
 clouds: [digitalocean]
 releases: [{version: v4.16.0, kubernetes: ">=1.33.0"}]
 source: https://raw.githubusercontent.com/digitalocean/csi-digitalocean/a6e6a6c75c94a9011e0c907f0900b650c5e46d77/deploy/kubernetes/releases/csi-digitalocean-v4.16.0

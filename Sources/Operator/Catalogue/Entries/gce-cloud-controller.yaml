@@ -1,6 +1,7 @@
 # Only its controller for load balancers runs: kubelet labels its own node, and protokube deletes those of machines that are gone.
 name: gce-cloud-controller
 field: cloudControllerManager
+provides: [loadBalancers]
 clouds: [gce]
 default: true
 releases: [{version: v35.0.0, kubernetes: ">=1.29.0"}]

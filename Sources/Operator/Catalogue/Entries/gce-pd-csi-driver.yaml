@@ -1,5 +1,6 @@
 name: gce-pd-csi-driver
 field: cloudConfig.gcpPDCSIDriver
+provides: [claims]
 clouds: [gce]
 default: true
 releases: [{version: v1.22.1, kubernetes: ">=1.25.0"}]

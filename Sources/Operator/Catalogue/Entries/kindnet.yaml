@@ -1,5 +1,6 @@
 name: kindnet
 field: networking.kindnet
+provides: [{$if: settings.networkPolicies != false, $then: policies}]
 releases: [{version: v1.0.0, kubernetes: ">=1.26.0"}]
 source: https://raw.githubusercontent.com/kubernetes-sigs/kindnet/cfb1bcc69ddb80f330f9176138196d40a7fc63c0
 files:

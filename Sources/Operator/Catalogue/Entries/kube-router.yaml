@@ -1,5 +1,6 @@
 name: kube-router
 field: networking.kuberouter
+provides: [policies]
 releases: [{version: v2.10.0, kubernetes: ">=1.21.0"}]
 source: https://raw.githubusercontent.com/cloudnativelabs/kube-router/50354a16b0179c3d72098a55b9cd966b6c9bfad4/daemonset
 files:

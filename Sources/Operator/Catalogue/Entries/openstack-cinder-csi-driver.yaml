@@ -1,6 +1,7 @@
 # The credentials stay on control planes; the plugin on each node needs none.
 name: openstack-cinder-csi-driver
 field: cloudConfig.csiDriver
+provides: [claims]
 clouds: [openstack]
 releases: [{version: v1.36.0, kubernetes: ">=1.33.0"}]
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-openstack/bae07f4939caf612e71c43a3a65eaa42cc2bfbae/manifests/cinder-csi-plugin

@@ -1,6 +1,7 @@
 # Only its controller for load balancers runs, since kubelet labels its own node.
 name: openstack-cloud-controller
 field: cloudControllerManager
+provides: [loadBalancers]
 clouds: [openstack]
 releases: [{version: v1.36.0, kubernetes: ">=1.29.0"}]
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-openstack/bae07f4939caf612e71c43a3a65eaa42cc2bfbae/manifests/controller-manager

@@ -1,6 +1,7 @@
 # The credentials stay on control planes; the plugin on each node needs none.
 name: vsphere-csi-driver
 field: cloudConfig.csiDriver
+provides: [claims]
 clouds: [vsphere]
 releases: [{version: v3.7.3, kubernetes: ">=1.33.0"}]
 source: https://raw.githubusercontent.com/kubernetes-sigs/vsphere-csi-driver/27ec91d0a0fc820724cc5d7a0a2f69d12bc4ff34/manifests/vanilla

@@ -107,6 +107,8 @@ public struct ClusterSpec: Sendable, Equatable {
     package var tasks: [JSONValue] = []
     package var ntp: NTPSpec?
     package var updatePolicy: UpdatePolicy?
+    /// `nil` if only an operator reboots machines.
+    package var reboots: RebootSpec?
 
     /// Creates a specification without any field set.
     public init() {}
@@ -162,6 +164,7 @@ extension ClusterSpec: SpecObject {
         fields.field("hooks", &hooks)
         fields.field("ntp", &ntp)
         fields.field("tasks", &tasks)
+        fields.field("reboots", &reboots)
         fields.field("updatePolicy", &updatePolicy)
         fields.refuse("docker", remedy: "remove it, the runtime is configured automatically")
     }

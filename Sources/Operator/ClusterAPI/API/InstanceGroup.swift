@@ -98,6 +98,8 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     package var tasks: [JSONValue] = []
     package var volumeMounts: [VolumeMountSpec] = []
     package var updatePolicy: UpdatePolicy?
+    /// `nil` if dead workers stay.
+    package var repair: RepairSpec?
 
     /// Creates a specification without any field set.
     public init() {}
@@ -136,6 +138,7 @@ extension InstanceGroupSpec: SpecObject {
         fields.field("zones", &zones)
         fields.field("hooks", &hooks)
         fields.field("tasks", &tasks)
+        fields.field("repair", &repair)
         fields.field("updatePolicy", &updatePolicy)
         fields.field("volumeMounts", &volumeMounts)
         fields.remedy = UnsupportedFields.pendingRemedy

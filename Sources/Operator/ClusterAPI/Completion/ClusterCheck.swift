@@ -68,7 +68,8 @@ public struct ClusterCheck: Sendable {
             accessProblems(), fileProblems(), etcdProblems(), apiAddressProblems(), discoveryProblems(),
             emulationProblems(),
             full.rollingUpdate?.problems() ?? [], flagProblems(), cloudSettingProblems(), rules.problems(in: self),
-            cluster.bootstrapperProblems,
+            cluster.bootstrapperProblems, full.reboots?.problems ?? [],
+            BalancerAddresses(of: full).problems(beside: [:]),
             addonProblems(), issuerProblems(), ContainerdCheck.problems(of: cluster.spec.containerd, in: cluster.spec),
             egressProxyProblems(), registryProblems(), dnsProblems(), clouds.tasks.problems(of: nil, in: cluster),
         ]

@@ -25,13 +25,25 @@ package struct GroupCheck {
             cluster.problems(ofKubelet: group.spec.kubelet),
             FlagRule.problems(ofPackages: group.spec.packages, sysctls: group.spec.sysctlParameters),
             ContainerdCheck.problems(of: group.spec.containerd, in: cluster.spec),
-            kubeletCheck.problems, clouds.tasks.problems(of: group, in: cluster),
+            kubeletCheck.problems, group.spec.repair?.problems(of: group.spec) ?? [],
+            clouds.tasks.problems(of: group, in: cluster), policyProblems(),
         ]
         let problems = unsupported + all.flatMap { $0 }.besides(unsupported)
         return problems + group.document.controlCharacters().besides(problems)
     }
 
     private var spec: SpecPath { SpecPath("spec") }
+
+    private func policyProblems() -> [SpecProblem] {
+        let key = "net.bridge.bridge-nf-call-iptables"
+        guard cluster.spec.addonSettings.part("networkPolicies")?.flag("enabled") == true,
+            (cluster.spec.sysctlParameters + group.spec.sysctlParameters).last(where: { $0.key == key })?.value == "0"
+        else { return [] }
+        let message = "with \(key)=0, spec.networkPolicies would not see the traffic between the pods of one machine"
+        return [
+            SpecProblem(spec.key("sysctlParameters"), message, remedy: "remove that setting, here or in the Cluster")
+        ]
+    }
 
     private func identityProblems() -> [SpecProblem] {
         var problems: [SpecProblem] = []

@@ -59,6 +59,7 @@ public struct Enrollment: Sendable {
                 remedy: "use the machine's own IPv4 address in \(cluster.networkCIDR), other than the API address"
             )
         }
+        try cluster.refuseBalancerAddresses(of: ["the new machine": login.address])
         guard login.isValid else { throw CommandFailure("\"\(login.user ?? "")\" is not a user name") }
         let former = cluster.hosts.first { $0.login.address == login.address }?.login
         self.login = SSHLogin(

@@ -7,8 +7,7 @@ import NodeBuilders
 
 /// Takes nodes out of service as `kubectl drain --ignore-daemonsets --delete-emptydir-data --force` does, and back.
 struct NodeDrain {
-    /// Marks a node that a rolling update has cordoned, so that an operator's own cordon stays.
-    static let annotation = "kopslite.io/cordoned-for-update"
+    static let annotation = NodeAnnotation.updateCordon
     /// What to do about a pod that has not left in time.
     static let remedy = "no machine was deleted; let the pod leave, for example by relaxing its PodDisruptionBudget"
 
@@ -45,7 +44,9 @@ struct NodeDrain {
     /// Undoes ``cordon(_:)``, and removes what was said about the former machine if there is a new one.
     func uncordon(_ name: String, isReplaced: Bool = false) async throws {
         guard let annotations = try await node(name)?["metadata"]?["annotations"]?.object else { return }
-        let names = [Self.annotation] + (isReplaced ? [RolloutPlanner.needsUpdate, CanaryAnnotation.name] : [])
+        let names =
+            [Self.annotation, NodeAnnotation.reboot]
+            + (isReplaced ? [RolloutPlanner.needsUpdate, CanaryAnnotation.name] : [])
         let removed = annotations.filter { names.contains($0.key) }.mapValues { _ in JSONValue.null }
         guard !removed.isEmpty else { return }
         var patch: [String: JSONValue] = ["metadata": ["annotations": .object(removed)]]
@@ -60,6 +61,11 @@ struct NodeDrain {
         try await api.merge(["metadata": ["annotations": marks]], into: Self.path(name))
     }
 
+    /// Tells a drained machine to end a boot.
+    func reboot(_ name: String, ending boot: String) async throws {
+        try await api.merge(NodeAnnotation.ordering(rebootOf: boot), into: Self.path(name))
+    }
+
     func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
 
     /// Cordons nodes and asks their pods to leave, through the API that respects PodDisruptionBudgets.
@@ -71,21 +77,10 @@ struct NodeDrain {
         var reasons: [String?] = []
         for name in names { reasons.append(try await eviction.evict(from: name)) }
         guard let reason = reasons.compactMap(\.self).first else { return nil }
-        try await deleteStrandedDNS(on: names)
-        return reason
-    }
-
-    /// Deletes the DNS replicas of nodes if no other node could run them, since their budget would refuse for ever.
-    private func deleteStrandedDNS(on names: [String]) async throws {
-        var replicas: [JSONValue] = []
-        for name in names {
-            let own = try await pods(on: name)
-            replicas += own.filter { DNSPlacement.isReplica($0) && $0.isLivePod }
+        for pod in try await eviction.strandedDNS(on: names, among: { try await Array(nodes().values) }) {
+            try await api.delete(pod)
         }
-        guard !replicas.isEmpty else { return }
-        let others = try await nodes().filter { !names.contains($0.key) }
-        guard !others.values.contains(where: DNSPlacement.isSuitable) else { return }
-        for pod in replicas { try await api.delete("/api/v1/namespaces/kube-system/pods/\(pod.objectName)") }
+        return reason
     }
 
     private var eviction: PodEviction {

@@ -39,7 +39,7 @@ public struct RollingUpdate: Sendable {
         published = try await PublishedMachines(of: name, in: repository, world)
     }
 
-    /// What would be done; if Kubernetes does not answer, the plan does without it.
+    /// What would be done; if Kubernetes does not answer, the plan does without it, unless it is for reboots.
     public func plan() async throws -> RolloutPlan {
         let launched = try await published.machines()
         var planner = try await RolloutPlanner(
@@ -50,9 +50,17 @@ public struct RollingUpdate: Sendable {
         )
         try await planner.findWarmed(in: published.cloud)
         if !options.isCloudOnly {
-            planner.nodes = try? await NodeDrain(api: world.kubeAPI(of: cluster, in: repository)).nodes()
+            do { planner.nodes = try await NodeDrain(api: world.kubeAPI(of: cluster, in: repository)).nodes() } catch
+                where !options.reboots
+            {}
         }
-        return try planner.plan()
+        var plan = try planner.plan()
+        plan.volumeLoss = await volumeLoss(on: plan.doomed)
+        return plan
+    }
+
+    func volumeLoss(on machines: [String]) async -> VolumeLoss {
+        await VolumeLoss(on: machines, of: cluster, isCloudOnly: options.isCloudOnly, in: repository, world)
     }
 
     /// Carries out a plan; if an earlier update is not finished, what is left of it is planned again.
@@ -73,6 +81,7 @@ public struct RollingUpdate: Sendable {
         for machine in plan.groups.flatMap(\.outdated) where machine.cost == .replace {
             try cluster.launcher.requireReplaceable(machine.name, of: cluster.name, reason: machine.reason)
         }
+        try plan.volumeLoss.refuse()
         try await published.refuseOutdatedGroups(in: plan)
         try await published.prepareSuccessors(in: plan)
     }
@@ -117,12 +126,17 @@ public struct RollingUpdate: Sendable {
     ) async throws -> Outcome {
         let lease = try await RolloutLease(of: cluster.name, in: repository, world, note: observer.progress)
         do {
+            let marker = try ClusterLayout(clusterName: cluster.name).rolloutMarker()
+            if cluster.maintenance != nil { try await repository.store.write([], to: marker, when: .always) }
             let outcome = try await body(Rollout(self, lease: lease, observer: observer))
             if outcome == .paused {
                 try await lease.release(because: "it was paused")
             } else if outcome == .completed, !lease.record.isSettled {
                 try await lease.release(because: "it has left out some instance groups")
             } else {
+                if try await repository.store.read(marker) != nil {
+                    try await repository.store.remove(marker, when: .always)
+                }
                 try await lease.finish()
             }
             return outcome

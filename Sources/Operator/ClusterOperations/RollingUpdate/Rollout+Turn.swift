@@ -4,6 +4,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import KubeAPI
 
 /// What happens to machines when it is their turn.
 extension Rollout {
@@ -24,7 +25,7 @@ extension Rollout {
         } else {
             if let successor = machine.successor { steps.append(launch([successor], prompting: isLaunched)) }
             if machine.cost >= .drain { steps += [drain([machine.name]), watch.pause(update.options.postDrainDelay)] }
-            if !surges { steps += inPlace(machine) }
+            if !surges { steps += machine.reboots ? reboot(machine) : inPlace(machine) }
         }
         let serving = { [machine.successor ?? machine.name].filter { !$0.isEmpty } }
         if let interval = update.options.intervals[machine.role] {
@@ -66,7 +67,13 @@ extension Rollout {
                 throw CommandFailure("\(timeout)", remedy: NodeDrain.remedy)
             }
         }
-        return .sequence([.action { [self] in observer.progress("draining \(names)") }, guarded])
+        let volumes = RolloutStep.action { [self] in
+            do { try await refuseVolumeLoss(on: machines.filter(watch.doomed.contains), isFinal: true) } catch {
+                for machine in machines { try? await watch.drain().uncordon(machine) }
+                throw error
+            }
+        }
+        return .sequence([.action { [self] in observer.progress("draining \(names)") }, guarded, volumes])
     }
 
     func uncordon(_ machine: String) async throws {
@@ -97,6 +104,14 @@ extension Rollout {
             )
         }
         try await watch.refuseFailures()
+        try await refuseVolumeLoss(on: machines.filter { $0.cost == .replace }.map(\.name))
+    }
+
+    /// Volumes may have been made since the plan.
+    func refuseVolumeLoss(on machines: [String], isFinal: Bool = false) async throws {
+        if update.cluster.hasLocalPathProvisioner {
+            try await update.volumeLoss(on: machines).refuse(alsoInDoubt: isFinal)
+        }
     }
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {
@@ -106,7 +121,7 @@ extension Rollout {
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
         try await lease.change { _ in }
-        guard machine.cost == .restart else { return }
+        guard machine.updateCost == .restart else { return }
         try await watch.kubernetes("releasing \(machine.name)") {
             try await $0.hold(machine.name, node: $0.node(machine.name), settings: nil)
         }
@@ -123,15 +138,43 @@ extension Rollout {
 
     /// The steps for a machine that keeps its name.
     private func inPlace(_ machine: RolloutPlan.Machine) -> [RolloutStep] {
-        let ready = watch.untilReady([machine.name], prompting: machine.cost < .drain)
+        let ready = watch.untilReady([machine.name], prompting: machine.updateCost < .drain)
         if machine.cost == .replace {
             // A drain may have taken minutes.
             return [
                 watch.untilQuorum(without: machine.name), .action { [self] in try await replace(machine.name) }, ready,
             ]
         }
-        guard machine.cost == .drain || update.options.isCloudOnly else { return [ready] }
+        guard machine.updateCost == .drain || update.options.isCloudOnly else { return [ready] }
         return [.action { [self] in await apply(on: machine) }, ready]
+    }
+
+    /// The steps for a drained machine that needs a reboot, which comes after any other change.
+    private func reboot(_ machine: RolloutPlan.Machine) -> [RolloutStep] {
+        let name = machine.name
+        var isOrdered = false
+        let cycle = watch.wait("\(name) did not come back from its reboot", within: update.options.validationTimeout) {
+            [self] drain in
+            guard let node = try await drain.node(name), let boot = node.bootID else { return "\(name) has no Node" }
+            if lease.record.turns[name]?.endedBoot == nil {
+                guard node.needsReboot else { return nil }
+                try await lease.change { $0.turns[name]?.endedBoot = boot }
+            }
+            guard boot == lease.record.turns[name]?.endedBoot else {
+                return node.trueCondition(NodeConditionType.rebootRequired).map {
+                    "\(name): \($0["message"]?.string ?? "it still asks for a reboot")"
+                }
+            }
+            if !isOrdered {
+                observer.progress("rebooting \(name)")
+                try await drain.reboot(name, ending: boot)
+                isOrdered = true
+            }
+            return "\(name) has not rebooted yet"
+        }
+        return (machine.updateCost == .nothing ? [] : inPlace(machine)) + [
+            watch.untilQuorum(without: name), cycle, watch.untilReady([name]),
+        ]
     }
 
     private func replace(_ machine: String) async throws {

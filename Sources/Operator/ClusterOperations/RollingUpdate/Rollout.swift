@@ -29,7 +29,10 @@ final class Rollout {
 
     func run(_ shown: RolloutPlan) async throws -> RollingUpdate.Outcome {
         var plan = shown
-        if lease.isResumed || shown.unfinished != nil {
+        // An unattended reboot may have saved this one the trouble.
+        let mayBeOutdated = update.cluster.maintenance?.reboots != nil
+        if mayBeOutdated { try await watch.complete(watch.untilNoUnattendedReboot()) }
+        if mayBeOutdated && update.options.reboots || lease.isResumed || shown.unfinished != nil {
             try await recover()
             plan = try await update.plan()
             try await update.requireSuccessors(in: plan)
@@ -51,13 +54,12 @@ final class Rollout {
 
     private func prepare(_ plan: RolloutPlan) async throws {
         let machines = plan.groups.flatMap(\.machines)
-        watch.doomed = Set(machines.filter { $0.cost == .replace }.map(\.name))
-            .union(plan.groups.flatMap { $0.surplus + $0.spares })
+        watch.doomed = Set(plan.doomed)
         try await lease.change { record in
             record.isForced = record.isForced || update.options.isForced
             record.forced = Set(record.forced + machines.filter(\.isForced).map(\.name)).sorted()
         }
-        try await hold(machines) { $0.cost == .restart }
+        try await hold(machines) { $0.updateCost == .restart }
     }
 
     /// Leaves in the record only what concerns groups outside of the plan.
@@ -178,6 +180,7 @@ final class Rollout {
         guard !machines.isEmpty else { return }
         try await lease.change { $0.leaving = machines }
         try await watch.complete(drain(machines))
+
         try await remove(machines)
     }
 

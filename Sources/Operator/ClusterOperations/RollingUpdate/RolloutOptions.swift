@@ -10,6 +10,8 @@ public struct RolloutOptions: Sendable {
     public var roles: [InstanceRole] = []
     /// Whether to replace machines even if they are up to date.
     public var isForced = false
+    /// Whether to also drain and reboot the machines that need a reboot.
+    public var reboots = false
     /// Whether to do without the Kubernetes API, so that nothing is drained and only machines' reports are awaited.
     public var isCloudOnly = false
     /// Whether to add and remove workers until each group has its size.
@@ -31,7 +33,8 @@ public struct RolloutOptions: Sendable {
         if resizes { return "kopslite reconcile cluster \(cluster) --yes" }
         let filters = ["--instance-group": groups, "--instance-group-roles": roles.map(\.rawValue)]
             .filter { !$1.isEmpty }.map { "\($0) \($1.joined(separator: ","))" }.sorted()
-        return (["kopslite rolling-update cluster \(cluster) --yes"] + filters + (isCloudOnly ? ["--cloudonly"] : []))
+        let flags = (isCloudOnly ? ["--cloudonly"] : []) + (reboots ? ["--reboot"] : [])
+        return (["kopslite rolling-update cluster \(cluster) --yes"] + filters + flags)
             .joined(separator: " ")
     }
 

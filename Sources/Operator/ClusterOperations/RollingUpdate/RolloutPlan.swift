@@ -39,6 +39,12 @@ public struct RolloutPlan: Sendable {
         var isProven = true
         /// Whether it is replaced only because somebody has asked for it.
         var isForced = false
+        /// What the generation alone costs, for a machine that is to be rebooted.
+        var costBesidesReboot: MachineCost?
+
+        var reboots: Bool { costBesidesReboot != nil && cost < .replace }
+        /// What applying the generation costs.
+        var updateCost: MachineCost { reboots ? costBesidesReboot ?? cost : cost }
 
         /// Whether it has been launched as declared, and only has yet to report that it works.
         package var isStarting: Bool { needsUpdate && cost == .nothing && generation == nil && !isDetached }
@@ -83,6 +89,13 @@ public struct RolloutPlan: Sendable {
     public let groups: [Group]
     /// What became of an earlier rolling update that this one finishes; `nil` if there is none.
     public let unfinished: String?
+    package internal(set) var volumeLoss = VolumeLoss()
+    package internal(set) var warnings: [String] = []
+
+    /// The machines whose disks are lost.
+    var doomed: [String] {
+        groups.flatMap { $0.machines.filter { $0.cost == .replace }.map(\.name) + $0.surplus + $0.spares }
+    }
 
     /// Whether there is nothing to do.
     public var isEmpty: Bool { unfinished == nil && groups.allSatisfy(\.isEmpty) }
@@ -98,18 +111,18 @@ extension RolloutPlan.Group {
         }
         var lines = step("delete from the warm pool", outdatedWarmed)
         lines += step("drain and delete", spares) + step("launch", missing)
-        let kinds = Dictionary(grouping: outdated) { "\($0.cost) \($0.reason)" }.values
+        let kinds = Dictionary(grouping: outdated) { "\($0.cost) \($0.reboots) \($0.reason)" }.values
         for machines in kinds.sorted(by: { ($0[0].cost, $1[0].reason) > ($1[0].cost, $0[0].reason) }) {
             let (first, count) = (machines[0], Count.of(machines.count, "machine"))
             let pace = first.cost < .restart || machines.count == 1 ? "" : ", \(min(width, machines.count)) at a time"
-            let extra = first.cost < .drain || surge == 0 ? "" : ", with \(Count.of(surge, "extra machine"))"
+            let extra = first.updateCost < .drain || surge == 0 ? "" : ", with \(Count.of(surge, "extra machine"))"
             let action =
                 switch first.cost {
                 case .nothing:
                     machines.allSatisfy(\.isStarting) ? "wait for \(count) to start" : "nothing changes on \(count)"
                 case .reload: "reload \(count) without disturbing pods"
                 case .restart: "restart services on \(count)"
-                case .drain: "drain and update \(count)"
+                case .drain: "drain and \(first.reboots ? "reboot" : "update") \(count)"
                 case .replace: "drain and replace \(count)"
                 }
             lines.append(action + pace + extra + (first.reason.isEmpty ? "" : " (\(first.reason))"))

@@ -58,8 +58,17 @@ package struct RolloutPlanner {
         }
         return RolloutPlan(
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
-            unfinished: record?.state
+            unfinished: record?.state,
+            warnings: options.reboots ? unaware(among: groups) : []
         )
+    }
+
+    private func unaware(among groups: [RolloutPlan.Group]) -> [String] {
+        let names = groups.flatMap(\.machines).map(\.name).filter {
+            board.report(of: "nodeup", on: $0)?.understands(.maintenance) == false
+        }
+        return names.isEmpty
+            ? [] : ["the nodeup of \(TrafficCheck.listing(names)) is too old to say whether a reboot is pending"]
     }
 
     /// What is out of service anyway comes first.
@@ -119,12 +128,17 @@ package struct RolloutPlanner {
         let (own, shared) = (group.spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
         let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? launcher.defaultSurge
         let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(size, roundingUp: false) ?? 0
-        let drained = group.machines.indices.filter { group.machines[$0].cost >= .drain }
+        let drained = group.machines.indices.filter { group.machines[$0].updateCost >= .drain }
         let eligible = drained.count { launcher.launchesSuccessors || group.machines[$0].twin != nil }
         if !options.isCloudOnly { group.surge = min(surge, eligible) }
         // Once a successor runs, there is no use in updating the old machine as well.
         if group.surge > 0 { for index in drained { group.machines[index].cost = .replace } }
         group.width = max(1, group.surge + unavailable)
+        // A machine that reboots has no successor beside it.
+        if group.machines.contains(where: \.reboots) {
+            group.width = max(1, unavailable)
+            group.surge = min(group.surge, group.width)
+        }
     }
 
     private func reported(_ found: CloudInventory.Machine) -> RolloutPlan.Machine {
@@ -153,6 +167,11 @@ package struct RolloutPlanner {
         if change.cost < .replace, let reason = forcing(name) {
             change = MachineChange(cost: .replace, reason: reason)
             machine.isForced = true
+        }
+        let isRebooting = record?.turns[name]?.endedBoot != nil && !options.isCloudOnly
+        if change.cost < .replace, isRebooting || options.reboots && nodes?[name]?.needsReboot == true {
+            machine.costBesidesReboot = change.cost
+            change.cost = .drain
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
         let isReady = (nodes.map { $0[name]?.isWorking == true } ?? true) && report?.faults.first == nil

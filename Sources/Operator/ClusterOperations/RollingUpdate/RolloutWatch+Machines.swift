@@ -23,6 +23,7 @@ extension RolloutWatch {
             let nodes = try await drain.nodes()
             // Nothing more is lost with a machine that is out of service, and updating it may be the cure.
             guard let node = nodes[machine.name], node.isReady, !NodeDrain.isCordonedForUpdate(node) else { return nil }
+            if let reason = RebootCordon.objection(to: machine.name, among: nodes.values) { return reason }
             if let group = vacantControlPlane() {
                 let failure = try await update.published.groups().launchFailures[group]
                 return "instance group \(group) has no machine" + (failure.map { "; \($0)" } ?? "")
@@ -44,6 +45,15 @@ extension RolloutWatch {
             return absence(among: workloads, on: others)
         }
         return .sequence([untilQuorum(without: machine.name), health])
+    }
+
+    /// Waits until protokube has called off a drain, or its machine is down; this update may be what mends it.
+    func untilNoUnattendedReboot() -> RolloutStep {
+        wait("the rolling update could not begin", within: limit) { drain in
+            try await drain.nodes().values.first { node in
+                node.isReady && RebootCordon(of: node).map { $0.boot == node.bootID } == true
+            }.map { "\($0.objectName) has its turn for an unattended reboot" }
+        }
     }
 
     /// The first workload or static pod that should exist but does not; where DNS replicas run holds nothing up.

@@ -62,6 +62,20 @@ extension ClusterUpdate {
 
         let removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
         try await refuseEncryptionBesideOlderMachines()
+        var addresses = cluster.recordedAddresses ?? [:]
+        for machine in launched { addresses[machine.name] = machine.address }
+        try cluster.refuseBalancerAddresses(of: addresses)
+        let classWarnings = try await refuseSecondDefaultClass(
+            over: stored.standing.generation,
+            isRunning: !stored.board.reports.isEmpty
+        )
+        let loss = await VolumeLoss(
+            on: removal.machines,
+            of: cluster,
+            isCloudOnly: request.skipsDrain,
+            in: repository,
+            world
+        )
         try OlderMachineCheck(cluster: cluster, board: stored.board).run(publishing: desired.objects, over: inForce)
         changes += try await rollbackChanges(publishing: desired.objects, checked, beside: stored)
 
@@ -71,7 +85,7 @@ extension ClusterUpdate {
         return UpdatePlan(
             changes: changes,
             acceptedDigests: checked.acceptedDigests,
-            addonWarnings: try await addonWarnings(about: desired.objects, over: stored.standing),
+            addonWarnings: try await addonWarnings(about: desired.objects, over: stored.standing) + classWarnings,
             addons: addons,
             missing: stored.missing,
             lock: checked.lock,
@@ -81,6 +95,7 @@ extension ClusterUpdate {
             view: repository,
             desired: desired,
             removal: removal,
+            volumeLoss: loss,
             found: found,
             location: location,
             scope: request.scope

@@ -89,6 +89,8 @@ public struct ClusterUpdate: Sendable {
     }
 
     private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
+        try plan.volumeLoss.refuse()
+        for line in plan.volumeLoss.warnings { progress("warning: \(line)") }
         try await drainDeparting(plan.removal, progress: progress)
         try await confirmStore()
         if let edit = request.edit {

@@ -116,6 +116,9 @@ struct GenerationRenderer {
         }
         if spec.ntp?.managed ?? hasNodeDefaults { config.timeServers = cluster.rules.timeServers }
         config.updatePolicy = group.spec.updatePolicy ?? spec.updatePolicy
+        if config.role == .controlPlane, cluster.maintenance?.reboots?.timeZone != nil, !config.hasPackage("tzdata") {
+            config.packages.append("tzdata")
+        }
         if hasNodeDefaults { config.hasNodeDefaults = true }
     }
 
@@ -173,6 +176,7 @@ struct GenerationRenderer {
         if !variables.isEmpty { controlPlane.variables = Dictionary(uniqueKeysWithValues: variables) }
         controlPlane.tokenWebhook = cluster.addonNeeds.lazy.compactMap(\.tokenWebhook).first
         controlPlane.names = names
+        controlPlane.maintenance = cluster.maintenance
         if cluster.canReturnToKops { controlPlane.awaitsSnapshot = true }
         var complete = config
         complete.controlPlane = controlPlane

@@ -15,6 +15,24 @@ struct OlderMachineCheck {
         try check(Self.newerSettings, needing: .tasks, in: objects, over: inForce)
         try check(Self.metricsSettings, needing: .metrics, in: objects, over: inForce)
         try check(Self.etcdVariables, needing: .etcdVariables, in: objects, over: inForce)
+        try checkMaintenance(over: inForce?.nodes.values.lazy.compactMap(\.controlPlane).first?.maintenance)
+    }
+
+    /// Control planes give out the turns, and every machine has to follow the order to reboot.
+    private func checkMaintenance(over old: MaintenanceConfig?) throws {
+        guard let new = cluster.maintenance else { return }
+        let reboots = new.reboots != nil && old?.reboots == nil
+        let group = new.repairs.keys.filter { old?.repairs[$0] == nil && cluster.facts.launching == .byGroups }.min()
+        guard let field = reboots ? "spec.reboots" : group.map({ "spec.repair of \($0)" }) else { return }
+        let older = cluster.machines.filter { machine in
+            (reboots || machine.role == .controlPlane)
+                && machine.role.agents.contains {
+                    board.report(of: $0, on: machine.name)?.understands(.maintenance) == false
+                }
+        }
+        try MachineReplacement(of: older.map(\.name), in: cluster.name)?.refuse(
+            "have an agent that is too old for \(field), so leave that out until they are replaced"
+        )
     }
 
     private func check(

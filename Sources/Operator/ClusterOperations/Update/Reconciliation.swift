@@ -26,7 +26,15 @@ public struct Reconciliation {
         self.options.resizes = true
         update = try ClusterUpdate(request, in: world)
         var planned = try await update.plan()
-        rollout = try await update.rollout(after: planned, options: self.options)
+        var rollout = try await update.rollout(after: planned, options: self.options)
+        rollout.volumeLoss = await VolumeLoss(
+            on: rollout.doomed,
+            of: update.cluster,
+            isCloudOnly: options.isCloudOnly,
+            in: update.repository,
+            world
+        )
+        self.rollout = rollout
         planned.rollout = rollout
         changes = planned
         if let expected { try planned.require(digest: expected) }
@@ -45,6 +53,7 @@ public struct Reconciliation {
     ) async throws -> RollingUpdate.Outcome {
         let (name, repository, world) = (update.cluster.name, update.repository, update.world)
         try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
+        try rollout.volumeLoss.refuse()
         if !changes.isEmpty { try await update.apply(changes, progress: progress) }
         let rolling = try await RollingUpdate(of: name, options: options, in: repository, world)
         let outcome = try await rolling.run(rolling.plan(), observer: observer)

@@ -29,6 +29,7 @@ public struct UpdatePlan {
     /// The objects for nodes and the resources in the cloud, as far as they do not depend on missing keys.
     package let desired: (objects: [String: [UInt8]], cloud: DesiredCloud)
     package let removal: MachineRemoval
+    let volumeLoss: VolumeLoss
     /// What the cloud had; `nil` if the request leaves it alone.
     package let found: (any CloudSnapshot)?
     /// The account and region that the changes are for; `nil` if the cloud has none.
@@ -57,7 +58,8 @@ public struct UpdatePlan {
             }
             return lines.isEmpty ? nil : ([title] + lines).joined(separator: "\n")
         }
-        let steps = removal.order.enumerated().map { "  \($0 + 1). \($1)" }
+        let steps =
+            removal.order.enumerated().map { "  \($0 + 1). \($1)" } + volumeLoss.warnings.map { "  warning: \($0)" }
         return (sections + (steps.isEmpty ? [] : [(["In this order:"] + steps).joined(separator: "\n")]))
             .joined(separator: "\n\n")
     }

@@ -33,6 +33,8 @@ struct ClusterObservation: Sendable {
     var addons: AddonSurvey?
     /// Why the add-ons could not be checked.
     var addonFailure: String?
+    /// What the cluster has been asked for, but does not provide.
+    var unserved: [ValidationReport.Problem] = []
     /// How long the Lease of each node lasts, in seconds.
     var leaseDurations: [String: Int] = [:]
     /// When each node last renewed its Lease, by its own clock.
@@ -131,6 +133,13 @@ struct ClusterObservation: Sendable {
             }
             let builtIn = await SystemWorkloads.builtIn(of: current)
             result.workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn)
+            result.unserved = await UnservedObjects(
+                cluster: cluster,
+                api: api,
+                generation: current,
+                pods: result.pods,
+                now: result.taken
+            ).warnings()
             if let current, current.manifest.objects[AddonIndex.objectName] != nil {
                 do {
                     result.addons = try await AddonSurvey(of: current, in: api)

@@ -40,7 +40,7 @@ struct ClusterValidation {
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
         var warnings =
             agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings() + takeoverWarnings()
-        warnings += healthWarnings()
+        warnings += healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
         warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)

@@ -41,7 +41,7 @@ package struct PublishedAddons: Sendable, Equatable {
 
 extension PublishedAddons {
     /// Reads and verifies those of a generation.
-    init(of generation: Generation) async throws {
+    package init(of generation: Generation) async throws {
         for name in generation.manifest.objects.keys {
             if name == AddonIndex.objectName { index = try AddonIndex(json: await generation.object(named: name)) }
             guard let key = AddonIndex.key(of: name), Addon.Origin.split(key).origin != .builtIn else { continue }

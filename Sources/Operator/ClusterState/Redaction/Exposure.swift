@@ -129,6 +129,7 @@ enum Exposure {
         serverIP serviceClusterIPRange serviceNodePortRange spotAllocationStrategy sshAccess sshKeyName subnets
         suspendProcesses systemReserved systemReservedCgroup taints target tenancy tlsCipherSuites tlsMinVersion
         topologyManagerPolicy type updatePolicy upstreamNameservers version volumeType zone zones
+        addresses days helperImage hours timeZone
         allocationId before bucket bucketPrefix privateIPv4Address requires sslCertificate sslPolicy
         availabilityZoneHints clusterName dnsServers externalNetwork externalSubnet floatingNetwork floatingSubnet method
         vSphereDatacenter vSphereDatastore vSphereFolder vSphereNetwork vSphereResourcePool vSphereServer

@@ -46,6 +46,8 @@ package struct RolloutRecord: Codable, Sendable, Equatable {
         package var step = Step.started
         /// The boot ID of the machine that is replaced, by which its Node's old status is recognized.
         package var formerBoot: String?
+        /// The ID of the boot that the machine has been told to end.
+        package var endedBoot: String?
         /// The instance group and the address of a machine whose name will not come back, for the hook after its turn.
         package var group, address: String?
 

@@ -8,6 +8,8 @@ package struct TrafficCheck: Sendable, Equatable {
         case pods, mtu, service, dns, api, logs, exec, metadata
         case loadBalancer = "load-balancer"
         case claim
+        /// Only where policies should be enforced.
+        case policy
         /// The removal of the checks' namespace; it is only listed if it has not worked.
         case cleanup
     }
@@ -70,6 +72,7 @@ package struct TrafficOptions: Sendable {
     package var image = defaultImage
     package var checksLoadBalancer = false
     package var checksClaim = false
+    package var checksPolicy = false
     /// The limit for each wait; `nil` for two minutes, or five where the cloud has to create something.
     package var timeout: Duration?
     /// The file whose user makes the checks; `nil` for an administrator.
@@ -82,6 +85,6 @@ package struct TrafficOptions: Sendable {
 
     package var kinds: [TrafficCheck.Kind] {
         [.pods, .mtu, .service, .dns, .api, .logs, .exec, .metadata] + (checksLoadBalancer ? [.loadBalancer] : [])
-            + (checksClaim ? [.claim] : [])
+            + (checksClaim ? [.claim] : []) + (checksPolicy ? [.policy] : [])
     }
 }

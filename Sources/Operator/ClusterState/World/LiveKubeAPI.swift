@@ -26,6 +26,8 @@ package struct LiveKubeAPI: KubernetesAPI {
 
     package func log(ofPod path: String) async throws -> String { try await first { try await $0.log(ofPod: path) } }
 
+    package func text(at path: String) async throws -> String { try await first { try await $0.text(at: path) } }
+
     package func exec(_ command: [String], inPod path: String) async throws -> String {
         try await first { try await $0.exec(command, inPod: path) }
     }

@@ -67,11 +67,16 @@ public protocol KubernetesAPI: Sendable {
     func create(_ object: JSONValue, in path: String) async throws
     /// What the only container of the pod at a path has printed.
     func log(ofPod path: String) async throws -> String
+    /// An answer that is no object, such as a file below a node's `proxy/logs`.
+    func text(at path: String) async throws -> String
     /// Runs a command in the only container of the pod at a path, and returns its standard output.
     func exec(_ command: [String], inPod path: String) async throws -> String
 }
 
 extension KubernetesAPI {
+    /// Throws; for clients that only handle objects.
+    public func text(at path: String) async throws -> String { throw CommandFailure("this client cannot read files") }
+
     /// Throws; for clients that only handle objects.
     public func log(ofPod path: String) async throws -> String {
         throw CommandFailure("this client cannot read the logs of pods")

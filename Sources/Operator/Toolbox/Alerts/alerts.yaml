@@ -29,6 +29,21 @@
   for: 24h
   severity: warning
   summary: A change has waited for a day for a drain of {{ $labels.machine }}.
+- alert: KopsliteRebootPending
+  expr: kopslite_reboot_required == 1
+  for: 24h
+  severity: warning
+  summary: The machine {{ $labels.machine }} has needed a reboot for a day.
+- alert: KopsliteRebootStuck
+  expr: max by (cluster) (kopslite_protokube_step_failing{code="reboot-stuck"} and on (cluster, machine) FRESH)
+  for: 5m
+  severity: critical
+  summary: A machine has not come back from its reboot, so no other is rebooted or repaired.
+- alert: KopsliteRepairHeld
+  expr: max by (cluster, code) (kopslite_protokube_step_failing{code=~"repair-.*"} and on (cluster, machine) FRESH)
+  for: 5m
+  severity: warning
+  summary: Dead workers are not replaced, because of {{ $labels.code }}.
 - alert: KopsliteMachineDrifted
   expr: kopslite_nodeup_drifted_tasks > 0
   for: 1h
@@ -47,7 +62,7 @@
 - alert: KopsliteProtokubeFailing
   expr: >-
     max without (code) (kopslite_protokube_step_failing{step!~"backup-.*|discovery|dns-names|gossip",
-    code!~"etcd-alarm-.*|etcd-volume-low|etcd-quota-near"})
+    code!~"etcd-alarm-.*|etcd-volume-low|etcd-quota-near|reboot-(stuck|held|needs-operator|not-drained)|repair-.*"})
   for: 30m
   severity: warning
   summary: The step {{ $labels.step }} of protokube fails on {{ $labels.machine }}.

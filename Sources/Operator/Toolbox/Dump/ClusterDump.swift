@@ -93,7 +93,7 @@ package struct ClusterDump {
         let parts = key.parts.dropFirst()
         switch parts.first {
         case "status": return (["machines"] + parts.dropFirst()).joined(separator: "/")
-        case "spec", "discovery": return parts.joined(separator: "/")
+        case "spec", "discovery", "repairs": return parts.joined(separator: "/")
         case "etcd" where !parts.contains("backups"): return parts.joined(separator: "/")
         default: return nil
         }
@@ -208,8 +208,19 @@ package struct ClusterDump {
             files.add(await MachineLogs(cloud: control, cluster: name).files(of: names))
         } else if let consoles = cloud as? any MachineConsole {
             files.add(
-                await MachineConsoles(cloud: consoles, cluster: name, providers: repository.providers).files(of: names)
+                await MachineConsoles(cloud: consoles, cluster: name).files(of: names)
             )
+        }
+        let unreached = names.filter { files.contents["machines/\($0)/journal.log"] == nil }
+        guard !unreached.isEmpty else { return }
+        await files.gather("the logs that kubelets serve") { files in
+            let api = try await world.kubeAPI(
+                of: ClusterResolver(in: repository).resolvedToInspect(name),
+                in: repository
+            )
+            // Otherwise each machine would wait for an API that is down.
+            _ = try await api.get("/version")
+            files.add(await KubeletLogs(api: api).files(of: unreached))
         }
     }
 }

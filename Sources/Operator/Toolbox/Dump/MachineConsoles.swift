@@ -9,7 +9,6 @@ import Core
 struct MachineConsoles: Sendable {
     let cloud: any MachineConsole
     let cluster: String
-    let providers: ProviderList
 
     func files(of machines: [String]) async -> DumpFiles {
         guard let first = machines.first else { return DumpFiles() }
@@ -28,9 +27,7 @@ struct MachineConsoles: Sendable {
         } else if !others.isEmpty {
             all.omissions.append("the consoles of the other machines, for the same reason")
         }
-        all.omissions.append(
-            "the machines' logs: machines on \(providers.named(cloud.name)?.title ?? cloud.name) cannot be entered; run journalctl on them"
-        )
+
         return all
     }
 

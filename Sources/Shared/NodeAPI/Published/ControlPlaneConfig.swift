@@ -32,6 +32,8 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     public var names: PublishedNames?
     /// Whether the cluster's data comes from a takeover, so that a machine offers no API before that; `nil` means no.
     package var awaitsSnapshot: Bool?
+    /// `nil` if machines are neither rebooted nor repaired.
+    package var maintenance: MaintenanceConfig?
 
     /// Creates a configuration from its parts.
     public init(

@@ -14,6 +14,8 @@ package enum FeatureLevel: Int, CaseIterable, Sendable {
     case health
     /// It gives etcd the operator's variables and quota.
     case etcdVariables
+    /// It reports pending reboots, and reboots and repairs machines.
+    case maintenance
 
     /// The number that the agents of this release report.
     package static let current = allCases.count

@@ -29,3 +29,18 @@ extension StoreAccess {
         }
     }
 }
+
+extension StoreAccess {
+    /// The access of control planes, with what they need if a group asks for repair.
+    package init(forRepairBesides other: Self, in layout: ClusterLayout) {
+        rules =
+            other.rules + [
+                Rule(pattern: [layout.clusterName, "status", "**"], verbs: [.read], purpose: "why a worker is dead"),
+                Rule(
+                    pattern: [layout.clusterName, "repairs", "**"],
+                    verbs: [.write],
+                    purpose: "the last reports of replaced workers"
+                ),
+            ]
+    }
+}

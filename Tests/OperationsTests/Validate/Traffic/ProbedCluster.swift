@@ -16,6 +16,8 @@ actor ProbedCluster: KubernetesAPI {
         var dnsHasEndpoint = true
         var hasStorageClass = true
         var bindsClaims = true
+        /// The role of the pods that do not fare as the policy says.
+        var wronged = ""
         /// Called before each request; it may throw.
         var before: @Sendable (_ path: String) throws -> Void = { _ in }
     }
@@ -72,7 +74,7 @@ actor ProbedCluster: KubernetesAPI {
 
     func delete(_ path: String) throws {
         try begin(path)
-        objects = objects.filter { !$0.key.hasPrefix(path) }
+        objects = objects.filter { !$0.key.contains(path.trimmingPrefix("/api/v1")) }
     }
 
     func merge(_ patch: JSONValue, into path: String) { patched.append(path) }
@@ -99,6 +101,9 @@ actor ProbedCluster: KubernetesAPI {
         guard let node = pod.podNode else { return faults.bindsClaims ? Self.ended("") : ["phase": "Pending"] }
         visited.insert(node)
         if let status = faults.statuses[node] { return status }
+        if let role = ["denied", "admitted"].first(where: pod.objectName.hasPrefix) {
+            return role == faults.wronged ? Self.ended("policy failed\n", code: 1) : Self.ended("policy ok\n")
+        }
         // The node's name stands for the pod's address.
         guard pod.objectName.hasPrefix("ask") else {
             return ["podIP": .string(node), "containerStatuses": [["state": ["running": [:]]]]]

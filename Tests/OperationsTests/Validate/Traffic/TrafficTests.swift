@@ -53,6 +53,14 @@ import Testing
         #expect(check?.status == status && words.allSatisfy { check?.message.contains($0) == true }, "\(check as Any)")
     }
 
+    @Test(arguments: [("", "denies and admits"), ("denied", "a policy denies them"), ("admitted", "drops too much")])
+    func aPolicyHasToDenyAndToAdmit(wronged: String, words: String) async throws {
+        var options = TrafficOptions()
+        options.checksPolicy = true
+        let checks = try await run(options: options) { $0.wronged = wronged }
+        expect(checks[.policy], is: wronged.isEmpty ? .passed : .failed, saying: words)
+    }
+
     @Test func aHealthyClusterPassesEveryCheck() async throws {
         let checks = try await run { _ in }
         #expect(checks.values.allSatisfy { $0.status == .passed }, "\(checks)")

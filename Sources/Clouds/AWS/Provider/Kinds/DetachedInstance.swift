@@ -9,8 +9,6 @@ struct DetachedInstance: AWSObject {
     static let kind = "instance"
     /// What a rolling update marks it with, as in kops.
     static let tag = "kops.k8s.io/detached-from-asg"
-    /// AWS removes this one when an instance is detached.
-    static let memberTag = "aws:autoscaling:groupName"
 
     let name: String
     /// The name of its former autoscaling group.
@@ -25,7 +23,7 @@ struct DetachedInstance: AWSObject {
     }
 
     static func among(_ instances: [EC2Instance], _ names: AWSNames) -> [Self] {
-        instances.filter { $0.tags[tag] != nil || $0.tags[memberTag] == nil }
+        instances.filter { $0.tags[tag] != nil || $0.tags[AWSNames.memberTag] == nil }
             .map { Self(name: $0.id, group: names.group($0.group, role: $0.role)) }
     }
 

@@ -84,6 +84,10 @@ extension AWSModel {
         let keys = spec.etcdClusters.flatMap(\.etcdMembers).compactMap { EBSSettings($0.cloudSettings, .etcd).key }
         let drains = spec.terminationHandler != nil
         let queues = drains ? ["arn:aws:sqs:\(region):*:\(names.terminationQueue)"] : []
+        var repaired = own
+        repaired["aws:ResourceTag/\(AWSNames.groupTag)"] = .array(
+            cluster.repairDelays.keys.sorted().map(JSONValue.string)
+        )
         let zone = cluster.maintainedZone == nil ? nil : sharedResources.zone
         let statements = [
             Self.allowing(["ec2:DescribeInstances", "ec2:DescribeVolumes"], on: ["*"]),
@@ -94,6 +98,11 @@ extension AWSModel {
             Self.allowing(
                 ["route53:ChangeResourceRecordSets", "route53:ListResourceRecordSets"],
                 on: zone.map { ["arn:aws:route53:::hostedzone/\($0.id)"] } ?? []
+            ),
+            Self.allowing(
+                ["autoscaling:TerminateInstanceInAutoScalingGroup"],
+                on: cluster.repairDelays.isEmpty ? [] : ["*"],
+                where: repaired
             ),
             // To learn which role a worker must have to be admitted.
             Self.allowing(["iam:GetInstanceProfile"], on: profiles),

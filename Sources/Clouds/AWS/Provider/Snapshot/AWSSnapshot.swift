@@ -154,6 +154,6 @@ extension CloudInventory.Machine {
         publicAddress = instance.publicAddress
         machineType = instance.type
         launchDigest = LaunchTag.digest(in: instance.tags)
-        isDetached = instance.tags[DetachedInstance.tag] != nil && instance.tags[DetachedInstance.memberTag] == nil
+        isDetached = instance.tags[DetachedInstance.tag] != nil && instance.tags[AWSNames.memberTag] == nil
     }
 }

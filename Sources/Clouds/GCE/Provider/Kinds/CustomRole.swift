@@ -10,6 +10,8 @@ enum CustomRole: IAMKind {
     static let name = "control-plane"
     /// The name of the role that has what add-ons need.
     static let addons = "addons"
+    /// The name of the role that replaces dead workers.
+    static let repair = "repair"
     static let schema = KindSchema(
         "role",
         terraform: "google_project_iam_custom_role",
@@ -21,7 +23,7 @@ enum CustomRole: IAMKind {
 
     static func list(in project: GCEProject) async throws -> [Resource] {
         let roles = try await project.client.list("roles", .iam, "\(project.path)/roles", query: ["view": "FULL"])
-        return [name, addons].flatMap { name in
+        return [name, addons, repair].flatMap { name in
             let own = roles.filter {
                 project.names.owns($0) && $0.text("name").resourceName.hasPrefix(prefix(of: name, in: project))
             }

@@ -52,8 +52,6 @@ enum InstanceGroupManager: ComputeKind {
 enum Instance: ComputeKind {
     static let collection = "instances"
     static let scope = ComputeScope.zone
-    /// The label of a machine that has been taken out of its group.
-    static let detachedLabel = "kopslite-detached"
     static let schema = KindSchema(
         "machine",
         terraform: nil,

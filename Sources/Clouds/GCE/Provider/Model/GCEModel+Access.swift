@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudClients
 import CloudObjects
 import Clouds
 import ClusterAPI
@@ -15,7 +16,7 @@ extension GCEModel {
             ? []
             : InstanceRole.allCases.map { ServiceAccount.declared($0.rawValue, ["display_name": .text($0.rawValue)]) }
         return try accounts + InstanceRole.allCases.flatMap(storeBindings) + controlPlaneBindings + addonBindings
-            + registryBindings + [
+            + repairBindings + registryBindings + [
                 secret()
             ]
     }
@@ -69,6 +70,31 @@ extension GCEModel {
             role, keys, binding(AccountBinding.self, role.name, .text("roles/iam.serviceAccountUser")),
             binding(ProjectBinding.self, role.name, .reference(role.reference), if: ownDisks.joined(separator: " || ")),
         ]
+    }
+
+    /// A condition sees only an instance's zone and its name, which begins with that of its group.
+    private var repairBindings: [Resource] {
+        guard !cluster.repairDelays.isEmpty else { return [] }
+        let role = CustomRole.declared(
+            CustomRole.repair,
+            [
+                "title": .text("Repair of \(cluster.name)"), "stage": .text("GA"),
+                "permissions": .texts(["compute.instances.delete"]),
+            ]
+        )
+        return [role]
+            + cluster.groups.filter { cluster.repairDelays[$0.metadata.name] != nil }.map { group in
+                let name = group.metadata.name
+                let starts = sizes.sizes(of: group).map { zone, _, _ in "\(zone)/instances/\(name)-" }
+                return binding(
+                    ProjectBinding.self,
+                    "\(role.name)-\(name.shortHash)",
+                    .reference(role.reference),
+                    if: starts.map { "resource.name.extract('/zones/{rest}').startsWith('\($0)')" }.joined(
+                        separator: " || "
+                    )
+                )
+            }
     }
 
     /// Add-ons run on the control plane, with a role of their own that gives them no disks but those of claims.

@@ -17,7 +17,8 @@ extension Schema {
     package static let addonSettings = [
         "authentication", "awsLoadBalancerController", "certManager", "cloudControllerManager", "clusterAutoscaler",
         "externalDns",
-        "metricsServer", "nodeExporter", "nodeProblemDetector", "podIdentityWebhook", "snapshotController",
+        "localPathProvisioner", "metalLB", "metricsServer", "networkPolicies", "nodeExporter", "nodeProblemDetector",
+        "podIdentityWebhook", "snapshotController",
     ]
     static let dnsSettings = ["nodeLocalDNS"]
     static let podNetworks = ["amazonvpc", "calico", "cilium", "flannel", "kindnet", "kuberouter"]

@@ -106,6 +106,17 @@ extension Schema {
         metricsServer
             bool enabled insecure
             text image
+        localPathProvisioner
+            bool defaultClass enabled
+            text helperImage
+        metalLB
+            texts addresses
+        networkPolicies
+            bool enabled failOpen
+        reboots
+            texts days
+            text hours timeZone
+            bool onlyControlPlane
         nodeExporter
             bool enabled
             text image

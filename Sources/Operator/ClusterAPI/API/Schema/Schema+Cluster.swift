@@ -19,7 +19,8 @@ extension Schema {
                 kubeProxy: kubeScheduler: kubelet: masterKubelet:kubelet
                 metricsServer: networking: nodeAuthorization: nodeExporter:
                 nodeProblemDetector: nodeTerminationHandler: ntp:
-                podIdentityWebhook: rollingUpdate:
+                localPathProvisioner: metalLB: networkPolicies:
+                podIdentityWebhook: reboots: rollingUpdate:
                 serviceAccountIssuerDiscovery:
                 snapshotController: target: topology: warmPool:
             text bootstrapper channel cloudProvider clusterDNSDomain configBase configStore containerRuntime dnsZone

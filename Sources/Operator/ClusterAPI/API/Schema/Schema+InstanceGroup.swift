@@ -14,7 +14,7 @@ extension Schema {
                 spotDurationInMinutes
             map cloudLabels nodeLabels
             object containerd: iam:instanceProfile instanceMetadata:
-                kubelet: mixedInstancesPolicy: rollingUpdate:
+                kubelet: mixedInstancesPolicy: repair: rollingUpdate:
                 warmPool:
             text cpuCredits gcpProvisioningModel image instanceInterruptionBehavior machineType manager maxPrice
                 role rootVolumeEncryptionKey rootVolumeType securityGroupOverride tenancy updatePolicy
@@ -49,6 +49,8 @@ extension Schema {
             texts excludedInstanceTypes
         range
             quantity max min
+        repair
+            duration after
         sshCredential
             text publicKey
         """

@@ -10,13 +10,13 @@ struct ClaimCheck {
     let options: TrafficOptions
 
     func run() async throws -> TrafficCheck {
-        let classes = try await namespace.api.get("/apis/storage.k8s.io/v1/storageclasses")["items"]?.array ?? []
-        let marks = classes.map { $0["metadata"]?["annotations"]?["storageclass.kubernetes.io/is-default-class"] }
+        let classes = try await namespace.api.get(StorageClasses.collection)["items"]?.array ?? []
+
         // A claim without a class could bind a volume that is meant for somebody else.
-        guard marks.contains(.string("true")) else {
+        guard !StorageClasses.defaults(among: classes).isEmpty else {
             throw CommandFailure(
                 "the cluster has no default StorageClass",
-                remedy: "switch on a CSI driver, or mark a class as the default"
+                remedy: "switch on a CSI driver or spec.localPathProvisioner, or mark a class as the default"
             )
         }
         try await namespace.add(

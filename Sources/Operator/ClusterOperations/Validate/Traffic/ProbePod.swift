@@ -7,7 +7,7 @@ import KubeAPI
 /// A pod that runs `probe.sh`.
 struct ProbePod: Sendable {
     enum Role: String {
-        case serve, ask, write, read
+        case serve, ask, write, read, denied, admitted
     }
 
     /// How far a pod has come.

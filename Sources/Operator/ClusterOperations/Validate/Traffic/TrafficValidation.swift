@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Catalogue
 import Clouds
 package import ClusterAPI
 package import ClusterState
@@ -14,6 +15,8 @@ extension TrafficCheck {
         options: TrafficOptions,
         note: (String) -> Void
     ) async -> [TrafficCheck] {
+        var options = options
+        options.checksPolicy = Catalogue.standard.provider(of: .policies, in: cluster) { _ in false } != nil
         do {
             var api = try await world.kubeAPI(of: cluster, in: repository)
             if let file = options.kubeconfig {
@@ -40,7 +43,7 @@ struct TrafficValidation: Sendable {
     let namespace: ProbeNamespace
     let options: TrafficOptions
 
-    private struct Server: Sendable {
+    struct Server: Sendable {
         let pod: ProbePod
         let node: NodeSample.Node
         let address: String
@@ -98,6 +101,11 @@ struct TrafficValidation: Sendable {
         }
         for kind in options.kinds where kind == .loadBalancer || kind == .claim {
             checks.append(servers.isEmpty ? TrafficCheck(kind, .unchecked, gap) : await checkCloud(kind, note: note))
+        }
+        // Last, since its policy cuts the servers off.
+        if options.checksPolicy {
+            let check = await PolicyCheck(namespace: namespace, options: options).run(between: servers)
+            checks.append(missed.isEmpty || check.status == .failed ? check : TrafficCheck(.policy, .unchecked, gap))
         }
         return options.kinds.flatMap { kind in checks.filter { $0.kind == kind } }
     }

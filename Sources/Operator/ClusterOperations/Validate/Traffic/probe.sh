@@ -1,5 +1,5 @@
 #!/bin/sh
-# What the pods of `validate cluster --deep` run, with nothing but busybox: probe.sh serve|ask|write|read
+# What the pods of `validate cluster --deep` run, with nothing but busybox: probe.sh serve|ask|write|read|denied|admitted
 # A pod's findings are its termination message, a line each, so that they arrive even where logs and exec do not work.
 findings=/dev/termination-log
 # A new Service takes a moment to reach every node.
@@ -70,6 +70,10 @@ ask() {
     wait
 }
 
+reaches_all() { for peer; do retry $patience fetches "$peer" small || return; done; }
+# Twice, since one request may be lost by chance.
+reaches_none() { for peer in "$@" "$@"; do ! fetches "$peer" small || return; done; }
+
 case $1 in
     serve)
         echo "$MARKER" > /tmp/small
@@ -78,6 +82,9 @@ case $1 in
         exec httpd -f -p 8080 -h /tmp
         ;;
     ask) shift; ask "$@" >> "$findings" ;;
+    # A pod without a network would reach nothing either.
+    denied) shift; retry $patience reaches_api && report policy retry $((patience * 2)) reaches_none "$@" > "$findings" ;;
+    admitted) shift; report policy reaches_all "$@" > "$findings" ;;
     write) { echo "$MARKER" > "/claim/$MARKER" && sync; } 2> "$findings" ;;
     read) { grep -qx "$MARKER" "/claim/$MARKER" && rm "/claim/$MARKER"; } 2> "$findings" ;;
 esac

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+
+/// The addresses that MetalLB gives to Services.
+package struct BalancerAddresses {
+    private static let path = SpecPath("spec", "metalLB", "addresses")
+
+    private let spec: ClusterSpec
+    private let texts: [String]
+
+    package init(of spec: ClusterSpec) {
+        self.spec = spec
+        texts = spec.addonSettings.part("metalLB")?.texts("addresses") ?? []
+    }
+
+    /// A network, or `FIRST-LAST`.
+    private static func range(_ text: String) -> ClosedRange<IPv4Address>? {
+        if let network = IPv4CIDR(text) { return network.base...network.last }
+        let ends = text.filter { $0 != " " }.split(separator: "-", omittingEmptySubsequences: false).map {
+            IPv4Address(String($0))
+        }
+        guard ends.count == 2, let first = ends[0], let last = ends[1], first <= last else { return nil }
+        return first...last
+    }
+
+    /// The ranges that are malformed, or hold an address that is in use; those are given by their users.
+    package func problems(beside used: [String: String]) -> [SpecProblem] {
+        texts.enumerated().compactMap { number, text in
+            let path = Self.path.index(number)
+            guard let range = Self.range(text) else {
+                return SpecProblem(
+                    path,
+                    "\"\(text)\" is not a range of IPv4 addresses",
+                    remedy: "write it as 192.168.1.200-192.168.1.220, or as 192.168.1.192/28"
+                )
+            }
+            let remedy = "choose addresses that nothing else uses"
+            if let (user, address) = used.sorted(by: <).first(where: { IPv4Address($1).map(range.contains) == true }) {
+                return SpecProblem(path, "\(text) holds \(address), the address of \(user)", remedy: remedy)
+            }
+            let others = [spec.podCIDR, spec.serviceClusterIPRange].compactMap { $0?.description } + texts[..<number]
+            return others.first { Self.range($0)?.overlaps(range) == true }.map {
+                SpecProblem(path, "\(text) overlaps \($0)", remedy: remedy)
+            }
+        }
+    }
+}
+
+extension ResolvedCluster {
+    /// Throws if MetalLB could give away the API's address, or one of some machines', which are given by name.
+    package func refuseBalancerAddresses(of machines: [String: String]) throws {
+        var used = machines
+        used["the API"] = network.apiAddress
+        let problems = BalancerAddresses(of: cluster.spec).problems(beside: used)
+        guard problems.isEmpty else { throw SpecError(subject: "Cluster \(name)", problems: problems) }
+    }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
+package import ClusterState
+import Core
+import KubeAPI
+
+/// The local volumes that would be lost with some machines.
+package struct VolumeLoss: Sendable {
+    private var volumes: [LocalVolume] = []
+    /// Only a cluster with the provisioner's field stops for them, since scripts rely on the others going on.
+    private var isGuarded = false
+    /// Why they could not be listed.
+    private var doubt: String?
+
+    init() {}
+
+    /// Asks the API; the machines of a cluster that is down can be deleted all the same.
+    package init(
+        on machines: [String],
+        of cluster: ResolvedCluster,
+        isCloudOnly: Bool,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async {
+        isGuarded = cluster.hasLocalPathProvisioner
+        guard !machines.isEmpty, isGuarded || !isCloudOnly else { return }
+        do {
+            let all =
+                try await world.kubeAPI(of: cluster, in: repository).get(LocalVolume.collection)["items"]?.array ?? []
+            volumes = LocalVolume.all(on: machines, among: all)
+        } catch {
+            if isGuarded {
+                doubt =
+                    "any local volumes on \(TrafficCheck.listing(machines)) would be lost, but the API does not answer, so they cannot be named"
+            }
+        }
+    }
+
+    package var warnings: [String] {
+        volumes.map { "the local volume \($0) is lost with its machine" } + [doubt].compactMap(\.self)
+    }
+
+    /// Throws unless the operator has given all of them up.
+    package func refuse(alsoInDoubt: Bool = false) throws {
+        if alsoInDoubt, let doubt { throw CommandFailure(doubt, remedy: "try again") }
+        let kept = volumes.filter { !$0.isDiscarded }
+        guard isGuarded, !kept.isEmpty else { return }
+        let command =
+            "kubectl annotate persistentvolume \(kept.map(\.name).joined(separator: " ")) \(LocalVolume.discardAnnotation)=true"
+        throw CommandFailure(
+            reasons: kept.map { "the local volume \($0) would be lost" },
+            details: ["save the data and delete the claims, or give it up: \(command)"]
+        )
+    }
+}
+
+extension ResolvedCluster {
+    var hasLocalPathProvisioner: Bool {
+        cluster.spec.override(of: "local-path-provisioner")?.enabled ?? cluster.spec.addonSettings.part(
+            "localPathProvisioner"
+        )?.flag("enabled") ?? false
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import ClusterState
+import Core
+import Foundation
+import KubeAPI
+
+extension ClusterValidation {
+    func rebootWarnings() -> [ValidationReport.Problem] {
+        let names = (observation.nodes ?? []).filter(\.needsReboot).map(\.objectName).sorted()
+        guard !names.isEmpty else { return [] }
+        let unattended =
+            cluster.maintenance?.reboots == nil
+            ? "name a window in spec.reboots" : "wait for the window of spec.reboots"
+        let message =
+            "a reboot is pending; \(unattended), or run kopslite rolling-update cluster \(cluster.name) --reboot --yes"
+        return [.init(kind: "Reboot", name: TrafficCheck.listing(names), message: message)]
+    }
+
+    /// Where no group launches machines, the operator has to do what a repair would.
+    func repairWarnings() -> [ValidationReport.Problem] {
+        guard !cluster.launcher.launchesSuccessors else { return [] }
+        let delays = cluster.repairDelays
+        return (observation.nodes ?? []).filter { !$0.isReady }.compactMap { node in
+            let name = node.objectName
+            guard let group = observation.machinesByName[name]?.instanceGroup, let delay = delays[group],
+                let text = node.readyCondition?["lastTransitionTime"]?.string,
+                let since = try? Date(text, strategy: .iso8601),
+                observation.taken.timeIntervalSince(since) >= TimeInterval(delay)
+            else { return nil }
+            let next =
+                cluster.launcher.providesMachines
+                ? "kopslite update cluster \(cluster.name) --yes" : Enrollment.command(for: group, of: cluster.name)
+            let commands = "kopslite delete instance \(name) --name \(cluster.name) --yes, and then \(next)"
+            return .init(
+                kind: "Repair",
+                name: name,
+                message: "is dead, and nothing replaces it by itself on \(cluster.rules.title); run \(commands)"
+            )
+        }
+    }
+}

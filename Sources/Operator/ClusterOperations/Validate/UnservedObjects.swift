@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+import Addons
+import Catalogue
+import ClusterAPI
+import ClusterState
+import Core
+import Foundation
+import KubeAPI
+import StateStore
+
+/// Finds the policies that nothing enforces, and the LoadBalancers and claims that nothing serves.
+struct UnservedObjects {
+    /// How long something that is there to serve an object may take, in seconds.
+    private static let patience: TimeInterval = 300
+    /// Words in the images of enforcers that an operator may have installed.
+    private static let enforcers = ["kube-network-policies", "kube-router", "calico/node", "cilium", "antrea"]
+
+    let cluster: ResolvedCluster
+    let api: any KubernetesAPI
+    let generation: Generation?
+    let pods: [JSONValue]
+    let now: Date
+
+    /// A list that cannot be had says nothing about the cluster's health.
+    func warnings() async -> [ValidationReport.Problem] {
+        do { return try await policies() + loadBalancers() + claims() } catch {
+            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            return [
+                .init(
+                    kind: "Cluster",
+                    name: cluster.name,
+                    message: "policies, Services and claims were not checked: \(reason)"
+                )
+            ]
+        }
+    }
+
+    private func items(_ path: String) async throws -> [JSONValue] { try await api.get(path)["items"]?.array ?? [] }
+
+    private func provider(of capability: Capability) -> String? {
+        Catalogue.standard.provider(of: capability, in: cluster) { name in
+            cluster.canReturnToKops
+                || generation?.manifest.objects[AddonIndex.objectName(of: Addon.Origin.catalogue.key(of: name))] != nil
+        }
+    }
+
+    private func remedy(_ capability: Capability) -> String {
+        "set " + Catalogue.standard.fields(for: capability, in: cluster).joined(separator: " or ")
+    }
+
+    private func isOverdue(_ object: JSONValue) -> Bool {
+        let created = object["metadata"]?["creationTimestamp"]?.string.flatMap { try? Date($0, strategy: .iso8601) }
+        return now.timeIntervalSince(created ?? .distantPast) >= Self.patience
+    }
+
+    /// One line for all objects with the same trouble.
+    private func warning(
+        _ kind: String,
+        _ objects: [JSONValue],
+        _ message: @autoclosure () -> String
+    ) -> [ValidationReport.Problem] {
+        let names = objects.map { "\($0["metadata"]?["namespace"]?.string ?? "")/\($0.objectName)" }
+        return names.isEmpty ? [] : [.init(kind: kind, name: TrafficCheck.listing(names), message: message())]
+    }
+
+    private func policies() async throws -> [ValidationReport.Problem] {
+        let policies = try await items("/apis/networking.k8s.io/v1/networkpolicies")
+        guard !policies.isEmpty, provider(of: .policies) == nil else { return [] }
+        let network = Catalogue.standard.addons(of: cluster) { _ in false }.first(where: \.isPodNetwork)
+        // Nothing is known about a pod network of the operator's own.
+        guard network != nil || cluster.network.hasExternalCNI != true else { return [] }
+        let containers = pods.flatMap { $0["spec"]?["containers"]?.array ?? [] }
+        let others = Self.enforcers.filter { $0 != network?.name }
+        let isEnforced = containers.contains { container in
+            others.contains { container["image"]?.string?.contains($0) == true }
+                || container["args"]?.array?.contains("--enable-network-policy=true") == true
+        }
+        let fix =
+            network.flatMap {
+                Catalogue.standard.offers(.policies, in: $0.name) ? "switch them on in \($0.field)" : nil
+            } ?? remedy(.policies)
+        return warning(
+            "NetworkPolicy",
+            isEnforced ? [] : policies,
+            "has no effect, since nothing enforces policies; \(fix)"
+        )
+    }
+
+    private func loadBalancers() async throws -> [ValidationReport.Problem] {
+        let all = try await items("/api/v1/services").filter { $0["spec"]?["type"] == "LoadBalancer" }
+        let waiting = all.filter { $0.member(at: "status.loadBalancer.ingress")?.array?.isEmpty != false }
+        guard !waiting.isEmpty else { return [] }
+        let isServed = waiting.count < all.count || provider(of: .loadBalancers) != nil
+        let isOrphan = { (service: JSONValue) in !isServed && service.member(at: "spec.loadBalancerClass") == nil }
+        return warning(
+            "Service",
+            waiting.filter(isOrphan),
+            "has no address, and no add-on of the cluster serves LoadBalancers; \(remedy(.loadBalancers))"
+        )
+            + warning(
+                "Service",
+                waiting.filter { !isOrphan($0) && isOverdue($0) },
+                "has got no address; its controller may be missing or have none left, so see kubectl describe service"
+            )
+    }
+
+    private func claims() async throws -> [ValidationReport.Problem] {
+        let waiting = try await items("/api/v1/persistentvolumeclaims").filter { $0["status"]?["phase"] == "Pending" }
+        guard !waiting.isEmpty else { return [] }
+        let classes = try await items(StorageClasses.collection).map(\.objectName)
+        let isOrphan = { (claim: JSONValue) in !classes.contains(claim["spec"]?["storageClassName"]?.string ?? "") }
+        let choice = classes.isEmpty ? [] : ["name one of \(classes.joined(separator: ", "))"]
+        let remedies = choice + (provider(of: .claims) == nil || classes.isEmpty ? [remedy(.claims)] : [])
+        // A claim that waits for its first pod has not been passed to a provisioner yet.
+        let unanswered = waiting.filter {
+            !isOrphan($0) && isOverdue($0) && $0.annotation("volume.beta.kubernetes.io/storage-provisioner") != nil
+        }
+        return warning(
+            "PersistentVolumeClaim",
+            waiting.filter(isOrphan),
+            "gets no volume, since it has no StorageClass that exists; \(remedies.joined(separator: ", or "))"
+        )
+            + warning(
+                "PersistentVolumeClaim",
+                unanswered,
+                "has got no volume from the provisioner of its class; "
+                    + (provider(of: .claims) == nil ? remedy(.claims) : "see kubectl describe pvc")
+            )
+    }
+}

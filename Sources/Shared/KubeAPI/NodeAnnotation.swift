@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+
+/// The annotations of Nodes by which the CLI, protokube and nodeup take machines out of service.
+package enum NodeAnnotation {
+    /// Marks a node that a rolling update has cordoned, so that an operator's own cordon stays.
+    package static let updateCordon = "kopslite.io/cordoned-for-update"
+    /// Has the cause for which protokube has cordoned a node.
+    package static let eventCordon = "kopslite.io/cordoned-for-event"
+    /// Tells a drained machine to reboot; it has the ID of the boot to end, so that it works only once.
+    package static let reboot = "kopslite.io/reboot"
+
+    /// The patch that sets ``reboot``, or removes it.
+    package static func ordering(rebootOf boot: String?) -> JSONValue {
+        ["metadata": ["annotations": .object([reboot: boot.map(JSONValue.string) ?? .null])]]
+    }
+}
+
+/// The cause with which protokube cordons a node for an unattended reboot.
+package struct RebootCordon: Equatable, CustomStringConvertible {
+    package let boot: String
+    package let turn: Int
+
+    package init(boot: String, turn: Int) {
+        self.boot = boot
+        self.turn = turn
+    }
+
+    /// Returns `nil` if the node has no such cordon.
+    package init?(of node: JSONValue) {
+        guard let words = node.annotation(NodeAnnotation.eventCordon)?.split(separator: " "), words.count == 3,
+            words[0] == "reboot",
+            let turn = Int(words[2])
+        else { return nil }
+        self.init(boot: String(words[1]), turn: turn)
+    }
+
+    /// Why a machine has to wait for another one.
+    package static func objection(to machine: String, among nodes: some Sequence<JSONValue>) -> String? {
+        nodes.first { $0.objectName != machine && Self(of: $0) != nil }.map {
+            "\($0.objectName) has its turn for an unattended reboot"
+        }
+    }
+
+    package var description: String { "reboot \(boot) \(turn)" }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Foundation
+import Operations
+import Testing
+
+@testable import ClusterOperations
+@testable import ClusterState
+@testable import CommandTesting
+
+struct UnservedObjectsTests {
+    private func warnings(_ fields: String, age: Double = 0) async throws -> [String: String] {
+        let metadata: JSONValue = ["namespace": "shop", "name": "a", "creationTimestamp": "1970-01-01T00:00:00Z"]
+        var kube = TestKube()
+        kube.others = [
+            "/apis/networking.k8s.io/v1/networkpolicies": [["metadata": metadata]],
+            "/api/v1/services": [["metadata": metadata, "spec": ["type": "LoadBalancer"]]],
+            "/api/v1/persistentvolumeclaims": [
+                ["metadata": metadata, "spec": ["storageClassName": "local-path"], "status": ["phase": "Pending"]]
+            ],
+            StorageClasses.collection: fields.contains("localPath") ? [["metadata": ["name": "local-path"]]] : [],
+        ]
+        let objects = UnservedObjects(
+            cluster: try SampleSpecs.resolved(fields),
+            api: kube,
+            generation: nil,
+            pods: [],
+            now: Date(timeIntervalSince1970: age)
+        )
+        return await Dictionary(objects.warnings().map { ($0.kind, $0.message) }) { $1 }
+    }
+
+    @Test(arguments: [
+        ("NetworkPolicy", "networkPolicies", "enabled: true"), ("Service", "metalLB", "addresses: [192.0.2.0/28]"),
+        ("PersistentVolumeClaim", "localPathProvisioner", "enabled: true"),
+    ])
+    func eachWarningNamesTheFieldThatEndsIt(kind: String, field: String, value: String) async throws {
+        var expected = try await warnings("")
+        let message = expected.removeValue(forKey: kind)
+        #expect(message?.contains("set spec.\(field)") == true)
+        #expect(try await warnings("\(field): {\(value)}") == expected)
+    }
+
+    @Test(arguments: [("flannel", false), ("calico", true), ("kindnet", true), ("cni", true)])
+    func aPodNetworkMayEnforcePolicies(network: String, isSilent: Bool) async throws {
+        #expect(try await (warnings("networking: {\(network): {}}")["NetworkPolicy"] == nil) == isSilent)
+    }
+
+    @Test func aControllerThatDoesNothingIsFoundAfterAWhile() async throws {
+        #expect(
+            try await warnings("metalLB: {addresses: [192.0.2.0/28]}", age: 300)["Service"]?.contains("none left")
+                == true
+        )
+    }
+}
