@@ -77,14 +77,13 @@ struct Repairs {
     }
 
     private func objection(to machine: CloudInstance) async throws -> Failure? {
-        let start = "\(machine.name) is dead, but is not replaced, because"
         let hint =
             "if only that machine is at fault, run kopslite delete instance \(machine.name) --name \(site.clusterName) --yes"
         if pass.rules.contains(.clusterLimit), let share = excess(among: machines) {
             return Failure(
                 .waiting,
                 code: "repair-many-unhealthy",
-                "\(start) \(share) do not work",
+                "\(machine.name) is dead, but is not replaced, because \(share) do not work",
                 hint: "look for a common cause"
             )
         }
@@ -92,7 +91,7 @@ struct Repairs {
             return Failure(
                 .waiting,
                 code: "repair-zone-unhealthy",
-                "\(start) \(share) in \(machine.zone) do not work",
+                "\(machine.name) is dead, but is not replaced, because \(share) in \(machine.zone) do not work",
                 hint: "see whether that zone is cut off"
             )
         }
@@ -100,12 +99,17 @@ struct Repairs {
             return Failure(
                 .waiting,
                 code: "repair-daily-limit",
-                "\(start) its group has had \(Self.dailyLimit) repairs in a day",
+                "\(machine.name) is dead, but is not replaced, because its group has had \(Self.dailyLimit) repairs in a day",
                 hint: hint
             )
         }
         if let reason = try await pass.operatorsWork() {
-            return Failure(.waiting, code: "repair-operator-at-work", "\(start) \(reason)", hint: hint)
+            return Failure(
+                .waiting,
+                code: "repair-operator-at-work",
+                "\(machine.name) is dead, but is not replaced, because \(reason)",
+                hint: hint
+            )
         }
         if pass.rules.contains(.localVolumes),
             let volume = try await site.localVolumes(on: machine.name).first(where: { !$0.isDiscarded })
@@ -113,7 +117,7 @@ struct Repairs {
             return Failure(
                 .waiting,
                 code: "repair-local-volume",
-                "\(start) it has the volume \(volume)",
+                "\(machine.name) is dead, but is not replaced, because it has the volume \(volume)",
                 hint:
                     "mend the machine, or run kubectl annotate persistentvolume \(volume.name) \(LocalVolume.discardAnnotation)=true"
             )
@@ -122,7 +126,7 @@ struct Repairs {
         return Failure(
             .waiting,
             code: "repair-spec-fault",
-            "\(start) nodeup has failed there with \(code), as it may on a successor",
+            "\(machine.name) is dead, but is not replaced, because nodeup has failed there with \(code), as it may on a successor",
             hint: hint
         )
     }

@@ -51,7 +51,17 @@ struct MaintenanceSpecTests {
         var status = AgentStatus.sample("nodes-1", .converged)
         status.featureLevel = FeatureLevel.maintenance.rawValue - 1
         try await bench.report(status)
-        let address = try #require(await bench.cloud.machines.first { $0.name == "nodes-1" }?.address)
+        let address = "192.0.2.7"
+        bench.cloud = TestCloud(machines: [
+            .init(
+                name: "nodes-1",
+                instanceGroup: "nodes",
+                role: .node,
+                zone: "local-a",
+                address: address,
+                state: "running"
+            )
+        ])
         let api = try #require(await bench.repository.resolved(UpgradeScene.cluster).network.apiAddress)
         let unmanaged = "\n  addonOverrides: [{name: metallb, managed: false}]"
         let start = await bench.store.objects

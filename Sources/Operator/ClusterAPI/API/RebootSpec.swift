@@ -16,7 +16,7 @@ package struct RebootSpec: Sendable, Equatable {
 
     package init() {}
 
-    private var dayNames: [String] { days?.array?.map { $0.scalarText ?? "" } ?? Self.weekdays }
+    private var dayNames: [String] { days?.array?.map { $0.scalarText?.filter { $0 != " " } ?? "" } ?? Self.weekdays }
 
     private static func number(ofDay name: String) -> Int? {
         weekdays.firstIndex { name.count >= 3 && $0.lowercased().hasPrefix(name.lowercased()) }.map { $0 + 1 }

@@ -31,7 +31,7 @@ package struct BalancerAddresses {
                 return SpecProblem(
                     path,
                     "\"\(text)\" is not a range of IPv4 addresses",
-                    remedy: "write it as 192.168.1.200-192.168.1.220, or as 192.168.1.192/28"
+                    remedy: "write it as 192.168.1.200-192.168.1.220 or 192.168.1.192/28, and one address with /32"
                 )
             }
             let remedy = "choose addresses that nothing else uses"

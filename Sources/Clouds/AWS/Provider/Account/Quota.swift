@@ -31,8 +31,8 @@ struct Quota: Sendable {
         return "\(client.region) has \(used) of the \(limit) \(title) that its quota allows, and the plan adds \(added)"
     }
 
-    static func value(_ code: String, of service: String, _ client: AWSClient) async throws -> Int? {
-        let query: JSONValue = ["ServiceCode": .string(service), "QuotaCode": .string(code)]
+    static func value(_ id: String, of service: String, _ client: AWSClient) async throws -> Int? {
+        let query: JSONValue = ["ServiceCode": .string(service), "QuotaCode": .string(id)]
         let answer = try await client.json(.quotas, "GetServiceQuota", query)
         return answer["Quota"]?["Value"]?.scalarText.flatMap { Double($0) }.flatMap { Int(exactly: $0) }
     }

@@ -127,8 +127,8 @@ struct InheritedParts {
         if let exit = old.exit?.attribute, let declared = new.exit?.attribute, exit != declared {
             throw SharedResources.refusal(
                 "subnets",
-                "the default route of \(old.id) leads to \(exit), not to \(declared)",
-                hint
+                "the default route of \(old.id) leads to \(exit), not to the gateway \(declared)",
+                "under kops, state that as the egress of \(new.subnets.sorted().joined(separator: ", ")), or undo it"
             )
         }
         if let moved = new.subnets.subtracting(old.subnets).min() {
