@@ -47,11 +47,12 @@ struct MaintenanceSpecTests {
     }
 
     @Test(.tier(.integration)) func whatTheMachinesRuleOutIsNotPublished() async throws {
-        var bench = try await UpgradeScene("1.34.3").bench
+        var bench = try await UpgradeScene("1.34.3", "--zones local-b,local-c --control-plane-count 3").bench
+        let api = try #require(await bench.repository.resolved(UpgradeScene.cluster).network.apiAddress)
         var status = AgentStatus.sample("nodes-1", .converged)
         status.featureLevel = FeatureLevel.maintenance.rawValue - 1
         try await bench.report(status)
-        let address = "192.0.2.7"
+        let address = "10.64.0.77"
         bench.cloud = TestCloud(machines: [
             .init(
                 name: "nodes-1",
@@ -62,7 +63,7 @@ struct MaintenanceSpecTests {
                 state: "running"
             )
         ])
-        let api = try #require(await bench.repository.resolved(UpgradeScene.cluster).network.apiAddress)
+
         let unmanaged = "\n  addonOverrides: [{name: metallb, managed: false}]"
         let start = await bench.store.objects
         for (field, reason) in [

@@ -126,7 +126,8 @@ struct RefusedWriteTests {
                         guard let kind = Self.kind(of: write) else { return }
                         try refused.withLock { kinds in
                             if kinds.count == round, !kinds.contains(kind) { kinds.append(kind) }
-                            if kinds.dropFirst(round).contains(kind) { throw KopsScene.Denial() }
+                            // Other new kinds fail too, or those that run at the same time would never have their turn.
+                            if !kinds.prefix(round).contains(kind) { throw KopsScene.Denial() }
                         }
                     }
                     try await scene.wait(.seconds(1))
