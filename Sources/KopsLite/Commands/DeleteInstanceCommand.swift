@@ -62,13 +62,20 @@ struct DeleteInstanceCommand: ContextCommand {
             if yes { try loss.refuse() }
             // etcd's reports do not show yet that a member is about to go down.
             if yes, !draining.cloudonly, resolved.maintenance?.reboots != nil,
-                launched.contains(where: { $0.name == machine && $0.role == .controlPlane }),
+                launched.contains(where: { $0.name == machine && $0.role == .controlPlane })
+            {
                 let nodes = try? await context.world.kubeAPI(of: resolved, in: repository).get("/api/v1/nodes")[
                     "items"
-                ]?.array,
-                let reason = RebootCordon.objection(to: machine, among: nodes)
-            {
-                throw CommandFailure(reason, remedy: "wait until it is back, or add --cloudonly")
+                ]?.array
+                guard let nodes else {
+                    throw CommandFailure(
+                        "the API does not say whether another machine reboots",
+                        remedy: "try again, or add --cloudonly"
+                    )
+                }
+                if let reason = RebootCordon.objection(to: machine, among: nodes) {
+                    throw CommandFailure(reason, remedy: "wait until it is back, or add --cloudonly")
+                }
             }
             for line in loss.warnings { context.console.note("warning: \(line)") }
         }
