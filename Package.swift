@@ -341,7 +341,7 @@ let testTargets: [Target] = [
         ]
     ),
     tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
-    tests("Discovery", ["ClusterAPI", "StateStore"]),
+    tests("Discovery", ["ClusterAPI", "StateStore", system]),
     tests("Addons", ["Core", "KubeAPI", "PKI"]),
     tests(
         "EtcdManager",

@@ -60,6 +60,20 @@ public struct Gossip: Carrier {
         return try document.encoded()
     }
 
+    /// Takes a machine's own names out of the snapshot of its stopped agent.
+    ///
+    /// Serf rejoins through one remembered member at a time, in random order, and waits ten seconds for a silent address.
+    package static func forgetFormerAddresses(
+        of machine: String,
+        in snapshot: FilePath,
+        on node: any NodeWriter
+    ) async throws {
+        guard try await node.status(of: snapshot) != nil else { return }
+        let lines = try await node.read(snapshot).split(separator: 0x0A, omittingEmptySubsequences: false)
+        let kept = lines.filter { !$0.starts(with: "alive: \(machine)@".utf8) }
+        try await node.write(Array(kept.joined(separator: [0x0A])), to: snapshot, attributes: FileAttributes())
+    }
+
     /// Sends the machine's own record.
     public func carry(_ records: Endpoints, from machine: String) async throws {
         guard let record = records[machine] else { return }

@@ -150,6 +150,7 @@ struct DiscoveryRunCommand: AsyncParsableCommand {
             snapshot: folder.appending("peers")
         )
         try await node.write(configuration, to: file, attributes: FileAttributes(mode: 0o600))
+        try await Gossip.forgetFormerAddresses(of: machine, in: folder.appending("peers"), on: node)
         // It stays in this process's group, and is started again whenever it ends.
         var command = Command(
             "sh",
