@@ -41,7 +41,8 @@ attempt() {
     done
 }
 
-# The units would prefer an outdated copy to the package's.
-if ! matches "$nodeup" && matches /usr/bin/nodeup; then rm -f "$nodeup" && nodeup=/usr/bin/nodeup; fi
-matches "$nodeup" || attempt fetch "nodeup could not be fetched"
+if ! matches "$nodeup"; then
+    # The units would prefer an outdated copy to the package's.
+    if matches /usr/bin/nodeup; then rm -f "$nodeup" && nodeup=/usr/bin/nodeup; else attempt fetch "nodeup could not be fetched"; fi
+fi
 "$nodeup" --version > /dev/null || attempt libraries "nodeup does not start on this image"

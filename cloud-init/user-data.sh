@@ -10,8 +10,11 @@ BOOT_CONFIG
 
 {{INSTALL_NODEUP}}
 
-cat > /etc/systemd/system/nodeup.service <<'UNIT'
+# Enabling through systemd reruns all its generators, which only a unit that it may have read already needs.
+unit=/etc/systemd/system/nodeup.service wants=/etc/systemd/system/multi-user.target.wants
+state=$(systemctl show --value --property LoadState nodeup.service)
+cat > $unit <<'UNIT'
 {{NODEUP_UNIT}}
 UNIT
-systemctl enable nodeup.service
+if [ "$state" = not-found ]; then mkdir -p $wants && ln -sf $unit $wants; else systemctl enable nodeup.service; fi
 systemctl start --no-block nodeup.service

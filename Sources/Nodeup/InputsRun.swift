@@ -19,14 +19,14 @@ struct InputsRun {
     let options: ConvergeOptions
     /// The digests of the files that the machine's image was baked with, by name.
     var baked: [String: String] = [:]
-    /// Whether the downloads are a task beside the others.
-    var overlapsDownloads = false
+    /// Whether the downloads are tasks beside the others, and what no pod needs comes last.
+    var isFirstBoot = false
 
     static func list(
         _ tasks: [any NodeTask],
         of boot: BootConfig,
         undoing undo: UndoRecord,
-        on node: LiveNode
+        on node: any NodeWriter
     ) async throws -> ListRun {
         try await undo.run(of: tasks, as: NodeRun.list(of: boot.clusterName), on: node).tidying(NodeRun.tidied)
     }
@@ -45,20 +45,36 @@ struct InputsRun {
     func apply(_ inputs: NodeInputs, isOnTrial: Bool = false) async throws -> ConvergeReport {
         let config = inputs.config
         let former = try await SealedInputs.read(from: node)
+        if former == nil {
+            // Otherwise a baked release would go on running in a cluster that does not name it.
+            try await ListRun.handOver(
+                RuntimeRelease.files,
+                from: BakeRun.list,
+                to: NodeRun.list(of: config.clusterName),
+                on: node
+            )
+        }
         try await SealedInputs(node: node).write(inputs)
         await reporter.enter(.downloading, "\(config.assets.count) assets", inputs: inputs)
-        let fetch: @Sendable () async throws -> Void = { [baked, store, node] in
-            try await Downloads(http: CurlClient()).fetch(for: inputs, besides: baked, from: store, to: node)
+        let assets = try await Downloads.needed(by: config, besides: baked, on: node)
+        let source = Downloads(http: CurlClient())
+        let fetch: @Sendable ([String: Asset]) async throws -> Void = { [store, node] in
+            try await source.fetch($0, for: inputs, from: store, to: node)
         }
-        let downloads: [any NodeTask] = overlapsDownloads ? [DownloadTask(of: config.assets, fetch: fetch)] : []
-        if !overlapsDownloads { try await fetch() }
-
+        if !isFirstBoot { try await fetch(assets) }
         let tasks = try NodeGraph.tasks(for: inputs)
+        let downloads = isFirstBoot ? DownloadTask.all(of: assets, usedBy: tasks, fetch: fetch) : []
         var undo = try await UndoRecord.read(on: node)
         try await undo.note(config.operatorTasks(among: tasks), on: node)
         let run = try await Self.list(downloads + tasks, of: inputs.boot, undoing: undo, on: node)
         await reporter.enter(.converging, "planning", inputs: inputs)
         var options = options
+        if isFirstBoot {
+            let deferred = DeferredTasks.of(config)
+            options.width += DownloadTask.width
+            options.isDeferred = { deferred.contains($0) }
+            options.deferral = DeferredTasks.pause
+        }
         options.retryDeadline = Self.retryDeadline(for: config, isOnTrial: isOnTrial)
         let report = try await Baseline.keep(during: run.tasks.filter { !($0 is DownloadTask) }, on: node) {
             try await run.converge(request, pid: getpid(), options: options, observer: reporter)

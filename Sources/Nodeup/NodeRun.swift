@@ -97,12 +97,13 @@ struct NodeRun {
         let sealed = try await SealedInputs.read(from: node)
         var outcome = try await loader.run(sealed: sealed, clock: ContinuousClock())
         try loader.checkMachineKey()
-        if sealed == nil, let note = try await ImageCheck(node: node).admit(to: outcome.inputs.config) {
+        if sealed == nil, let note = try await ImageCheck(node: node).admit(to: outcome.inputs.config, isHurried: true)
+        {
             Console.error("nodeup: \(note)")
             run.baked = try await ImageReceipt.read(on: node)?.assets ?? [:]
         }
         // Whoever has seen a plan gets just its tasks.
-        run.overlapsDownloads = sealed == nil && loader.stage == .new && !isAttended && run.request.expected == nil
+        run.isFirstBoot = sealed == nil && loader.stage == .new && !isAttended && run.request.expected == nil
 
         let former = sealed?.boot == boot ? sealed : nil
         let trial = trial(of: outcome.inputs, with: run)
@@ -175,6 +176,7 @@ struct NodeRun {
                 on: inputs.boot,
                 advice: advice
             )
+            try await ImageCheck(node: trial.node).verifyRest(for: inputs.config)
         } else if isAttended, try await !trial.node.isInMachineNetwork() {
             Console.error("nodeup: warning: from another network namespace, it cannot check whether the machine works")
         } else if isAttended {

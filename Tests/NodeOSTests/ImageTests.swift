@@ -94,6 +94,19 @@ import Testing
         #expect(found == "archive-without-image")
     }
 
+    @Test func ctrOfVersionOnePointSixIsAskedAgainWithoutTheFlag() async throws {
+        let runner = ScriptedRunner { command, _ in
+            let words =
+                command.arguments.contains("--local") ? "flag provided but not defined: -local" : "unexpected EOF"
+            return CommandResult(code: 1, errors: "ctr: \(words)\n".bytes)
+        }
+        let found = await code { _ = try await LiveNode(runner: runner).importImage("/dev/null", into: "containerd") }
+        #expect(found == "archive-invalid")
+        #expect(
+            runner.lines == ["--local /dev/null", "/dev/null"].map { "ctr --namespace k8s.io images import \($0)" }
+        )
+    }
+
     @Test func onlyContainerdPins() async throws {
         let runner = ScriptedRunner()
         for runtime in ["docker", "containerd"] { try await LiveNode(runner: runner).pinImage("a:1", in: runtime) }

@@ -32,18 +32,32 @@ import Testing
         for name in Self.units { #expect(try await node.unit(named: name).active == "active", "\(name)") }
     }
 
-    @Test("the packages do not wait for the downloads, and what needs a download does", arguments: [true, false])
+    @Test("only what needs a download waits for it", arguments: [true, false])
     func downloads(succeed: Bool) async throws {
         let (node, inputs) = (FakeNode(Fixture.machine), Fixture.inputs("nodes-1", "10.0.0.20"))
-        let download = DownloadTask(of: inputs.config.assets) {
-            if !succeed { throw Failure(.transient, code: "timeout", "no answer") }
+        let tasks = try NodeGraph.tasks(for: inputs)
+        let downloads = DownloadTask.all(of: inputs.config.assets, usedBy: tasks) { assets in
+            if !succeed, assets["kubelet"] != nil { throw Failure(.transient, code: "timeout", "no answer") }
         }
-        let report = try await NodeTaskGraph([download] + NodeGraph.tasks(for: inputs)).converge(on: node, reader: node)
+        let report = try await NodeTaskGraph(downloads + tasks).converge(on: node, reader: node)
         #expect(report.rootFailures.map(\.failure?.code) == (succeed ? [] : ["timeout"]))
         #expect(try await node.unit(named: "containerd.service").active == "active")
-        for path in [NodePaths.binaries.appending("kubelet"), NodePaths.cniBinaries] {
-            #expect(try await (node.status(of: path) != nil) == succeed)
-        }
+        #expect(try await (node.status(of: NodePaths.binaries.appending("kubelet")) != nil) == succeed)
+        #expect(try await node.status(of: NodePaths.cniBinaries) != nil)
+    }
+
+    @Test("deferred tasks come after all others, unless one of those needs them", arguments: 0..<16)
+    func deferring(mask: Int) async throws {
+        let ids = (0..<4).map { TaskID("file:/f\($0)") }
+        let tasks = (0..<4).map { Declare.file(FilePath("/f\($0)"), text: "", after: $0 == 2 ? [ids[0]] : []) }
+        let chosen = (0..<4).filter { mask >> $0 & 1 == 1 }
+        var options = ConvergeOptions(width: 1)
+        options.isDeferred = { id in chosen.contains { ids[$0] == id } }
+        let node = FakeNode()
+        _ = try await NodeTaskGraph(tasks).converge(on: node, reader: node, options: options)
+        let order = await node.effects.compactMap { effect in (0..<4).first { effect.contains("/f\($0)") } }
+        let late = chosen.filter { $0 != 0 || chosen.contains(2) }
+        #expect(order == (0..<4).filter { !late.contains($0) } + late)
     }
 
     @Test("wherever a run is killed, the next one leaves a new unit running and enabled")

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import FoundationEssentials
 import HTTP
 import KubeAPI
 import Synchronization
@@ -81,16 +82,23 @@ import Testing
     }
 
     /// The cluster after the step has run many times.
-    private func outcome(_ state: Cluster.State) async throws -> Cluster.State {
+    private func outcome(_ state: Cluster.State, nodesAge: Double = 60) async throws -> Cluster.State {
         let cluster = Cluster(state)
         let identity = TLSIdentity(authorities: "authority", certificate: "certificate", privateKey: "key")
         let client = KubeClient(endpoint: "https://api.example.com", identity: identity, http: cluster)
-        let step = DNSPlacementStep(
+        var step = DNSPlacementStep(
             client: { client },
             pods: { try await client.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns") },
-            nodes: { try await client.list("/api/v1/nodes") },
+            nodes: {
+                try await client.list("/api/v1/nodes").map { node in
+                    var node = node
+                    node["metadata"]?["creationTimestamp"] = "1970-01-01T00:00:00Z"
+                    return node
+                }
+            },
             decides: { true }
         )
+        step.now = { Date(timeIntervalSince1970: nodesAge) }
         for _ in 0..<20 { try await step.converge(SilentObserver()) }
         return cluster.state
     }
@@ -101,6 +109,11 @@ import Testing
         let end = try await outcome(Cluster.State(nodes: nodes, places: ["cp", "cp"], choices: workers))
         #expect(end.places == workers && end.evictions == 2)
         #expect(end.deployment["metadata"]?["annotations"]?["kopslite.io/dns-moves"]?.string == "0")
+    }
+
+    @Test func nothingMovesToANodeThatHasJustRegistered() async throws {
+        let state = Cluster.State(nodes: ["cp", "a"], places: ["cp", "cp"], choices: ["a", "a"])
+        #expect(try await outcome(state, nodesAge: 2).evictions == 0)
     }
 
     @Test func replicasOnOneWorkerPartWhenThereIsAnother() async throws {

@@ -42,6 +42,14 @@ final class DigestCache: Sendable {
 
     init(now: @escaping @Sendable () -> Double = { timespec.now.seconds }) { self.now = now }
 
+    /// Notes the digest of a file that has just been written, once the clock has moved far enough to show its next change.
+    func remember(_ digest: String, of descriptor: CInt) async throws {
+        guard let version = Version(of: descriptor, at: .infinity) else { return }
+        if Version(of: descriptor, at: now()) == nil { try await Task.sleep(for: .milliseconds(31)) }
+        guard Version(of: descriptor, at: now()) == version else { return }
+        known.withLock { $0[version.file] = (version, digest) }
+    }
+
     /// The digest of an open file: the remembered one if the file has not changed since, otherwise that of `hash`.
     func digest(of descriptor: CInt, _ hash: () throws(Failure) -> String) throws(Failure) -> String {
         let version = Version(of: descriptor, at: now())

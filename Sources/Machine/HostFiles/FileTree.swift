@@ -116,9 +116,9 @@ package struct FileTree: FileSystemReader {
     }
 
     /// Remembers the digest of a file that the caller has just verified.
-    package func remember(_ sha256: String, of path: FilePath) throws(Failure) {
+    package func remember(_ sha256: String, of path: FilePath) async throws {
         let file = try openForReading(path)
-        _ = try digests.digest(of: file.raw) { () throws(Failure) -> String in sha256 }
+        try await digests.remember(sha256, of: file.raw)
     }
 
     /// The names in a directory, sorted, without temporary files; empty if it does not exist.

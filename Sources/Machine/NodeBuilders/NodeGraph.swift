@@ -7,10 +7,11 @@ public enum NodeGraph {
     /// wait for come first.
     private static let builders: [any NodeBuilder] = [
         ProxyBuilder(),
-        KernelBuilder(), HostsBuilder(), RuntimeBuilder(), ImagesBuilder(), KubeletBuilder(), CNIBuilder(),
-        MetadataGuardBuilder(), MountsBuilder(), DiscoveryBuilder(),
+        RuntimeBuilder(), PackagesBuilder(), DiscoveryBuilder(), KernelBuilder(), HostsBuilder(), ImagesBuilder(),
+        KubeletBuilder(), CNIBuilder(),
+        MetadataGuardBuilder(), MountsBuilder(),
         APIServerBuilder(), EtcdBuilder(), AdminBuilder(), ProtokubeBuilder(), ControllerManagerBuilder(),
-        SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), PackagesBuilder(), DriftBuilder(),
+        SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), DriftBuilder(),
         FollowBuilder(), RenewBuilder(), OperatorTasksBuilder(), RegistryBuilder(), ShutdownBuilder(), TimeBuilder(),
         UpdatesBuilder(), NetworkdBuilder(),
         TokenWebhookBuilder(), MonitorBuilder(),

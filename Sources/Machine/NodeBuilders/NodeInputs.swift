@@ -90,6 +90,8 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     package var timeService: TimeService?
     /// The size for the conntrack table: it grows with the processors, and is never less than it is now.
     package var conntrackEntries: Int?
+    /// Whether neither containerd nor runc is where a package would put it; `nil` means no.
+    package var lacksRuntimePackages: Bool?
 
     /// Makes facts from their parts.
     public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {

@@ -21,7 +21,7 @@ extension LiveNode {
     }
 
     /// Spares later checks of a file whose digest this process has just verified, for as long as the file stays as it is.
-    package func remember(_ sha256: String, of path: FilePath) { try? files.remember(sha256, of: path) }
+    package func remember(_ sha256: String, of path: FilePath) async { try? await files.remember(sha256, of: path) }
 
     /// See ``NodeReader/list(_:)``; this program's temporary files are left out.
     public func list(_ path: FilePath) async throws -> [ByteString] { try files.list(path) }
@@ -46,6 +46,7 @@ extension LiveNode {
         attributes: FileAttributes
     ) async throws {
         try files.install(source, sha256: sha256, to: path, attributes)
+        await remember(sha256.lowercased(), of: path)
     }
 
     /// See ``NodeWriter/makeDirectory(_:attributes:)``.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
-import NodeProtocols
+package import NodeProtocols
 package import SystemPackage
 
 extension ListRun {
@@ -66,6 +66,22 @@ extension ListRun {
         run.tidied = removed
         run.withdrawn = withdrawn
         return run
+    }
+
+    /// Makes files that one list has created those of another, which removes them when it does not declare them.
+    package static func handOver(
+        _ files: [FilePath],
+        from old: String,
+        to new: String,
+        on node: any NodeWriter
+    ) async throws {
+        var giver = try await OwnershipRecord.read(old, on: node)
+        let keys = files.compactMap { Removal.key(of: FileTask($0, content: .bytes([]))) }.map { ByteString($0) }
+        guard keys.contains(where: { giver.marks[$0] != nil }) else { return }
+        var taker = try await OwnershipRecord.read(new, on: node)
+        for key in keys { taker.marks[key] = giver.marks.removeValue(forKey: key) ?? taker.marks[key] }
+        try await taker.write(on: node)
+        try await giver.write(on: node)
     }
 
     private func removals(of orphans: [String]) async throws -> [(key: ByteString, task: any DeclaredTask)] {

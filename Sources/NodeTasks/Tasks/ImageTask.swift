@@ -60,6 +60,8 @@ public struct ImageTask: DeclaredTask {
     public let ensure: Ensure
     /// Whether kubelet must not remove it as unused.
     package var isPinned = false
+    /// The images of one lane are imported one at a time, in their order.
+    public package(set) var lane: String?
 
     /// Declares an image.
     public init(

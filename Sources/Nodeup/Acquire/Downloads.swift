@@ -11,28 +11,44 @@ import SystemPackage
 struct Downloads {
     let http: any HTTPClient
 
-    /// Gets all files of a node, apart from those that its image was baked with, which are given by name.
+    static func path(of asset: Asset) -> FilePath { NodeInputs.cache.appending(asset.sha256) }
+
+    /// The files of a node, apart from those that its image was baked with, which are given by name.
     ///
     /// What the image has installed needs its file no more. A task that does need it checks its digest, and if that
     /// fails, the next run looks at all files.
-    func fetch(
-        for inputs: NodeInputs,
+    static func needed(
+        by config: NodeConfig,
         besides baked: [String: String],
-        from store: any StateStore,
-        to node: LiveNode
-    ) async throws {
-        func path(of asset: Asset) -> FilePath { NodeInputs.cache.appending(asset.sha256) }
-        var assets = inputs.config.assets
+        on node: any NodeReader
+    ) async throws -> [String: Asset] {
+        var assets = config.assets
         for (name, asset) in assets where baked[name] == asset.sha256 {
             if try await node.status(of: path(of: asset)) != nil { assets[name] = nil }
         }
+        return assets
+    }
+
+    /// Gets some files of a node, from their sources or from the state store.
+    func fetch(
+        _ assets: [String: Asset],
+        for inputs: NodeInputs,
+        from store: any StateStore,
+        to node: LiveNode
+    ) async throws {
         try await fetch(assets, allowedBy: inputs.lock)
-        for asset in assets.values where !asset.isInStore { node.remember(asset.sha256, of: path(of: asset)) }
+        for asset in assets.values where !asset.isInStore {
+            await node.remember(asset.sha256, of: Self.path(of: asset))
+        }
         let agents = StoredAgents(store: store, layout: ClusterLayout(clusterName: inputs.config.clusterName))
         for agent in assets.values where agent.isInStore {
-            guard try await node.sourceSHA256(of: path(of: agent)) != agent.sha256 else { continue }
+            guard try await node.sourceSHA256(of: Self.path(of: agent)) != agent.sha256 else { continue }
             do {
-                try await node.write(agents.read(agent), to: path(of: agent), attributes: FileAttributes(mode: 0o600))
+                try await node.write(
+                    agents.read(agent),
+                    to: Self.path(of: agent),
+                    attributes: FileAttributes(mode: 0o600)
+                )
             } catch {
                 throw Failure(acquiringFrom: store.url, error)
             }

@@ -17,6 +17,7 @@ enum NodeFactsProbe {
         if try await node.status(of: NodePaths.rootKubeconfig)?.kind == .regular { facts.hasOwnKubeconfig = true }
         if await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
         if try await node.status(of: NodePaths.gossipConfiguration) != nil { facts.hasGossipAgent = true }
+        if try await !hasRuntimePackage(node) { facts.lacksRuntimePackages = true }
         facts.timeService = try await timeService(of: node)
         if !facts.isContainer { facts.conntrackEntries = try await conntrackEntries(of: node) }
         return facts
@@ -27,6 +28,12 @@ enum NodeFactsProbe {
         let processors = await node.table("/proc/cpuinfo").count { $0.first == "processor" }
         let present = try await node.sysctl("net.netfilter.nf_conntrack_max").flatMap { Int($0) }
         return max(131_072 * max(processors, 2), present ?? 0)
+    }
+
+    private static func hasRuntimePackage(_ node: any NodeReader) async throws -> Bool {
+        let programs: [FilePath] = ["/usr/bin/containerd", "/usr/bin/runc"] + RuntimeRelease.links
+        for path in programs where try await node.status(of: path)?.kind == .regular { return true }
+        return false
     }
 
     private static func timeService(of node: any NodeReader) async throws -> TimeService? {

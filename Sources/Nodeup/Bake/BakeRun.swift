@@ -15,6 +15,8 @@ struct BakeRun {
     let key: DocumentKey
     let node: any NodeWriter
 
+    /// The name under which an image's tasks are recorded.
+    static let list = "image"
     /// What docker generates at its first start, and machines must not share.
     private static let identities: [FilePath] = [NodeFootprint.dockerKey, "/var/lib/docker/engine-id"]
     /// Finds one of etcd's databases: `--etcd-volume` may have put it anywhere, and a reset forgets where.
@@ -56,7 +58,7 @@ struct BakeRun {
         let tasks = try image.tasks(on: try await NodeFactsProbe.observe(node))
         try await node.remove(ImageReceipt.path)
         try await installSerf(pid: pid)
-        let report = try await ListRun(list: "image", tasks: tasks, on: node).converge(pid: pid, observer: observer)
+        let report = try await ListRun(list: Self.list, tasks: tasks, on: node).converge(pid: pid, observer: observer)
         guard !report.failed else { return report }
         // A snapshot of a running runtime could hold half-written databases.
         for unit in NodeFootprint.runtimeUnits where try await node.unit(named: unit).active == "active" {

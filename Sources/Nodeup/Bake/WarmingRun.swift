@@ -29,7 +29,7 @@ struct WarmingRun {
             assets: config.assets
         )
         let tasks = try image.tasks(on: try await NodeFactsProbe.observe(node))
-        let report = try await ListRun(list: "image", tasks: tasks, on: node).converge(pid: getpid())
+        let report = try await ListRun(list: BakeRun.list, tasks: tasks, on: node).converge(pid: getpid())
         if let failure = report.rootFailures.first?.failure { throw failure }
     }
 

@@ -28,6 +28,12 @@ struct BakeCommand: AsyncParsableCommand {
     var containerRuntime: String?
     @Option(help: "The etcd release; defaults to what a new cluster of this release and repository uses.")
     var etcdVersion: String?
+
+    @Option(help: "The release in the cluster's spec.containerd.version; defaults to the distribution's package.")
+    var containerdVersion: String?
+
+    @Option(help: "The release in the cluster's spec.containerd.runc.version; defaults to the distribution's package.")
+    var runcVersion: String?
     @Option(help: "An image from the file repository to import as well; may be repeated.")
     var preloadImage: [String] = []
     @Flag(help: "Leave out what only control planes need.")
@@ -35,9 +41,22 @@ struct BakeCommand: AsyncParsableCommand {
     @Option(help: "A file with an Ed25519 private key in PEM; without it, a new key signs and is thrown away.")
     var signingKey: String?
 
+    private var runtimeReleases: [String: String] {
+        ["containerd": containerdVersion, "runc": runcVersion].compactMapValues(\.self)
+    }
+
     func validate() throws {
         if let name = containerRuntime, ContainerRuntime(rawValue: name) == nil {
             throw ValidationError("--container-runtime must be docker or containerd, not \(name)")
+        }
+        for (program, text) in runtimeReleases.sorted(by: <) {
+            guard KubernetesVersion(text) != nil else {
+                throw ValidationError("--\(program)-version must be a release with three numbers, not \(text)")
+            }
+            let runtime = containerRuntime ?? KubernetesVersion(kubernetesVersion)?.standardRuntime.rawValue
+            if runtime == ContainerRuntime.docker.rawValue {
+                throw ValidationError("--\(program)-version needs --container-runtime containerd")
+            }
         }
         if let text = etcdVersion, EtcdVersion(text) == nil {
             throw ValidationError("--etcd-version must be a release such as 3.5.21, not \(text)")
@@ -76,6 +95,10 @@ struct BakeCommand: AsyncParsableCommand {
         let resolver = try await AssetResolver(base: site ?? AssetCatalogue.releaseSite, mirrors: [], http: http)
         var entries = try await resolver.resolve(catalogue.requests(for: role).filter { $0.origin != .installation })
         if role == .controlPlane { entries["protokube"] = await protokube(catalogue.agent("protokube"), resolver) }
+        for (program, version) in runtimeReleases {
+            let request = AssetCatalogue.request(for: program, ProgramRelease(version: version), on: .current)
+            entries[program] = try await resolver.resolve([request])[request.name]
+        }
         let images = try resolver.lockedImages(AssetCatalogue.optionalImages) + resolver.images(carrying: preloadImage)
         for image in images where entries[image.name] == nil { entries[image.name] = image }
         return MachineImage(

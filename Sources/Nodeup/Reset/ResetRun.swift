@@ -129,8 +129,13 @@ struct ResetRun {
     }
 
     private var paths: [(path: FilePath, original: Baseline.Original)] {
-        baseline.paths.sorted { $0.key > $1.key }.map { (FilePath($0), $1) }
-            .filter { !(keepsRuntime && NodeFootprint.runtimeDirectories.contains($0.path)) }
+        var runtime = NodeFootprint.runtimeDirectories
+        if baseline.paths[RuntimeRelease.unit.string] != nil {
+            // No package is there to take the place of the release.
+            runtime += RuntimeRelease.files + RuntimeRelease.links + [NodePaths.containerdRelease]
+        }
+        return baseline.paths.sorted { $0.key > $1.key }.map { (FilePath($0), $1) }
+            .filter { !(keepsRuntime && runtime.contains($0.path)) }
     }
 
     private var exclusive: [FilePath] { paths.filter(\.original.isExclusive).map(\.path) }

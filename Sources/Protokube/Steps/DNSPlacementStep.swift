@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Eviction
+import FoundationEssentials
 import KubeAPI
 
 /// Moves the replicas of the cluster's DNS off the control plane and apart, one at a time and while all are ready.
@@ -12,6 +13,8 @@ struct DNSPlacementStep: Step {
     /// Whether this machine is the one that moves them; several that do so choose the same pod.
     private let decides: @Sendable () -> Bool
     private let nodeCount = SharedValue<Int>()
+
+    var now: @Sendable () -> Date = { Date() }
 
     let name = "dns-placement"
     let activity = "spreading the DNS replicas over the workers"
@@ -51,6 +54,7 @@ struct DNSPlacementStep: Step {
             return
         }
         guard placement.isSettled, !placement.isGivenUp, let pod = placement.misplaced else { return }
+        guard !nodes.contains(where: isStarting) else { return }
         var patch = Self.patch(recording: placement.recordAfterMove)
         if placement.replicas == 1 {
             // Unlike an eviction, a rollout starts the successor first.
@@ -65,6 +69,12 @@ struct DNSPlacementStep: Step {
             guard try await eviction.evict(pod: pod) == nil else { return }
         }
         try await client.merge(patch, into: path)
+    }
+
+    /// A node that has just registered is starting the pods that have waited for it, and may not have DNS' image yet.
+    private func isStarting(_ node: JSONValue) -> Bool {
+        let registered = node["metadata"]?["creationTimestamp"]?.string.flatMap { try? Date($0, strategy: .iso8601) }
+        return registered.map { abs(now().timeIntervalSince($0)) < 7 } == true
     }
 
     private static func patch(recording record: String) -> JSONValue {

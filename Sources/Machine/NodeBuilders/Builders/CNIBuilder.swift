@@ -26,10 +26,14 @@ struct CNIBuilder: NodeBuilder {
             resolver = [Declare.file(PodResolver.path, text: text)]
         }
         guard context.config.hasNetworkService else { return resolver + plugins }
+        // It needs kubelet's certificate. It also makes the node ready, and a pod that comes before its image waits 10 s or more.
+        let needs =
+            [.service(KubeletBuilder.service)]
+            + ImagesBuilder.imports(["pause"] + ImagesBuilder.preloads(context), in: context)
         let service = Declare.service(
             "nodeup-network.service",
             definition: String(decoding: PackageResources.nodeup_network_service, as: UTF8.self),
-            after: plugins.map(\.id) + [.package("iproute2"), .package("iptables")],
+            after: plugins.map(\.id) + [.package("iproute2"), .package("iptables")] + needs,
             restartOn: []
         )
         return resolver + plugins + [service]

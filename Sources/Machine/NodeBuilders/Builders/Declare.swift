@@ -71,7 +71,7 @@ enum Declare {
     }
 
     /// A container image from a downloaded asset, imported once the runtime is running.
-    static func image(_ name: String, _ asset: Asset, in context: NodeContext) -> any NodeTask {
+    static func image(_ name: String, _ asset: Asset, lane: String, in context: NodeContext) -> any NodeTask {
         var task = ImageTask(
             cached(asset),
             sha256: asset.sha256,
@@ -81,6 +81,7 @@ enum Declare {
         )
         // kubelet removes unused images when the disk fills, and an imported one may be in no registry.
         task.isPinned = context.config.containerRuntime == .containerd
+        task.lane = lane
         return task
     }
 

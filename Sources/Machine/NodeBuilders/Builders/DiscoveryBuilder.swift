@@ -14,7 +14,7 @@ struct DiscoveryBuilder: NodeBuilder {
         let follower = Declare.service(
             Self.service,
             definition: String(decoding: PackageResources.nodeup_discovery_service, as: UTF8.self),
-            after: ["conntrack", "iproute2", "iptables"].map { .package($0) },
+            after: ["iproute2", "iptables"].map { .package($0) },
             restartOn: []
         )
         guard let secret = context.inputs.gossipSecret else {

@@ -13,12 +13,18 @@ struct ImagesBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let assets = context.config.assets
         let named = ["pause"] + (context.isControlPlane ? Self.controlPlane : []) + Self.everywhere
-        // Images that the operator wants to have on the machine before any pod needs them.
-        let others = assets.filter { $0.value.image != nil }.keys.sorted()
-            .filter { !named.contains($0) && !Self.controlPlane.contains($0) }
-        return (named + others).compactMap { name in
-            assets[name].map { Declare.image(name, $0, in: context) }
+        // A worker's first pods need the operator's images as soon as kube-proxy needs its own.
+        return [(lane: "images", names: named), (lane: "preloads", names: Self.preloads(context))].flatMap {
+            lane,
+            names in
+            names.compactMap { name in assets[name].map { Declare.image(name, $0, lane: lane, in: context) } }
         }
+    }
+
+    /// Images that the operator wants to have on the machine before any pod needs them.
+    static func preloads(_ context: NodeContext) -> [String] {
+        let own = ["pause"] + controlPlane + everywhere
+        return context.config.assets.filter { $1.image != nil && !own.contains($0) }.keys.sorted()
     }
 
     /// The image tasks that a pod's manifest has to wait for: without the image kubelet would try a registry, and after

@@ -106,9 +106,7 @@ package struct KubeletBuilder: NodeBuilder {
                 .directory(NodePaths.manifests),
             ]
             : [.file(NodePaths.kubeletBootstrapKubeconfig), JoinCertificateTask.id]
-                // The node's first pods arrive within seconds and need these images; the others are imported before
-                // their pods arrive.
-                + ImagesBuilder.imports(["pause", "pod-network"], in: context)
+
         // A pod network's installer would create a directory where the link to the plugins belongs.
         let plugins = context.network.hasExternalCNI == true ? try CNIBuilder.plugins(context).map(\.id) : []
         let base: [TaskID] = [.service(context.runtimeService), .file(NodePaths.authority), .hosts]

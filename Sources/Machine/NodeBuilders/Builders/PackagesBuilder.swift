@@ -24,8 +24,9 @@ package struct PackagesBuilder: NodeBuilder {
         // The node's own are installed together with the runtime, since a second transaction costs seconds. The
         // operator's come after it, so that one which fails leaves a working node.
         let early = RuntimeBuilder.preparations(context) + context.config.tasks(.beforeRuntime)
+        let first = (runtime.isEmpty ? ["iptables"] : runtime).map { TaskID.package($0) }
         return names.map { name in
-            let after = Self.own.contains(name) ? early : runtime.map { TaskID.package($0) }
+            let after = Self.own.contains(name) ? early : first
             return Declare.package(name, version: versions[name], after: formatters.contains(name) ? [] : after)
         }
     }

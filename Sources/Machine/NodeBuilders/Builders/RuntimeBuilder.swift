@@ -32,7 +32,9 @@ struct RuntimeBuilder: NodeBuilder {
     /// The packages of the runtime and of its command, which imports images.
     static func packages(_ context: NodeContext) -> [String] {
         guard context.config.containerRuntime == .docker else {
-            return context.config.containerd?.skipInstall == true ? [] : ["containerd"]
+            let isProvided =
+                context.config.containerd?.skipInstall == true || RuntimeRelease(context: context).standsAlone
+            return isProvided ? [] : ["containerd"]
         }
         return ["docker.io"] + (context.facts.hasDockerCLIPackage == true ? ["docker-cli"] : [])
     }
@@ -84,33 +86,9 @@ struct RuntimeBuilder: NodeBuilder {
             Self.packages(context),
             service: "containerd.service",
             configuration: own ?? Declare.file(Self.containerdConfiguration, text: configuration.text),
-            others: mirrors(spec.registryMirrors) + release(context),
+            others: mirrors(spec.registryMirrors) + RuntimeRelease(context: context).tasks,
             after: context.config.tasks(.beforeRuntime)
         )
-    }
-
-    /// The drop-in that starts the release's containerd instead of the package's.
-    static let releaseDropIn: FilePath = "/etc/systemd/system/containerd.service.d/20-kopslite-release.conf"
-
-    /// The programs from their projects' own files; the package stays, with its unit and its runc.
-    private func release(_ context: NodeContext) -> [any NodeTask] {
-        let runc =
-            context.config.assets["runc"].map { [Declare.install($0, to: NodePaths.binaries.appending("runc"))] } ?? []
-        guard let asset = context.config.assets["containerd"] else { return runc }
-        let root = NodePaths.containerdRelease
-        // The former bundles for Kubernetes are meant to be unpacked at the root.
-        let isBundle =
-            context.config.containerd?.release?.packages?.url(for: .current)?.contains("cri-containerd") == true
-        let programs = root.appending(isBundle ? "usr/local/bin" : "bin")
-        // containerd looks for its shims on the PATH before it looks beside itself.
-        let path = "Environment=PATH=\(programs):/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-        let text = UnitText.render([("Service", [path, "ExecStart=", "ExecStart=\(programs)/containerd"])])
-        let client = "#!/bin/sh\nexec \(programs)/ctr \"$@\"\n"
-        return runc + [
-            Declare.archive(asset, into: root, stripComponents: 0),
-            Declare.file(Self.releaseDropIn, text: text, after: [.archive(root)]),
-            Declare.file(NodePaths.binaries.appending("ctr"), text: client, mode: 0o755, after: [.archive(root)]),
-        ]
     }
 
     /// Each registry's directory is declared so that it is removed with its file: an empty one would hide `_default`.

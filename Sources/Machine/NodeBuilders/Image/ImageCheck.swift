@@ -2,6 +2,7 @@
 import Core
 package import NodeAPI
 package import NodeProtocols
+import SystemPackage
 
 /// Checks a machine's image, before the first run changes anything.
 package struct ImageCheck {
@@ -11,9 +12,11 @@ package struct ImageCheck {
 
     /// Requires an image that is as it was baked, and signed by one of the group's keys if it names any.
     ///
+    /// With `isHurried`, it leaves what need not precede kubelet to ``verifyRest(for:)``.
+    ///
     /// - Returns: A line for the log about a baked image.
     /// - Throws: ``Failure`` `image-not-approved`, `image-altered`.
-    package func admit(to config: NodeConfig) async throws -> String? {
+    package func admit(to config: NodeConfig, isHurried: Bool = false) async throws -> String? {
         let receipt = try await ImageReceipt.read(on: node)
         if let keys = config.imageKeys, !keys.contains(where: { $0 == receipt?.fingerprint }) {
             throw Failure(
@@ -27,10 +30,28 @@ package struct ImageCheck {
             )
         }
         guard let receipt else { return nil }
-        try await receipt.verifyFiles(on: node)
+        let later = isHurried ? Self.postponed(in: receipt, for: config) : []
+        try await receipt.verifyFiles(below: receipt.paths.filter { !later.contains($0) }, on: node)
         let lacking = config.assets.filter { receipt.assets[$0] != $1.sha256 }.keys.sorted()
         return "verified the image, baked for Kubernetes \(receipt.kubernetesVersion) with "
             + receipt.containerRuntime.rawValue
             + (lacking.isEmpty ? "" : "; it lacks \(lacking.joined(separator: ", "))")
+    }
+
+    /// Verifies the programs that a hurried admission has left out.
+    package func verifyRest(for config: NodeConfig) async throws {
+        guard let receipt = try await ImageReceipt.read(on: node) else { return }
+        try await receipt.verifyFiles(below: Self.postponed(in: receipt, for: config), on: node)
+    }
+
+    /// The control plane's programs, which a worker never runs, and containerd, which systemd has started before nodeup.
+    ///
+    /// Nothing waits if the group demands an approved image, or if a task is about to replace one of the programs.
+    private static func postponed(in receipt: ImageReceipt, for config: NodeConfig) -> [String] {
+        let programs = config.assets.filter { $0.value.image == nil }.keys + ["containerd", "runc"]
+        let isCurrent = programs.allSatisfy { receipt.assets[$0] == config.assets[$0]?.sha256 }
+        guard config.role == .node, config.imageKeys == nil, isCurrent else { return [] }
+        let needed = [NodePaths.binaries.appending("kubelet"), NodePaths.cniBinaries] + NodePaths.runtimePrograms
+        return receipt.paths.filter { !needed.contains(FilePath($0)) }
     }
 }

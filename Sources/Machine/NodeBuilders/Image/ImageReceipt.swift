@@ -76,8 +76,14 @@ package struct ImageReceipt: Codable, Equatable {
 
     /// Throws `image-altered` if a program has been changed, added or removed since.
     package func verifyFiles(on node: any FileSystemReader) async throws {
+        try await verifyFiles(below: paths, on: node)
+    }
+
+    /// The same for some of ``paths``.
+    func verifyFiles(below paths: [String], on node: any FileSystemReader) async throws {
         let found = try await Self.files(below: paths, on: node)
-        let changed = Set(found.keys).union(files.keys).filter { found[$0] != files[$0] }
+        let baked = files.keys.filter { file in paths.contains { FilePath(file).isWithin(FilePath($0)) } }
+        let changed = Set(found.keys).union(baked).filter { found[$0] != files[$0] }
         guard changed.isEmpty else { throw Self.altered(changed.sorted()) }
     }
 

@@ -37,7 +37,16 @@ struct ImageStore: Sendable {
     ///
     /// The names come from the archive, because what the clients print differs between their versions.
     func load(_ archive: FilePath) async throws -> [String] {
-        _ = try await run(importing(archive))
+        // From version 2 on, ctr otherwise streams the archive to the daemon, which takes nearly twice as long.
+        let command = importing(archive, options: ["--local"])
+        let result = try await runner.result(of: command)
+        if result.code != 0 {
+            // Version 1.6 has no other way, and lacks the flag.
+            guard result.lastErrors.contains("flag provided but not defined") else {
+                throw failure(of: command, result)
+            }
+            _ = try await run(importing(archive, options: []))
+        }
         let contents = try await ImageArchive(archive, runner: runner)
         let present = try await identifiers()
         var found = runtime == .docker ? present.intersection(contents.digests) : contents.references(among: present)
@@ -76,13 +85,14 @@ struct ImageStore: Sendable {
         return others.allSatisfy { $0.hasPrefix("sha256:") } ? others : []
     }
 
-    private func importing(_ archive: FilePath) -> Command {
+    private func importing(_ archive: FilePath, options: [String]) -> Command {
         guard runtime == .containerd else { return client(["load", "--input", archive.string], minutes: 15) }
         guard let program = ImageArchive.decompressor(of: archive) else {
-            return client(["images", "import", archive.string], minutes: 15)
+            return client(["images", "import"] + options + [archive.string], minutes: 15)
         }
         // Before version 2, ctr reads only plain archives.
-        let script = "\(program) -dc < \"$1\" | ctr --namespace k8s.io images import -"
+        let script =
+            "\(program) -dc < \"$1\" | ctr --namespace k8s.io images import " + (options + ["-"]).joined(separator: " ")
         return Command("sh", ["-c", script, "sh", archive.string], timeout: .seconds(900), outputLimit: 64 << 20)
     }
 

@@ -13,22 +13,30 @@ extension SystemdManager {
                 return UnitStatus(load: file.isEmpty ? "not-found" : "loaded", active: "inactive", file: file)
             }
             let unit = try BusTarget.unit(name)
-            let id = try bus.string("Id", of: unit, attempt: attempt)
+            // For each question about a unit that does not run, systemd reads its files anew, so none is asked in vain.
+            let load = try bus.string("LoadState", of: unit, attempt: attempt)
+            let active = try bus.string("ActiveState", of: unit, attempt: attempt)
             let needsReload: Int32 = try bus.number("NeedDaemonReload", "b", of: unit, attempt: attempt)
+            if load == "not-found", active == "inactive", needsReload == 0,
+                try fileState(of: name, bus, attempt).isEmpty
+            {
+                return UnitStatus(load: load, active: active, file: "")
+            }
+            let id = try bus.string("Id", of: unit, attempt: attempt)
             let fragment = try bus.string("FragmentPath", of: unit, attempt: attempt)
             var status = UnitStatus(
-                load: try bus.string("LoadState", of: unit, attempt: attempt),
-                active: try bus.string("ActiveState", of: unit, attempt: attempt),
+                load: load,
+                active: active,
                 file: try fileState(of: id, bus, attempt),
                 needsReload: needsReload != 0,
                 activeSince: try bus.number("ActiveEnterTimestampMonotonic", "t", of: unit, attempt: attempt),
                 fragment: fragment.isEmpty ? nil : FilePath(fragment),
                 isAlias: id != name
             )
-            if name.hasSuffix(".service"), status.active == "inactive" {
-                status.isOneshot = try isOneshot(name, bus, attempt)
+            if name.hasSuffix(".service"), active == "inactive", try isOneshot(name, bus, attempt) {
+                status.isOneshot = true
                 let start: UInt64 = try bus.number("InactiveExitTimestampMonotonic", "t", of: unit, attempt: attempt)
-                status.hasRun = status.isOneshot && start != 0
+                status.hasRun = start != 0
             }
             return status
         }

@@ -23,6 +23,11 @@ public struct ConvergeOptions: Sendable {
     /// How long a task may be retried after a certain failure, if that differs from the policy.
     package var retryDeadline: @Sendable (TaskID, Failure) -> Duration? = { _, _ in nil }
 
+    /// Whether a task waits until all others have ended, even if they fail; one that any of those needs does not.
+    package var isDeferred: @Sendable (TaskID) -> Bool = { _ in false }
+    /// How much longer the deferred tasks wait.
+    package var deferral = Duration.zero
+
     /// Creates options.
     public init(
         width: Int = 4,

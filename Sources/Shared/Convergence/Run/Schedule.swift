@@ -13,10 +13,12 @@ struct Schedule {
     private var busy: Set<String> = []
     /// The free tasks that have been in a wave.
     private var checked: Set<Int> = []
+    /// The tasks that are held back until ``releaseDeferred()``.
+    private var deferred: Set<Int> = []
     private let lanes: [String?]
     private let mergers: [ObjectIdentifier?]
 
-    init(dependencies: [[Int]], lanes: [String?], mergers: [ObjectIdentifier?]) {
+    init(dependencies: [[Int]], lanes: [String?], mergers: [ObjectIdentifier?], deferring: [Bool]) {
         missing = dependencies.map(\.count)
         isLost = [Bool](repeating: false, count: dependencies.count)
         var dependants = [[Int]](repeating: [], count: dependencies.count)
@@ -27,7 +29,23 @@ struct Schedule {
         self.lanes = lanes
         self.mergers = mergers
         free = []
+        // A task's dependants come after it.
+        for place in dependencies.indices.reversed()
+        where deferring[place] && deferred.isSuperset(of: dependants[place]) {
+            deferred.insert(place)
+            missing[place] += 1
+        }
         for place in dependencies.indices where missing[place] == 0 { add(place) }
+    }
+
+    /// Lets the deferred tasks run; returns whether there were any.
+    mutating func releaseDeferred() -> Bool {
+        defer { deferred = [] }
+        for place in deferred {
+            missing[place] -= 1
+            if missing[place] == 0 { add(place) }
+        }
+        return !deferred.isEmpty
     }
 
     private mutating func add(_ place: Int) {

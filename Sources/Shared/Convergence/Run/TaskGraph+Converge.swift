@@ -38,7 +38,12 @@ extension TaskGraph {
     private static var waveSize: Int { 200 }
 
     private func schedule(_ runner: Runner) async -> [TaskRecord] {
-        var schedule = Schedule(dependencies: dependencies, lanes: tasks.map(\.lane), mergers: tasks.map(Self.merger))
+        var schedule = Schedule(
+            dependencies: dependencies,
+            lanes: tasks.map(\.lane),
+            mergers: tasks.map(Self.merger),
+            deferring: ids.map(runner.options.isDeferred)
+        )
         var reports = [TaskRecord?](repeating: nil, count: tasks.count)
         await withTaskGroup(of: [(place: Int, report: TaskRecord)].self) { group in
             var running = 0
@@ -61,7 +66,12 @@ extension TaskGraph {
                     for place in batch { await runner.observer?.taskStarted(tasks[place].id) }
                     group.addTask { await runner.run(batch) }
                 }
-                guard let finished = await group.next() else { break }
+                guard let finished = await group.next() else {
+                    guard schedule.releaseDeferred() else { break }
+                    // In a cancelled run, each task still reports that itself.
+                    try? await runner.options.clock.sleep(for: runner.options.deferral)
+                    continue
+                }
                 running -= 1
                 for (place, report) in finished {
                     reports[place] = report

@@ -10,7 +10,7 @@ import SystemPackage
 struct UpdatesBuilder: NodeBuilder {
     static let apt: FilePath = "/etc/apt/apt.conf.d/92kopslite-updates"
     static let needrestart: FilePath = "/etc/needrestart/conf.d/kopslite.conf"
-    private static let package = "unattended-upgrades"
+    static let package = "unattended-upgrades"
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let config = context.config
