@@ -20,6 +20,9 @@ LAST_RELEASE := $(file < Tests/releases/last)
 
 export KOPSLITE_COMMIT ?= $(shell git rev-parse --short=12 HEAD 2> /dev/null || echo unknown)
 
+# Where the project lives, for the packages, the image and the notes of a release; they name no address without it.
+export REPOSITORY_URL ?=
+
 SCHEDULES ?= 100000
 # Debug information takes long to compile; for a debugger, set DEBUG_INFO=-g.
 DEBUG_INFO ?= -gnone
@@ -57,7 +60,8 @@ endif
 
 SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 
-.PHONY: build release install deb apt-repo test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
+.PHONY: build release install deb apt-repo image dist draft-release test-image list-areas \
+	test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
 	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
 	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
@@ -86,6 +90,25 @@ deb: release
 
 apt-repo: deb
 	@packaging/apt-repo .build/dist
+
+image: deb
+	@packaging/image/build .build/dist
+
+# A whole release. What would stop it is checked before the two builds.
+dist:
+	@packaging/release-notes "$${TAG:-}" > /dev/null
+	@[ $$EUID = 0 ] && [ $(HOST_ARCH) = amd64 ] || { echo 'make dist needs root on amd64; run there: sudo env "PATH=$$PATH" make dist' >&2; exit 1; }
+	@rm -rf .build/dist
+	@$(MAKE) deb ARCH=arm64
+	@$(MAKE) image ARCH=amd64
+	@packaging/$(if $(KOPSLITE_RELEASE_KEY),apt-repo,checksums) .build/dist
+
+draft-release:
+	@notes=$$(packaging/release-notes "$${TAG:?name the tag, as in make draft-release TAG=v1.2.3}") && \
+		gh release create "$$TAG" --draft --verify-tag --title "kopslite $${TAG#v}" --notes "$$notes" .build/dist/*
+
+test-image:
+	@Tests/packaging/image .build/dist/kopslite-*-image-$(HOST_ARCH).tar
 
 assets:
 	@packaging/assets/build
@@ -159,6 +182,10 @@ else
 	@Tests/soak areas $(AREA)
 endif
 
+# As an output of a workflow's step.
+list-areas:
+	@echo "areas=[$$(sed -n 's/^\([a-z][^ ]*\) .*/"\1"/p' Tests/areas | paste --serial --delimiters ,)]"
+
 e2e-changed:
 	@packaging/tools python3
 	@Tests/soak changed $(BASE)
@@ -214,7 +241,7 @@ sim: prerequisites
 	.build/release/SimulateEtcd --mutations --schedules 20000
 	.build/release/SimulateEtcd --schedules $(SCHEDULES)
 
-bench: host test-tools release assets test-build
+bench: host test-tools release all-assets test-build
 	@bench/run
 	@bench/state
 	@bench/groups

@@ -1,0 +1,9 @@
+name: Prepare
+description: Lets make run in Swift's container image; make fetches everything else.
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: |
+        git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        packaging/prerequisites make
