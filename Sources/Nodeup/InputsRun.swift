@@ -43,12 +43,16 @@ struct InputsRun {
     }
 
     func apply(_ inputs: NodeInputs, isOnTrial: Bool = false) async throws -> ConvergeReport {
+        var current = inputs
+        // A change that is being rolled back may have installed it since the facts were read.
+        if try await NodeFactsProbe.hasRuntimePackage(node) { current.facts.lacksRuntimePackages = nil }
+        let inputs = current
         let config = inputs.config
         let former = try await SealedInputs.read(from: node)
         if former == nil {
             // Otherwise a baked release would go on running in a cluster that does not name it.
             try await ListRun.handOver(
-                RuntimeRelease.files,
+                RuntimeRelease.objects,
                 from: BakeRun.list,
                 to: NodeRun.list(of: config.clusterName),
                 on: node

@@ -17,9 +17,9 @@ import Testing
     private var machine = Fixture.machine
 
     init() {
-        for name in ["containerd", "runc", "pause", "kube-proxy", "kube-dns", "app"] {
+        for name in ["containerd", "runc", "pause", "kube-proxy", "kube-dns", "app", "kubectl"] {
             let text = "bin/\(name)\tprogram\n"
-            let image = ["containerd", "runc"].contains(name) ? nil : "registry.example.com/\(name):1"
+            let image = ["containerd", "runc", "kubectl"].contains(name) ? nil : "registry.example.com/\(name):1"
             inputs.config.assets[name] = Asset(sha256: text.utf8.sha256, sources: [], image: image)
             machine.put(text, at: NodeInputs.cache.appending(text.utf8.sha256))
         }
@@ -99,7 +99,7 @@ import Testing
         for path in RuntimeRelease.files { try #require(await node.status(of: path) != nil) }
         let plain = Fixture.inputs("nodes-1", "10.0.0.20")
         try await ListRun.handOver(
-            RuntimeRelease.files,
+            RuntimeRelease.objects,
             from: BakeRun.list,
             to: NodeRun.list(of: plain.config.clusterName),
             on: node
@@ -116,9 +116,9 @@ import Testing
     }
 
     @Test(
-        "every altered program is found, and before kubelet if nodeup would start it or the group names keys",
+        "every altered program is found, and before kubelet if a worker runs it or the group names keys",
         arguments: [
-            "/usr/local/bin/kubelet", "/usr/local/bin/runc", "/opt/cni/bin/bin/bridge",
+            "/usr/local/bin/kubelet", "/usr/local/bin/runc", "/usr/local/bin/kubectl", "/opt/cni/bin/bin/bridge",
             "/opt/containerd-release/bin/containerd",
         ] as [FilePath],
         [false, true]
@@ -126,6 +126,7 @@ import Testing
     func altered(path: FilePath, namesKeys: Bool) async throws {
         let node = try await baked()
         var config = inputs.config
+        config.assets["kubectl"] = nil
         if namesKeys { config.imageKeys = [try #require(await ImageReceipt.read(on: node)).fingerprint] }
         try await node.write([0x20], to: node.resolve(path), attributes: FileAttributes())
         var isAdmitted = false
@@ -134,6 +135,6 @@ import Testing
             try await ImageCheck(node: node).verifyRest(for: config)
         }
         #expect(failure?.code == "image-altered")
-        #expect(isAdmitted == (!namesKeys && path.isWithin(NodePaths.containerdRelease)))
+        #expect(isAdmitted == (!namesKeys && path == "/usr/local/bin/kubectl"))
     }
 }

@@ -68,15 +68,15 @@ extension ListRun {
         return run
     }
 
-    /// Makes files that one list has created those of another, which removes them when it does not declare them.
+    /// Makes objects that one list has created those of another, which removes them when it does not declare them.
     package static func handOver(
-        _ files: [FilePath],
+        _ objects: [any NodeTask],
         from old: String,
         to new: String,
         on node: any NodeWriter
     ) async throws {
         var giver = try await OwnershipRecord.read(old, on: node)
-        let keys = files.compactMap { Removal.key(of: FileTask($0, content: .bytes([]))) }.map { ByteString($0) }
+        let keys = objects.compactMap { Removal.key(of: $0) }.map { ByteString($0) }
         guard keys.contains(where: { giver.marks[$0] != nil }) else { return }
         var taker = try await OwnershipRecord.read(new, on: node)
         for key in keys { taker.marks[key] = giver.marks.removeValue(forKey: key) ?? taker.marks[key] }

@@ -30,7 +30,7 @@ enum NodeFactsProbe {
         return max(131_072 * max(processors, 2), present ?? 0)
     }
 
-    private static func hasRuntimePackage(_ node: any NodeReader) async throws -> Bool {
+    static func hasRuntimePackage(_ node: any NodeReader) async throws -> Bool {
         let programs: [FilePath] = ["/usr/bin/containerd", "/usr/bin/runc"] + RuntimeRelease.links
         for path in programs where try await node.status(of: path)?.kind == .regular { return true }
         return false

@@ -198,7 +198,12 @@ struct ResetRun {
     }
 
     private func forget() async throws {
-        let record = ListRun.record(of: NodeRun.list(of: baseline.clusterName))
+        let list = NodeRun.list(of: baseline.clusterName)
+        if try await node.status(of: RuntimeRelease.unit) != nil {
+            // The next cluster decides on a release that stays, as on a baked one.
+            try await ListRun.handOver(RuntimeRelease.objects, from: list, to: BakeRun.list, on: node)
+        }
+        let record = ListRun.record(of: list)
         for path in NodeFootprint.state + [record, Baseline.copies, "/run/kopslite", Baseline.path] {
             try await node.remove(path)
         }

@@ -2,7 +2,7 @@
 import Convergence
 import Core
 import NodeAPI
-import NodeTasks
+package import NodeTasks
 package import SystemPackage
 
 /// containerd and runc from their projects' own files, as far as the spec names releases.
@@ -18,6 +18,15 @@ package struct RuntimeRelease {
     /// Where the packages have the programs, and hence where hooks and `config.toml` may look for them.
     package static let links: [FilePath] = ["/usr/bin/ctr", "/usr/sbin/runc"]
 
+    /// Tasks that name those files and whatever relies on them, since a list that has any of these keeps the files.
+    package static var objects: [any NodeTask] {
+        files.map { Declare.file($0, text: "") } + linkTasks + [ServiceTask("containerd.service")]
+    }
+
+    private static var linkTasks: [any NodeTask] {
+        zip(links, NodePaths.runtimePrograms).map { Declare.symlink($0, to: $1.string) }
+    }
+
     /// Whether the machine does without the distribution's packages; one that has them keeps them, with their unit.
     var standsAlone: Bool {
         let assets = context.config.assets
@@ -29,8 +38,7 @@ package struct RuntimeRelease {
         var tasks = assets["runc"].map { [Declare.install($0, to: NodePaths.binaries.appending("runc"))] } ?? []
         if let asset = assets["containerd"] { tasks += containerd(from: asset) }
         guard standsAlone else { return tasks }
-        let links = zip(Self.links, NodePaths.runtimePrograms).map { Declare.symlink($0, to: $1.string) }
-        return tasks + links + [Declare.file(Self.unit, text: Self.unitText, after: [.file(Self.dropIn)])]
+        return tasks + Self.linkTasks + [Declare.file(Self.unit, text: Self.unitText, after: [.file(Self.dropIn)])]
     }
 
     private func containerd(from asset: Asset) -> [any NodeTask] {

@@ -2,7 +2,6 @@
 import Core
 package import NodeAPI
 package import NodeProtocols
-import SystemPackage
 
 /// Checks a machine's image, before the first run changes anything.
 package struct ImageCheck {
@@ -44,14 +43,13 @@ package struct ImageCheck {
         try await receipt.verifyFiles(below: Self.postponed(in: receipt, for: config), on: node)
     }
 
-    /// The control plane's programs, which a worker never runs, and containerd, which systemd has started before nodeup.
+    /// The control plane's programs, which a worker never runs.
     ///
-    /// Nothing waits if the group demands an approved image, or if a task is about to replace one of the programs.
+    /// Nothing waits if the group demands an approved image, or has tasks or files that might run or replace them.
     private static func postponed(in receipt: ImageReceipt, for config: NodeConfig) -> [String] {
-        let programs = config.assets.filter { $0.value.image == nil }.keys + ["containerd", "runc"]
-        let isCurrent = programs.allSatisfy { receipt.assets[$0] == config.assets[$0]?.sha256 }
-        guard config.role == .node, config.imageKeys == nil, isCurrent else { return [] }
-        let needed = [NodePaths.binaries.appending("kubelet"), NodePaths.cniBinaries] + NodePaths.runtimePrograms
-        return receipt.paths.filter { !needed.contains(FilePath($0)) }
+        let isCustomised = config.tasks?.isEmpty == false || config.files?.isEmpty == false
+        guard config.role == .node, config.imageKeys == nil, !isCustomised else { return [] }
+        let unused = ["etcd", "kubectl", "protokube"].filter { config.assets[$0] == nil }
+        return receipt.paths.filter { path in unused.contains { path.hasSuffix("/\($0)") } }
     }
 }
