@@ -38,6 +38,18 @@ private let create =
         try await bench.check(hints, filling: ["NAME": cluster])
     }
 
+    @Test(arguments: [
+        #"{"key":"secret"}"#, "{\n  \"key\" : \"secret\"\n}", "ewogICJr" + String(repeating: "secret", count: 50),
+    ])
+    func aKeyringInThePlaceOfItsPathIsNotPrinted(text: String) async throws {
+        var bench = Bench()
+        try await bench.succeed(create)
+        bench.environment["KOPSLITE_KEYRING"] = text
+        let notes = await bench.run(update).notes
+        #expect(notes.contains("take a path"))
+        #expect(!notes.contains("secret"))
+    }
+
     @Test func beforeTheFirstUpdate() async throws {
         var bench = Bench()
         try await bench.succeed(create)

@@ -23,6 +23,15 @@ struct StateOption: ParsableArguments {
 
     func repository(in context: CommandContext) throws -> ClusterRepository {
         let file = keyring ?? context.world.environment["KOPSLITE_KEYRING"]
+        // An error about that path would print the keys; `ew` and `ey` begin a JSON object in Base64.
+        if let file,
+            file.contains("\":") || file.contains("\" :")
+                || file.utf8.count > 255 && ["ew", "ey"].contains(file.prefix(2))
+        {
+            throw CommandFailure(
+                "--keyring and KOPSLITE_KEYRING take a path, not the keyring itself; write it to a file, or pipe it to --keyring -"
+            )
+        }
         return ClusterRepository(
             store: try open(in: context),
             providers: .supported,
