@@ -77,7 +77,7 @@ struct InputsRun {
             let deferred = DeferredTasks.of(config)
             options.width += DownloadTask.width
             options.isDeferred = { deferred.contains($0) }
-            options.deferral = DeferredTasks.pause
+            options.deferral = DeferredTasks.pause(for: config.role)
         }
         options.retryDeadline = Self.retryDeadline(for: config, isOnTrial: isOnTrial)
         let report = try await Baseline.keep(during: run.tasks.filter { !($0 is DownloadTask) }, on: node) {

@@ -75,7 +75,8 @@ import Testing
         }
         let imports = await node.effects.filter { $0.hasPrefix("importImage") }
         let names = imports.map { effect in inputs.config.assets.first { effect.contains($1.sha256) }?.key }
-        #expect(names.filter { $0 != "app" } == ["pause", "kube-proxy", "kube-dns"])
+        #expect(names.filter { $0?.hasPrefix("kube-") == true } == ["kube-proxy", "kube-dns"])
+        #expect(names.filter { $0?.hasPrefix("kube-") == false } == ["pause", "app"])
         #expect(try await NodeFactsProbe.observe(node).lacksRuntimePackages == true)
     }
 
@@ -116,7 +117,7 @@ import Testing
     }
 
     @Test(
-        "every altered program is found, and before kubelet if a worker runs it or the group names keys",
+        "every altered program is found, and before kubelet if nodeup would start it or the group names keys",
         arguments: [
             "/usr/local/bin/kubelet", "/usr/local/bin/runc", "/usr/local/bin/kubectl", "/opt/cni/bin/bin/bridge",
             "/opt/containerd-release/bin/containerd",
@@ -135,6 +136,6 @@ import Testing
             try await ImageCheck(node: node).verifyRest(for: config)
         }
         #expect(failure?.code == "image-altered")
-        #expect(isAdmitted == (!namesKeys && path == "/usr/local/bin/kubectl"))
+        #expect(isAdmitted == (!namesKeys && ["kubectl", "containerd"].contains(path.lastComponent?.string)))
     }
 }

@@ -2,10 +2,10 @@
 package import Convergence
 package import NodeAPI
 
-/// What a new worker does only after its first pods have had the processors to themselves.
+/// What a new machine does only after its first pods have had the processors to themselves.
 package enum DeferredTasks {
-    /// About the time that kubelet takes to register its node and to start a pod.
-    package static let pause = Duration.seconds(3)
+    /// About the time from the end of the other tasks until those pods run.
+    package static func pause(for role: InstanceRole) -> Duration { .seconds(role == .node ? 3 : 6) }
 
     private static let packages = ["conntrack", "ebtables", "ethtool", "socat", UpdatesBuilder.package]
     private static let units =
@@ -14,9 +14,9 @@ package enum DeferredTasks {
             NodeupService.repair,
         ] + ServedLog.allCases.map(\.unit)
 
-    /// None on a control plane, which nobody uses before all is done, nor with kubeadm, which demands the programs.
+    /// None with kubeadm, which demands the programs.
     package static func of(_ config: NodeConfig) -> Set<TaskID> {
-        guard config.role == .node, config.bootstrapper != .kubeadm else { return [] }
+        guard config.bootstrapper != .kubeadm else { return [] }
         return Set(packages.map(TaskID.package) + units.map(TaskID.service))
     }
 }

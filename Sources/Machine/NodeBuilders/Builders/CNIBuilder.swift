@@ -29,7 +29,7 @@ struct CNIBuilder: NodeBuilder {
         // It needs kubelet's certificate. It also makes the node ready, and a pod that comes before its image waits 10 s or more.
         let needs =
             [.service(KubeletBuilder.service)]
-            + ImagesBuilder.imports(["pause"] + ImagesBuilder.preloads(context), in: context)
+            + ImagesBuilder.imports(ImagesBuilder.preloads(context), in: context)
         let service = Declare.service(
             "nodeup-network.service",
             definition: String(decoding: PackageResources.nodeup_network_service, as: UTF8.self),

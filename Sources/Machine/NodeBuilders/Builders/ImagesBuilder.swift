@@ -12,19 +12,19 @@ struct ImagesBuilder: NodeBuilder {
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let assets = context.config.assets
-        let named = ["pause"] + (context.isControlPlane ? Self.controlPlane : []) + Self.everywhere
+        let named = (context.isControlPlane ? Self.controlPlane : []) + Self.everywhere
         // A worker's first pods need the operator's images as soon as kube-proxy needs its own.
-        return [(lane: "images", names: named), (lane: "preloads", names: Self.preloads(context))].flatMap {
+        return [(lane: "preloads", names: Self.preloads(context)), (lane: "images", names: named)].flatMap {
             lane,
             names in
             names.compactMap { name in assets[name].map { Declare.image(name, $0, lane: lane, in: context) } }
         }
     }
 
-    /// Images that the operator wants to have on the machine before any pod needs them.
+    /// The sandbox image, and those that the operator wants to have on the machine before any pod needs them.
     static func preloads(_ context: NodeContext) -> [String] {
         let own = ["pause"] + controlPlane + everywhere
-        return context.config.assets.filter { $1.image != nil && !own.contains($0) }.keys.sorted()
+        return ["pause"] + context.config.assets.filter { $1.image != nil && !own.contains($0) }.keys.sorted()
     }
 
     /// The image tasks that a pod's manifest has to wait for: without the image kubelet would try a registry, and after

@@ -82,11 +82,13 @@ struct RuntimeBuilder: NodeBuilder {
         // The operator's own file may hold a registry's credentials.
         let secret: String? = spec.configOverride ?? (login.isEmpty ? nil : configuration.text)
         let own = secret.map { Declare.secretFile(Self.containerdConfiguration, bytes: Array($0.utf8)) }
+        let release = RuntimeRelease(context: context)
         return runtime(
             Self.packages(context),
             service: "containerd.service",
             configuration: own ?? Declare.file(Self.containerdConfiguration, text: configuration.text),
-            others: mirrors(spec.registryMirrors) + RuntimeRelease(context: context).tasks,
+            others: mirrors(spec.registryMirrors) + release.tasks,
+            unitFile: release.unitFile,
             after: context.config.tasks(.beforeRuntime)
         )
     }
@@ -109,14 +111,16 @@ struct RuntimeBuilder: NodeBuilder {
         service: String,
         configuration: any NodeTask,
         others: [any NodeTask] = [],
+        unitFile: ([TaskID]) -> (any NodeTask)? = { _ in nil },
         after earlier: [TaskID]
     ) -> [any NodeTask] {
         let limits: [any NodeTask] = Self.units(service).map {
             Declare.file(Self.limits(of: $0), text: Self.limitsText)
         }
         let first: [any NodeTask] = [configuration] + limits
-        let preparations: [TaskID] = first.map(\.id)
-        let files: [any NodeTask] = first + others
+        let own = unitFile((first + others).map(\.id))
+        let files: [any NodeTask] = first + others + [own].compactMap(\.self)
+        let preparations: [TaskID] = (own == nil ? first : files).map(\.id)
         let after: [TaskID] = packages.map(TaskID.package) + others.map(\.id) + earlier
         let installs: [any NodeTask] = packages.map { Declare.package($0, after: preparations + earlier) }
         let restartOn = StartupFiles(by: .runtime, among: files).ids

@@ -37,8 +37,12 @@ package struct RuntimeRelease {
         let assets = context.config.assets
         var tasks = assets["runc"].map { [Declare.install($0, to: NodePaths.binaries.appending("runc"))] } ?? []
         if let asset = assets["containerd"] { tasks += containerd(from: asset) }
-        guard standsAlone else { return tasks }
-        return tasks + Self.linkTasks + [Declare.file(Self.unit, text: Self.unitText, after: [.file(Self.dropIn)])]
+        return standsAlone ? tasks + Self.linkTasks : tasks
+    }
+
+    /// The unit comes after all other files of the runtime, so that systemd reads them with it and needs no reload.
+    func unitFile(after files: [TaskID]) -> (any NodeTask)? {
+        standsAlone ? Declare.file(Self.unit, text: Self.unitText, after: files) : nil
     }
 
     private func containerd(from asset: Asset) -> [any NodeTask] {

@@ -43,13 +43,15 @@ package struct ImageCheck {
         try await receipt.verifyFiles(below: Self.postponed(in: receipt, for: config), on: node)
     }
 
-    /// The control plane's programs, which a worker never runs.
+    /// The control plane's programs, which a worker never runs, and containerd, which systemd has started before nodeup.
     ///
     /// Nothing waits if the group demands an approved image, or has tasks or files that might run or replace them.
     private static func postponed(in receipt: ImageReceipt, for config: NodeConfig) -> [String] {
         let isCustomised = config.tasks?.isEmpty == false || config.files?.isEmpty == false
         guard config.role == .node, config.imageKeys == nil, !isCustomised else { return [] }
-        let unused = ["etcd", "kubectl", "protokube"].filter { config.assets[$0] == nil }
-        return receipt.paths.filter { path in unused.contains { path.hasSuffix("/\($0)") } }
+        var later = ["etcd", "kubectl", "protokube"].filter { config.assets[$0] == nil }
+        // Unless another release is about to replace it.
+        if receipt.assets["containerd"] == config.assets["containerd"]?.sha256 { later.append("containerd-release") }
+        return receipt.paths.filter { path in later.contains { path.hasSuffix("/\($0)") } }
     }
 }
