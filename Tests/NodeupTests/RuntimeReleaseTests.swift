@@ -78,6 +78,9 @@ import Testing
         #expect(names.filter { $0?.hasPrefix("kube-") == true } == ["kube-proxy", "kube-dns"])
         #expect(names.filter { $0?.hasPrefix("kube-") == false } == ["pause", "app"])
         #expect(try await NodeFactsProbe.observe(node).lacksRuntimePackages == true)
+        for path in ["/usr/bin/containerd", "/usr/bin/ctr", "/usr/bin/runc", "/usr/sbin/runc"] as [FilePath] {
+            #expect(try await node.status(of: node.resolve(path))?.kind == .regular, "\(path)")
+        }
     }
 
     @Test(

@@ -31,8 +31,7 @@ enum NodeFactsProbe {
     }
 
     static func hasRuntimePackage(_ node: any NodeReader) async throws -> Bool {
-        let programs: [FilePath] = ["/usr/bin/containerd", "/usr/bin/runc"] + RuntimeRelease.links
-        for path in programs where try await node.status(of: path)?.kind == .regular { return true }
+        for path in RuntimeRelease.links where try await node.status(of: path)?.kind == .regular { return true }
         return false
     }
 

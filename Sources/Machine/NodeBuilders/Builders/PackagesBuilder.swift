@@ -21,8 +21,8 @@ package struct PackagesBuilder: NodeBuilder {
         let versions = Dictionary(stated.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }
         let formatters = context.config.volumePackages
         let names = Set(needed + formatters + stated.compactMap(\.first)).subtracting(runtime).sorted()
-        // The node's own are installed together with the runtime, since a second transaction costs seconds. The
-        // operator's come after it, so that one which fails leaves a working node.
+        // The node's own can share one transaction, since a second one costs seconds; see also `DeferredTasks`. The
+        // operator's come after the runtime's, so that one which fails leaves a working node.
         let early = RuntimeBuilder.preparations(context) + context.config.tasks(.beforeRuntime)
         let first = (runtime.isEmpty ? ["iptables"] : runtime).map { TaskID.package($0) }
         return names.map { name in

@@ -16,15 +16,29 @@ package struct RuntimeRelease {
     /// The files that make a machine run a release.
     package static let files: [FilePath] = [unit, dropIn] + NodePaths.runtimePrograms
     /// Where the packages have the programs, and hence where hooks and `config.toml` may look for them.
-    package static let links: [FilePath] = ["/usr/bin/ctr", "/usr/sbin/runc"]
+    package static let links: [FilePath] = ["/usr/bin/containerd", "/usr/bin/ctr", "/usr/bin/runc", "/usr/sbin/runc"]
 
     /// Tasks that name those files and whatever relies on them, since a list that has any of these keeps the files.
     package static var objects: [any NodeTask] {
-        files.map { Declare.file($0, text: "") } + linkTasks + [ServiceTask("containerd.service")]
+        files.map { Declare.file($0, text: "") } + links.map { Declare.symlink($0, to: "/") } + [
+            ServiceTask("containerd.service")
+        ]
     }
 
-    private static var linkTasks: [any NodeTask] {
-        zip(links, NodePaths.runtimePrograms).map { Declare.symlink($0, to: $1.string) }
+    private var linkTasks: [any NodeTask] {
+        Self.links.map { link in
+            let name = link.components.suffix(1)
+            let folder = link.lastComponent == "containerd" ? programs : NodePaths.binaries
+            return Declare.symlink(link, to: folder.appending(name).string)
+        }
+    }
+
+    /// The folder of containerd's programs.
+    private var programs: FilePath {
+        // The former bundles for Kubernetes are meant to be unpacked at the root.
+        let isBundle =
+            context.config.containerd?.release?.packages?.url(for: .current)?.contains("cri-containerd") == true
+        return NodePaths.containerdRelease.appending(isBundle ? "usr/local/bin" : "bin")
     }
 
     /// Whether the machine does without the distribution's packages; one that has them keeps them, with their unit.
@@ -37,7 +51,7 @@ package struct RuntimeRelease {
         let assets = context.config.assets
         var tasks = assets["runc"].map { [Declare.install($0, to: NodePaths.binaries.appending("runc"))] } ?? []
         if let asset = assets["containerd"] { tasks += containerd(from: asset) }
-        return standsAlone ? tasks + Self.linkTasks : tasks
+        return standsAlone ? tasks + linkTasks : tasks
     }
 
     /// The unit comes after all other files of the runtime, so that systemd reads them with it and needs no reload.
@@ -47,10 +61,6 @@ package struct RuntimeRelease {
 
     private func containerd(from asset: Asset) -> [any NodeTask] {
         let root = NodePaths.containerdRelease
-        // The former bundles for Kubernetes are meant to be unpacked at the root.
-        let isBundle =
-            context.config.containerd?.release?.packages?.url(for: .current)?.contains("cri-containerd") == true
-        let programs = root.appending(isBundle ? "usr/local/bin" : "bin")
         // containerd looks for its shims on the PATH before it looks beside itself.
         let path = "Environment=PATH=\(programs):/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
         let text = UnitText.render([("Service", [path, "ExecStart=", "ExecStart=\(programs)/containerd"])])
