@@ -54,6 +54,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     /// How many more changes the CLI makes before it is killed.
     private var changesLeft = Int.max
     private(set) var isKilled = false
+    private var silentPath: String?
     private var boots = 0
     private var followed: Int?
     private var system: TestSystem?
@@ -69,6 +70,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.launchDigest[.image] = image }
     func pretend(system: TestSystem?) { self.system = system }
     func pretend(volumes: [JSONValue]) { self.volumes = volumes }
+    func pretend(noAnswerFor path: String) { silentPath = path }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
 
@@ -226,6 +228,7 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     func get(_ path: String) throws -> JSONValue {
         try admit(isChange: false)
+        if path == silentPath { throw Failure(.transient, code: "timeout", "no answer") }
         if TestSystem.serves(path) { return (system ?? TestSystem(nodes: nodes.keys.sorted())).list(at: path) }
         if path == "/api/v1/persistentvolumes" { return ["items": .array(volumes)] }
         if path == "/version" { return ["gitVersion": "v1.20.2"] }

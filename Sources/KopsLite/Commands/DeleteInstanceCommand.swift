@@ -50,34 +50,9 @@ struct DeleteInstanceCommand: ContextCommand {
         }
         var deletion = try await checked(among: launched)
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
-        // A machine can be deleted even if the specs cannot be read.
-        if deletion.isThere, let resolved = try? await ClusterResolver(in: repository).resolvedToInspect(cluster) {
-            let loss = await VolumeLoss(
-                on: [machine],
-                of: resolved,
-                isCloudOnly: draining.cloudonly,
-                in: repository,
-                context.world
-            )
-            if yes { try loss.refuse() }
-            // etcd's reports do not show yet that a member is about to go down.
-            if yes, !draining.cloudonly, resolved.maintenance?.reboots != nil,
-                launched.contains(where: { $0.name == machine && $0.role == .controlPlane })
-            {
-                let nodes = try? await context.world.kubeAPI(of: resolved, in: repository).get("/api/v1/nodes")[
-                    "items"
-                ]?.array
-                guard let nodes else {
-                    throw CommandFailure(
-                        "the API does not say whether another machine reboots",
-                        remedy: "try again, or add --cloudonly"
-                    )
-                }
-                if let reason = RebootCordon.objection(to: machine, among: nodes) {
-                    throw CommandFailure(reason, remedy: "wait until it is back, or add --cloudonly")
-                }
-            }
-            for line in loss.warnings { context.console.note("warning: \(line)") }
+        if deletion.isThere {
+            let isControlPlane = launched.contains { $0.name == machine && $0.role == .controlPlane }
+            try await checkWorkloads(of: cluster, isControlPlane: isControlPlane, in: repository, context)
         }
         guard yes else {
             context.console.line(
@@ -105,5 +80,43 @@ struct DeleteInstanceCommand: ContextCommand {
         if let advice = TokenAdvice.revoking(host.name, of: cluster, store: repository.store.url) {
             context.console.line(advice)
         }
+    }
+
+    /// Refuses to lose volumes, or a control plane while another one reboots.
+    private func checkWorkloads(
+        of cluster: String,
+        isControlPlane: Bool,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws {
+        // A machine can be deleted even if the specs cannot be read.
+        guard let resolved = try? await ClusterResolver(in: repository).resolvedToInspect(cluster) else {
+            return context.console.note(
+                "warning: the specs cannot be read, so local volumes and reboots are not checked; see why: kopslite update cluster \(cluster)"
+            )
+        }
+        let machine = argument.machine
+        let loss = await VolumeLoss(
+            on: [machine],
+            of: resolved,
+            isCloudOnly: draining.cloudonly,
+            in: repository,
+            context.world
+        )
+        if yes { try loss.refuse() }
+        // etcd's reports do not show yet that a member is about to go down.
+        if yes, isControlPlane, !draining.cloudonly, resolved.maintenance?.reboots != nil {
+            let list = try? await context.world.kubeAPI(of: resolved, in: repository).get("/api/v1/nodes")
+            guard let nodes = list?["items"]?.array else {
+                throw CommandFailure(
+                    "the API does not say whether another machine reboots",
+                    remedy: "try again, or add --cloudonly"
+                )
+            }
+            if let reason = RebootCordon.objection(to: machine, among: nodes) {
+                throw CommandFailure(reason, remedy: "wait until it is back, or add --cloudonly")
+            }
+        }
+        for line in loss.warnings { context.console.note("warning: \(line)") }
     }
 }

@@ -58,6 +58,16 @@ import Testing
         #expect(await world.fleet.log.allSatisfy { $0.hasPrefix("apply") })
     }
 
+    @Test func noControlPlaneGoesWhileARebootCannotBeRuledOut() async throws {
+        var world = try await world()
+        try await world.declare("reboots: {hours: 22:00-04:00}")
+        try await world.succeed("update cluster demo.example.com --yes")
+        await world.fleet.pretend(noAnswerFor: "/api/v1/nodes")
+        let result = await world.run("delete instance \(Self.pending[0]) --name \(Fleet.cluster) --yes")
+        #expect(result.code == 1 && result.notes.contains("whether another machine reboots"), "\(result.text)")
+        #expect(await world.fleet.log == [])
+    }
+
     @Test func controlPlanesLearnOfAnUnfinishedRollingUpdate() async throws {
         var world = try await world()
         try await world.declare("reboots: {hours: 22:00-04:00}")

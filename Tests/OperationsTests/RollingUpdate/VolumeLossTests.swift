@@ -50,6 +50,14 @@ import Testing
         #expect(await world.fleet.log.contains("delete nodes-2"), "\(result.text)")
     }
 
+    @Test func unreadableSpecsDoNotPassForAMachineWithoutVolumes() async throws {
+        let world = try await FleetWorld(workers: 2)
+        let key = try ClusterLayout(clusterName: Fleet.cluster).instanceGroup("nodes")
+        try await world.bench.store.write(Array("[".utf8), to: key, when: .always)
+        let result = await world.run("delete instance nodes-2 --name \(Fleet.cluster)")
+        #expect(result.code == 0 && result.notes.contains("are not checked"), "\(result.text)")
+    }
+
     @Test func aClusterWithoutTheFieldOnlyWarns() async throws {
         let world = try await FleetWorld(workers: 2)
         await world.fleet.pretend(volumes: [Self.volume()])
