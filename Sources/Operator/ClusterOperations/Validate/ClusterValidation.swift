@@ -16,6 +16,7 @@ struct ClusterValidation {
     let observation: ClusterObservation
     /// Whether machines must have applied the current generation already, because somebody waits for that.
     let isAwaited: Bool
+    let nodes: [ObservedNode]
     private let roll: MachineRoster
 
     init(cluster: ResolvedCluster, observation: ClusterObservation, isAwaited: Bool = false) {
@@ -25,6 +26,7 @@ struct ClusterValidation {
         self.isAwaited = isAwaited
         roll = MachineRoster(cluster: cluster, observation: observation)
         self.observation = observation.limited(to: roll.existing)
+        nodes = self.observation.observedNodes
     }
 
     func report() -> ValidationReport {
@@ -225,6 +227,4 @@ struct ClusterValidation {
             }
         }
     }
-
-    var nodes: [ObservedNode] { observation.observedNodes }
 }

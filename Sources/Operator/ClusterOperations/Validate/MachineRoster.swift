@@ -17,7 +17,8 @@ struct MachineRoster: Sendable {
         let board = observation.board
         let reporting = Set(board.reports.map(\.instance) + board.damaged.compactMap(StatusBoard.instance))
         let nodes = observation.observedNodes
-        let heard = reporting.union(nodes.map(\.row.name))
+        let registered = Set(nodes.map(\.row.name))
+        let heard = reporting.union(registered)
         var existing = Set(cluster.machines.map(\.name)).union(observation.machines.map(\.name))
         let isKnown = observation.cloudFailure == nil && (observation.nodes != nil || !observation.machines.isEmpty)
         // If that cannot be determined, every machine counts as existing.
@@ -25,7 +26,7 @@ struct MachineRoster: Sendable {
         self.existing = existing
         gone = heard.subtracting(existing).sorted().map { name in
             let left = [
-                reporting.contains(name) ? "reports" : nil, nodes.contains { $0.row.name == name } ? "a Node" : nil,
+                reporting.contains(name) ? "reports" : nil, registered.contains(name) ? "a Node" : nil,
             ]
             return (name, left.compactMap(\.self).joined(separator: " and "))
         }
