@@ -242,6 +242,8 @@ actor Fleet: MachineControl, KubernetesAPI {
         return ["items": .array(own + [daemon])]
     }
 
+    func text(at path: String) -> String { "served at \(path)\n" }
+
     /// As in Kubernetes, the Node of a machine that has just been deleted still says that it is ready.
     private func node(_ name: String) -> JSONValue {
         guard let node = nodes[name] else { return .null }

@@ -32,11 +32,11 @@ struct AWSRollingUpdateTests {
         let result = await world.run("toolbox dump --out \(file)")
         try #require(result.code == 0, "\(result.text)")
         #expect(world.bench.wire.takeCalls().filter(AWSWire.isWrite) == [])
-        let missing = result.notes.split(separator: "\n").filter { $0.contains("missing: ") }
-        #expect(missing.count == 1 && result.notes.contains("missing: the machines' logs"), "\(result.text)")
+        #expect(!result.notes.contains("missing: "), "\(result.text)")
         let archive = try Data(contentsOf: URL(fileURLWithPath: file))
         let parts = ["plan.txt", "validation.txt", "nodes.json", "cloud.json", "vpc-", "Linux version"]
-        for part in parts + machines.map({ "machines/\($0)/console.log" }) {
+        let logs = machines.flatMap { ["machines/\($0)/console.log", "/nodes/\($0)/proxy/logs/kopslite/agents.log"] }
+        for part in parts + logs {
             let isFound = archive.range(of: Data(part.utf8)) != nil
             #expect(isFound, "\(part)")
         }

@@ -51,8 +51,11 @@ struct KopsFile {
             )
             documents[place]["spec"]?["addons"] = [["manifest": .string(manifest)]]
         }
-        let ids = try await borrowed(by: spec).sorted { $0.key.count > $1.key.count }
-        let yaml = ids.reduce(try YamlText.documents(documents)) { $0.replacing($1.key, with: $1.value) }
+        let ids = try await borrowed(by: spec)
+        // In one pass, since a new ID may begin with an old one, such as `subnet-1`.
+        let yaml = try YamlText.documents(documents).replacing(/(?:vpc|subnet|sg|eipalloc|nat)-\w+/) { match in
+            ids[String(match.output)] ?? String(match.output)
+        }
         return (documents[place]["metadata"]?["name"]?.string ?? "", yaml)
     }
 
