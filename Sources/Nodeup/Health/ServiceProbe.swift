@@ -13,6 +13,8 @@ struct ServiceProbe {
         var unstableSince: Duration?
         /// The starts by systemd in the last ten minutes.
         var restarts: [Duration] = []
+        /// The number of restarts that systemd gave at the last look.
+        var counter = 0
 
         /// One that exits again and again after a longer time has to outlast that.
         var requiredUptime: Duration {
@@ -36,6 +38,9 @@ struct ServiceProbe {
         if !isCore, unit.mayEnd {
             return Symptom(.warning, of: unit.name, await Self.failure(of: unit, readsLog: false, in: context))
         }
+        // A start on request resets the counter, but only to 1 if the unit was waiting for a restart.
+        if unit.restarts < history.counter { history.restarts = [] }
+        history.counter = unit.restarts
         if unit.isActive, unit.restarts == 0 {
             history = History()
         } else if unit.isActive, history.restarts.last != unit.started {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import NodeAPI
 import NodeBuilders
 import NodeOS
 import NodeTesting
@@ -41,6 +42,21 @@ struct HealthCheckTests {
                 $0.verdict == .failed && $0.reasons[0].code == "service-exits"
             }
         )
+    }
+
+    @Test func repairsAreNoLoopOfExits() async throws {
+        var check = HealthCheck(try machine.context())
+        for _ in 0..<3 {
+            await machine.restart("kubelet.service", lifetime: 0)
+            for verdict in [HealthReport.Verdict.failed, .passed] {
+                for _ in 0..<6 {
+                    _ = await check.look()
+                    machine.clock.advance(by: .seconds(10))
+                }
+                #expect(await check.look().report.verdict == verdict)
+                if verdict == .failed { await machine.startBeforeRestart("kubelet.service") }
+            }
+        }
     }
 
     @Test func whatCannotBeReadHasNotPassed() async throws {

@@ -23,6 +23,8 @@ actor RunningMachine: CommandRunner, HTTPClient {
     private var api = API.up
     /// When each unit was last started by hand, and after how many seconds it exits.
     private var starts: [String: (time: Int, lifetime: Int)] = [:]
+    /// The units that were started by hand while they waited for a restart, which systemd 257 counts as their first.
+    private var hurried: Set<String> = []
     private var seconds: Int { Int(clock.now.offset.components.seconds) }
 
     init() async throws {
@@ -64,6 +66,12 @@ actor RunningMachine: CommandRunner, HTTPClient {
     }
 
     func restart(_ unit: String, lifetime: Int? = nil) { starts[unit] = (seconds, lifetime ?? 1_000_000) }
+
+    func startBeforeRestart(_ unit: String) {
+        restart(unit)
+        hurried.insert(unit)
+    }
+
     func set(api: API) { self.api = api }
 
     func result(of command: Command) -> CommandResult {
@@ -81,10 +89,11 @@ actor RunningMachine: CommandRunner, HTTPClient {
     private func properties(of unit: String) -> String {
         let start = starts[unit] ?? (time: 1, lifetime: 1_000_000)
         let (restarts, age) = (seconds - start.time).quotientAndRemainder(dividingBy: start.lifetime + 2)
+        let count = restarts + (hurried.contains(unit) ? 1 : 0)
         let state =
             age < start.lifetime
             ? "ActiveState=active\nResult=success\nMainPID=7" : "ActiveState=activating\nSubState=auto-restart"
-        return "\(state)\nNRestarts=\(restarts)\nActiveEnterTimestampMonotonic=\(seconds - age)000000"
+        return "\(state)\nNRestarts=\(count)\nActiveEnterTimestampMonotonic=\(seconds - age)000000"
     }
 
     func download(_ download: Download) throws { throw CancellationError() }
