@@ -20,6 +20,8 @@ struct FleetWorld: World {
     var answer: String? = "y"
     var hookStatus: Int32 = 0
     let hooks = Bench.Recorder()
+    /// An object for which the store gives no answer.
+    var unreadable: StoreKey?
 
     /// A running cluster with three control planes, from a store that only has to be made once.
     init(workers: Int, rollingUpdate: String? = nil) async throws {
@@ -44,7 +46,9 @@ struct FleetWorld: World {
     var http: any HTTPClient { bench.http }
     var shell: any RemoteShell { bench.shell }
 
-    func store(at url: String, credentialsFile: String?) -> any StateStore { Store(base: bench.store, fleet: fleet) }
+    func store(at url: String, credentialsFile: String?) -> any StateStore {
+        Store(base: bench.store, fleet: fleet, unreadable: unreadable)
+    }
     func agent(named name: String) -> [UInt8]? { nil }
     func cloud(named name: String) -> any Cloud { fleet }
     func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet }
@@ -87,10 +91,12 @@ struct FleetWorld: World {
     struct Store: StateStore {
         let base: any StateStore
         let fleet: Fleet
+        var unreadable: StoreKey?
         var url: String { base.url }
 
         func read(_ key: StoreKey) async throws -> StoredObject? {
             try await fleet.admit(isChange: false)
+            if key == unreadable { throw StoreError.unavailable(url: url, reason: "it has timed out") }
             return try await base.read(key)
         }
 

@@ -90,7 +90,7 @@ struct DeleteInstanceCommand: ContextCommand {
         _ context: CommandContext
     ) async throws {
         // A machine can be deleted even if the specs cannot be read.
-        guard let resolved = try? await ClusterResolver(in: repository).resolvedToInspect(cluster) else {
+        guard let resolved = try await ClusterResolver(in: repository).resolvedIfUsable(cluster) else {
             return context.console.note(
                 "warning: the specs cannot be read, so local volumes and reboots are not checked; see why: kopslite update cluster \(cluster)"
             )

@@ -41,7 +41,7 @@ package struct MachineDeletion {
         let isKnown = if isThere { true } else { try await remains.exist(of: machine) }
         guard isKnown else { return nil }
         // If the spec cannot be read, assume that the machine is declared.
-        let resolved = try? await ClusterResolver(in: repository).resolvedToInspect(cluster).naming(launched)
+        let resolved = try await ClusterResolver(in: repository).resolvedIfUsable(cluster)?.naming(launched)
         let others = Set(launched.map(\.name)).subtracting([machine])
         isTwin = resolved?.absentTwins(beside: others).contains(machine) ?? false
         isDeclared = !isTwin && resolved?.machines.contains { $0.names.contains(machine) } ?? true

@@ -20,6 +20,16 @@ package struct ClusterResolver {
         }
     }
 
+    /// The same, or `nil` if the specs are damaged or invalid; a store that fails for the moment is an error.
+    package func resolvedIfUsable(_ name: String) async throws -> ResolvedCluster? {
+        do {
+            return try await resolvedToInspect(name)
+        } catch {
+            if case StoreError.unavailable = error { throw error }
+            return nil
+        }
+    }
+
     /// A cluster as it is declared; a refusal has the commands that remove such fields.
     package func resolvedToUpdate(_ name: String) async throws -> ResolvedCluster {
         do {
