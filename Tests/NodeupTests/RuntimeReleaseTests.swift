@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
 import Core
+import Foundation
 import NodeAPI
 import NodeOS
 import NodeTasks
@@ -95,6 +96,23 @@ import Testing
         let ids = try NodeGraph.tasks(for: inputs).map(\.id)
         #expect(ids.contains(.package("containerd")))
         #expect(!ids.contains(.file(RuntimeRelease.unit)))
+    }
+
+    @Test("a file of the operator's in the place of a link stays", arguments: [false, true])
+    func ownFile(isTask: Bool) throws {
+        var inputs = inputs
+        let path = "/usr/bin/runc"
+        if isTask {
+            let task: JSONValue = ["file": ["path": .string(path), "contents": ""]]
+            inputs.config.tasks = [
+                OperatorTask(name: "file:\(path)", field: "spec.tasks", task: task, stage: .afterKubelet)
+            ]
+        } else {
+            inputs.config.files = [NodeFile(path: path, mode: 0o755, contents: Data())]
+        }
+        let tasks = try NodeGraph.tasks(for: inputs)
+        #expect(tasks.filter { $0.ownedPaths.contains(FilePath(path)) }.map(\.id) == [.file(FilePath(path))])
+        #expect(tasks.map(\.id).contains(.package("containerd")))
     }
 
     @Test("a baked release gives way in a cluster that does not name it")

@@ -45,6 +45,16 @@ package struct RuntimeRelease {
     var standsAlone: Bool {
         let assets = context.config.assets
         return context.facts.lacksRuntimePackages == true && assets["containerd"] != nil && assets["runc"] != nil
+            && !Self.links.contains(where: isOperators)
+    }
+
+    /// Whether the spec has a file or link of its own at a path.
+    private func isOperators(_ path: FilePath) -> Bool {
+        let files = (context.config.files ?? []).map(\.path)
+        let tasks = (context.config.tasks ?? []).compactMap { entry in
+            (entry.task["file"] ?? entry.task["symlink"])?["path"]?.string
+        }
+        return (files + tasks).contains { FilePath($0) == path }
     }
 
     var tasks: [any NodeTask] {
