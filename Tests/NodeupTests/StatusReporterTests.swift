@@ -10,7 +10,7 @@ import Testing
 
 @testable import Nodeup
 
-/// How long a machine's last error stays in its report.
+/// What a machine's report says of its last error and of its downloads.
 @Suite struct StatusReporterTests {
     private func reporter(_ fixture: Fixture) async -> StatusReporter {
         let boot = fixture.inputs.boot
@@ -40,6 +40,23 @@ import Testing
         #expect(try await code(fixture) == "second")
         await next.end(.converged, "done", failure: nil)
         #expect(try await code(fixture) == nil)
+    }
+
+    @Test func oneSpanCoversAllDownloads() async throws {
+        let fixture = try await Fixture()
+        let reporter = await reporter(fixture)
+        let times = ["download:runc": 2.0...3, "download:kubelet": 1.0...5, "file:/a": 0.0...9]
+        for (name, seconds) in times.sorted(by: { $0.value.upperBound < $1.value.upperBound }) {
+            let start = Fixture.now + seconds.lowerBound
+            let end = Fixture.now + seconds.upperBound
+            await reporter.taskFinished(
+                TaskRecord(id: TaskID(name), outcome: .changed, changes: [], attempts: 1, start: start, end: end)
+            )
+        }
+        await reporter.end(.converged, "done", failure: nil)
+        let spans = try AgentStatus(parsing: try await fixture.node.read(StatusReporter.journal)).spans
+        let whole = AgentStatus.Span(name: "download:assets", start: Fixture.now + 1, end: Fixture.now + 5)
+        #expect(spans.filter { $0.name == whole.name } == [whole])
     }
 
     @Test func adviceDoesNotBecomeTheErrorOfTheNextRun() async throws {

@@ -18,6 +18,8 @@ final class DownloadTask: NodeTask {
 
     /// How many run at a time.
     static let width = 2
+    /// What precedes the asset's name in the task's ID.
+    static let prefix = "download:"
 
     let id: TaskID
     let lane: String?
@@ -27,7 +29,7 @@ final class DownloadTask: NodeTask {
     private let isDone = Mutex(false)
 
     private init(_ name: String, to path: FilePath, lane: Int, fetch: @escaping @Sendable () async throws -> Void) {
-        id = TaskID("download:\(name)")
+        id = TaskID(Self.prefix + name)
         claims = Claims(owns: [.path(path)])
         self.lane = "downloads \(lane)"
         self.fetch = fetch

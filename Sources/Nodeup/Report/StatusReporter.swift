@@ -126,6 +126,7 @@ actor StatusReporter: ConvergeObserver {
         if record.changed || record.end.timeIntervalSince(record.start) > 0.2 {
             status.spans.append(AgentStatus.Span(name: record.id.name, start: record.start, end: record.end))
         }
+        if record.id.name.hasPrefix(DownloadTask.prefix) { extendDownloadsSpan(over: record) }
         let waited = waits.removeValue(forKey: record.id) != nil
         if let failure = record.failure, root == nil { root = AgentFailure(failure) }
         if waited || record.failure != nil {
@@ -135,6 +136,17 @@ actor StatusReporter: ConvergeObserver {
         } else {
             await progress()
         }
+    }
+
+    /// Keeps one span from the start of the first download to the end of the last.
+    private func extendDownloadsSpan(over record: TaskRecord) {
+        let name = DownloadTask.prefix + "assets"
+        guard let index = status.spans.firstIndex(where: { $0.name == name }) else {
+            status.spans.append(AgentStatus.Span(name: name, start: record.start, end: record.end))
+            return
+        }
+        status.spans[index].start = min(status.spans[index].start, record.start)
+        status.spans[index].end = max(status.spans[index].end, record.end)
     }
 
     func taskWaiting(_ id: TaskID, because failure: Failure) async {
