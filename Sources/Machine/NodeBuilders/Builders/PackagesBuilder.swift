@@ -15,7 +15,7 @@ package struct PackagesBuilder: NodeBuilder {
             Self.everywhere + (context.isControlPlane ? ["e2fsprogs"] : [])
             + (context.inputs.gossipSecret == nil ? [] : ["serf"])
             + (context.config.controlPlane?.names?.server == nil ? [] : ["bind9-dnsutils"])
-        let runtime = RuntimeBuilder.packages(context)
+        let runtime = try RuntimeBuilder.packages(context)
         // A package may be written as `jq=1.6-2.1`.
         let stated = context.config.packages.map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
         let versions = Dictionary(stated.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }

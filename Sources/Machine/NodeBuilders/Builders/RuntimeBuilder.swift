@@ -10,7 +10,7 @@ struct RuntimeBuilder: NodeBuilder {
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         switch context.config.containerRuntime {
         case .docker: try docker(context)
-        case .containerd: containerd(context)
+        case .containerd: try containerd(context)
         }
     }
 
@@ -30,10 +30,10 @@ struct RuntimeBuilder: NodeBuilder {
     }
 
     /// The packages of the runtime and of its command, which imports images.
-    static func packages(_ context: NodeContext) -> [String] {
+    static func packages(_ context: NodeContext) throws -> [String] {
         guard context.config.containerRuntime == .docker else {
             let isProvided =
-                context.config.containerd?.skipInstall == true || RuntimeRelease(context: context).standsAlone
+                try context.config.containerd?.skipInstall == true || RuntimeRelease(context: context).standsAlone
             return isProvided ? [] : ["containerd"]
         }
         return ["docker.io"] + (context.facts.hasDockerCLIPackage == true ? ["docker-cli"] : [])
@@ -61,7 +61,7 @@ struct RuntimeBuilder: NodeBuilder {
             "storage-driver": "overlay2",
         ]
         return runtime(
-            Self.packages(context),
+            try Self.packages(context),
             service: "docker.service",
             configuration: Declare.file(Self.dockerConfiguration, json: try configuration.encoded()),
             after: context.config.tasks(.beforeRuntime)
@@ -70,7 +70,7 @@ struct RuntimeBuilder: NodeBuilder {
 
     /// Configures containerd before its package is installed, which keeps an existing file (dpkg(1),
     /// `--force-confold`).
-    private func containerd(_ context: NodeContext) -> [any NodeTask] {
+    private func containerd(_ context: NodeContext) throws -> [any NodeTask] {
         let spec = context.config.containerd ?? ContainerdSpec()
         let isImported = context.config.assets.values.contains { $0.image == context.sandboxImage }
         let login = (isImported ? nil : context.registryLogin)?.containerdSettings(for: context.sandboxImage) ?? [:]
@@ -82,9 +82,9 @@ struct RuntimeBuilder: NodeBuilder {
         // The operator's own file may hold a registry's credentials.
         let secret: String? = spec.configOverride ?? (login.isEmpty ? nil : configuration.text)
         let own = secret.map { Declare.secretFile(Self.containerdConfiguration, bytes: Array($0.utf8)) }
-        let release = RuntimeRelease(context: context)
+        let release = try RuntimeRelease(context: context)
         return runtime(
-            Self.packages(context),
+            try Self.packages(context),
             service: "containerd.service",
             configuration: own ?? Declare.file(Self.containerdConfiguration, text: configuration.text),
             others: mirrors(spec.registryMirrors) + release.tasks,

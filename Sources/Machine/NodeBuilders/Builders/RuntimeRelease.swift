@@ -8,6 +8,18 @@ package import SystemPackage
 /// containerd and runc from their projects' own files, as far as the spec names releases.
 package struct RuntimeRelease {
     let context: NodeContext
+    /// Whether the machine does without the distribution's packages; one that has them keeps them, with their unit.
+    let standsAlone: Bool
+
+    init(context: NodeContext) throws {
+        let config = context.config
+        let files = (config.files ?? []).map { FilePath($0.path) }
+        let declared = try files + (config.tasks ?? []).flatMap { try OperatorTask.parse($0.task).ownedPaths }
+        let isWhole = config.assets["containerd"] != nil && config.assets["runc"] != nil
+        self.context = context
+        standsAlone =
+            context.facts.lacksRuntimePackages == true && isWhole && !declared.contains(where: Self.links.contains)
+    }
 
     /// The unit of a machine that has no package of containerd.
     package static let unit: FilePath = "/etc/systemd/system/containerd.service"
@@ -39,22 +51,6 @@ package struct RuntimeRelease {
         let isBundle =
             context.config.containerd?.release?.packages?.url(for: .current)?.contains("cri-containerd") == true
         return NodePaths.containerdRelease.appending(isBundle ? "usr/local/bin" : "bin")
-    }
-
-    /// Whether the machine does without the distribution's packages; one that has them keeps them, with their unit.
-    var standsAlone: Bool {
-        let assets = context.config.assets
-        return context.facts.lacksRuntimePackages == true && assets["containerd"] != nil && assets["runc"] != nil
-            && !Self.links.contains(where: isOperators)
-    }
-
-    /// Whether the spec has a file or link of its own at a path.
-    private func isOperators(_ path: FilePath) -> Bool {
-        let files = (context.config.files ?? []).map(\.path)
-        let tasks = (context.config.tasks ?? []).compactMap { entry in
-            (entry.task["file"] ?? entry.task["symlink"])?["path"]?.string
-        }
-        return (files + tasks).contains { FilePath($0) == path }
     }
 
     var tasks: [any NodeTask] {
