@@ -20,8 +20,8 @@ struct FleetWorld: World {
     var answer: String? = "y"
     var hookStatus: Int32 = 0
     let hooks = Bench.Recorder()
-    /// An object for which the store gives no answer.
-    var unreadable: StoreKey?
+    /// An object that the store fails to read, and how.
+    var unreadable: (key: StoreKey, error: StoreError)?
 
     /// A running cluster with three control planes, from a store that only has to be made once.
     init(workers: Int, rollingUpdate: String? = nil) async throws {
@@ -91,12 +91,12 @@ struct FleetWorld: World {
     struct Store: StateStore {
         let base: any StateStore
         let fleet: Fleet
-        var unreadable: StoreKey?
+        var unreadable: (key: StoreKey, error: StoreError)?
         var url: String { base.url }
 
         func read(_ key: StoreKey) async throws -> StoredObject? {
             try await fleet.admit(isChange: false)
-            if key == unreadable { throw StoreError.unavailable(url: url, reason: "it has timed out") }
+            if let unreadable, key == unreadable.key { throw unreadable.error }
             return try await base.read(key)
         }
 

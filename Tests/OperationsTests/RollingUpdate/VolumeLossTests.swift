@@ -58,11 +58,15 @@ import Testing
         #expect(result.code == 0 && result.notes.contains("are not checked"), "\(result.text)")
     }
 
-    @Test func aStoreThatFailsForAMomentDeletesNoMachine() async throws {
+    @Test(arguments: [
+        StoreError.unavailable(url: "s3://b", reason: "it has timed out"),
+        .refused(StoreRefusal(code: "credentials-expired", url: "s3://b", reason: "it has timed out", hint: "log in")),
+    ])
+    func aFailingStoreDeletesNoMachine(error: StoreError) async throws {
         var world = try await FleetWorld(workers: 2)
         await world.fleet.pretend(volumes: [Self.volume()])
         let key = try ClusterLayout(clusterName: Fleet.cluster).instanceGroup("nodes")
-        world.unreadable = key
+        world.unreadable = (key, error)
         let result = await world.run("delete instance nodes-2 --name \(Fleet.cluster) --cloudonly --yes")
         #expect(result.code != 0 && result.notes.contains("it has timed out"), "\(result.text)")
         #expect(await world.fleet.machines["nodes-2"] != nil)

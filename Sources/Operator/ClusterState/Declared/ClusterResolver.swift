@@ -20,13 +20,15 @@ package struct ClusterResolver {
         }
     }
 
-    /// The same, or `nil` if the specs are damaged or invalid; a store that fails for the moment is an error.
+    /// The same, or `nil` if the specs are damaged or invalid; a store that fails or refuses is an error.
     package func resolvedIfUsable(_ name: String) async throws -> ResolvedCluster? {
         do {
             return try await resolvedToInspect(name)
         } catch {
-            if case StoreError.unavailable = error { throw error }
-            return nil
+            switch error {
+            case StoreError.unavailable, StoreError.refused: throw error
+            default: return nil
+            }
         }
     }
 
