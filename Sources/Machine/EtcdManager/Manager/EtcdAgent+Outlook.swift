@@ -71,8 +71,8 @@ extension EtcdAgent {
 extension MemberReport {
     /// What a member is waiting for; `nil` once it serves as declared.
     func awaited(as member: MemberRecord?) -> String? {
-        guard let member else { return "to be added to the cluster" }
-        if data == .lost { return "to be replaced, since its data is gone" }
+        guard let member else { return "this member to be added to the cluster" }
+        if data == .lost { return "this member to be replaced, since its data is gone" }
         if data == .none || data == .stale || data == .foreign { return "its data" }
         guard isRunning else { return "etcd to start" }
         switch member.state {
