@@ -191,6 +191,22 @@ import Testing
         #expect(await second.flag == "new")
     }
 
+    @Test func theAddressLeavesForEveryRestartAndMayThenComeBack() async {
+        let machine = Machine("a", Shared())
+        await machine.declare("old")
+        #expect(await code(machine.step) == nil)
+        for flag in ["second", "third"] {
+            await machine.declare(flag)
+            #expect(await code(machine.restart) == "api-server-restarts")
+            #expect(machine.restart.recess.isUnderWay)
+            machine.server.answer(Self.down)
+            #expect(await code(machine.step) == "api-server-not-ready")
+            machine.server.answer(nil)
+            #expect(await code(machine.restart) == nil)
+            #expect(!machine.restart.recess.isUnderWay)
+        }
+    }
+
     /// As in an upgrade, which changes kubelet and the manifests together.
     @Test func noPodIsReplacedWhileKubeletStarts() async throws {
         let (leases, pod) = (Shared(), "kube-scheduler")

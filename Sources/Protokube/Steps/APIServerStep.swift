@@ -56,6 +56,8 @@ struct APIServerRestartStep: Step {
     let recess: AddressSuspension
     /// Receives the generation of the running API server.
     let runs: @Sendable (Int) async -> Void
+    /// Whether this step has begun a recess that it has not ended.
+    let hasRecess = SharedValue<Bool>()
 
     let name = "api-server-restart"
     let activity = "restarting the API server"
@@ -77,15 +79,22 @@ struct APIServerRestartStep: Step {
             try await pods.requireSettledKubelet()
             try await turn.take(isPatient: restart.isPatient())
             await recess.begin()
+            hasRecess.value = true
             restart.begin()
             try await pods.hand(NodePaths.apiServerManifest)
         }
         try await api.ready()
-        if restart.wasSilent { recess.end() }
+        if restart.wasSilent { endRecess() }
         try await requireNewServer(hasStopped: restart.wasSilent)
         restart.end()
-        recess.end()
+        endRecess()
         try await turn.giveBack()
+    }
+
+    /// Recesses are counted, so a second end would cancel the next one, whose caller would then wait for ever.
+    private func endRecess() {
+        if hasRecess.value == true { recess.end() }
+        hasRecess.value = false
     }
 
     /// kubelet replaces the mirror pod when it takes a manifest; a stop alone proves nothing, since it may find an older copy.
