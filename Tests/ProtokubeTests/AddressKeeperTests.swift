@@ -151,15 +151,28 @@ final class AddressBench: MachineLeases, AddressLink {
         let keeper = bench.keeper
         let task = Task { await keeper.run() }
         try await until { bench.deeds.contains("announce") }
-        await keeper.recess.begin()
+        let holder = AddressSuspension.Holder()
+        await keeper.recess.begin(for: holder)
         let deeds = bench.deeds
         #expect(deeds.suffix(2) == ["drop", "lease nobody"])
-        keeper.recess.end()
+        keeper.recess.end(for: holder)
         try await until { bench.deeds.count > deeds.count }
         #expect(bench.deeds[deeds.count] == "lease cp-1")
         task.cancel()
         await task.value
-        await keeper.recess.begin()
+        await keeper.recess.begin(for: holder)
+    }
+
+    @Test(arguments: 0...2, 1...2)
+    func aCallerEndsOnlyItsOwnRecess(begins: Int, ends: Int) async {
+        let recess = AddressSuspension()
+        let holder = AddressSuspension.Holder()
+        await recess.during {
+            for _ in 0..<begins { await recess.begin(for: holder) }
+            for _ in 0..<ends { recess.end(for: holder) }
+            #expect(recess.isUnderWay)
+        }
+        #expect(!recess.isUnderWay)
     }
 
     @Test("the address is left to the machine that holds the Lease")

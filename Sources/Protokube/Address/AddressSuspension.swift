@@ -3,12 +3,15 @@ import Synchronization
 
 /// Keeps the API servers' address off this machine while its own API server or etcd is stopped.
 ///
-/// ``begin()`` returns only after the address has been released, so that another machine can take it before anything
-/// stops here.
+/// ``begin(for:)`` returns only after the address has been released, so that another machine can take it before
+/// anything stops here.
 final class AddressSuspension: Sendable {
+    /// The identity of a caller, which has one recess at most and can end no other.
+    final class Holder: Sendable {}
+
     private struct State {
-        /// How many recesses are under way.
-        var count = 0
+        /// The callers whose recesses are under way.
+        var holders: [Holder] = []
         /// Whether an ``AddressKeeper`` is running.
         var isKept = false
         /// Callers that wait for the address to be released.
@@ -19,13 +22,13 @@ final class AddressSuspension: Sendable {
     private let bell = WakeSignal()
 
     /// Whether the address must be elsewhere now.
-    var isUnderWay: Bool { state.withLock { $0.count > 0 } }
+    var isUnderWay: Bool { state.withLock { !$0.holders.isEmpty } }
 
     /// Begins a recess, and returns once the address is not on this machine.
-    func begin() async {
+    func begin(for holder: Holder) async {
         await withCheckedContinuation { continuation in
             let isKept = state.withLock { state in
-                state.count += 1
+                state.holders.append(holder)
                 if state.isKept { state.waiting.append(continuation) }
                 return state.isKept
             }
@@ -33,13 +36,16 @@ final class AddressSuspension: Sendable {
         }
     }
 
-    /// Ends a recess: the address may come back when it is this machine's turn.
-    func end() { state.withLock { $0.count -= 1 } }
+    /// Ends the holder's recess, if it has one; the address may come back once no recess is left.
+    func end(for holder: Holder) {
+        state.withLock { $0.holders.removeAll { $0 === holder } }
+    }
 
     /// Runs `body` while the address is elsewhere.
     func during<Value>(_ body: () async throws -> Value) async rethrows -> Value {
-        await begin()
-        defer { end() }
+        let holder = Holder()
+        await begin(for: holder)
+        defer { end(for: holder) }
         return try await body()
     }
 

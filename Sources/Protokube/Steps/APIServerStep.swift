@@ -56,8 +56,7 @@ struct APIServerRestartStep: Step {
     let recess: AddressSuspension
     /// Receives the generation of the running API server.
     let runs: @Sendable (Int) async -> Void
-    /// Whether this step has begun a recess that it has not ended.
-    let hasRecess = SharedValue<Bool>()
+    let holder = AddressSuspension.Holder()
 
     let name = "api-server-restart"
     let activity = "restarting the API server"
@@ -78,23 +77,16 @@ struct APIServerRestartStep: Step {
             }
             try await pods.requireSettledKubelet()
             try await turn.take(isPatient: restart.isPatient())
-            await recess.begin()
-            hasRecess.value = true
+            await recess.begin(for: holder)
             restart.begin()
             try await pods.hand(NodePaths.apiServerManifest)
         }
         try await api.ready()
-        if restart.wasSilent { endRecess() }
+        if restart.wasSilent { recess.end(for: holder) }
         try await requireNewServer(hasStopped: restart.wasSilent)
         restart.end()
-        endRecess()
+        recess.end(for: holder)
         try await turn.giveBack()
-    }
-
-    /// Recesses are counted, so a second end would cancel the next one, whose caller would then wait for ever.
-    private func endRecess() {
-        if hasRecess.value == true { recess.end() }
-        hasRecess.value = false
     }
 
     /// kubelet replaces the mirror pod when it takes a manifest; a stop alone proves nothing, since it may find an older copy.
