@@ -220,6 +220,12 @@ struct Run: Sendable {
         let programs = EtcdVersionCache(runner: runner)
         let now = Stopwatch(clock).elapsed
         let declared = DeclaredMembers(clusterState: clusterState, now: now)
+        let api = LocalAPIServer(nodeState: NodeState(node: node), http: http, timeouts: KubeLeases.timeouts)
+        let restartTurn = MemberRestartTurn(
+            leases: KubeLeases(name: MemberRestartTurn.leaseName, api: api, now: { Date() }),
+            identity: boot.instance,
+            clock: clock
+        )
         return names.map { name in
             EtcdPlace(
                 etcdCluster: name,
@@ -233,7 +239,8 @@ struct Run: Sendable {
                 backgroundQueue: backgroundQueue,
                 programs: programs,
                 declared: declared,
-                recess: recess
+                recess: recess,
+                restartTurn: restartTurn
             )
         }
     }

@@ -40,26 +40,6 @@ import Testing
         func change(node name: String, by patch: JSONValue) {}
     }
 
-    /// A Lease shared by several machines.
-    private final class Shared: MachineLeases {
-        private let state = Mutex<(lease: MachineLease?, version: Int)>((nil, 0))
-
-        var holder: String? { state.withLock { $0.lease?.holder } }
-        func ready() {}
-        func read() -> MachineLease? { state.withLock { $0.lease } }
-        func write(_ lease: MachineLease) throws -> MachineLease {
-            try state.withLock { state in
-                guard state.lease?.version == lease.version else { throw Failure(.transient, code: "conflict", "c") }
-                state.version += 1
-                var lease = lease
-                lease.version = "\(state.version)"
-                state.lease = lease
-                return lease
-            }
-        }
-        func resign(_ known: MachineLease?, of holder: String) -> Bool { known.flatMap { try? write($0) } != nil }
-    }
-
     private struct Machine {
         let node = FakeNode()
         let server = Server(["a", "b", "other"])
@@ -71,7 +51,7 @@ import Testing
         let restart: APIServerRestartStep
         let pods: StaticPods
 
-        init(_ name: String, _ leases: Shared, sandboxImage: String? = nil) {
+        init(_ name: String, _ leases: SharedLease, sandboxImage: String? = nil) {
             let stamp = SharedValue<Int>()
             pods = StaticPods(
                 node: node,
@@ -122,7 +102,7 @@ import Testing
     @Test(arguments: [false, true]) func theControllersStartOnceWhenTheAPIServerFirstAnswers(
         overlaps: Bool
     ) async throws {
-        let machine = Machine("a", Shared())
+        let machine = Machine("a", SharedLease())
         var step = machine.step
         step.overlaps = { overlaps }
         for name in ["kube-apiserver", "kube-scheduler"] { await machine.declare("one", name) }
@@ -152,7 +132,7 @@ import Testing
         ("example.com/pause:3@sha256:ab", "example.com/pause@sha256:ab"),
     ])
     func aSandboxImageThatDoesNotComeIsNamed(name: String, reference: String) async {
-        let machine = Machine("a", Shared(), sandboxImage: name)
+        let machine = Machine("a", SharedLease(), sandboxImage: name)
         await machine.declare("old")
         await machine.node.change { $0.images["containerd"] = ["registry.k8s.io/pause:3.9"] }
         machine.server.answer(Self.down)
@@ -165,7 +145,7 @@ import Testing
     }
 
     @Test func oneAPIServerAfterTheOtherStartsAnew() async throws {
-        let leases = Shared()
+        let leases = SharedLease()
         let (first, second) = (Machine("a", leases), Machine("b", leases))
         for machine in [first, second] {
             await machine.declare("old")
@@ -192,7 +172,7 @@ import Testing
     }
 
     @Test func theAddressLeavesForEveryRestartAndMayThenComeBack() async {
-        let machine = Machine("a", Shared())
+        let machine = Machine("a", SharedLease())
         await machine.declare("old")
         #expect(await code(machine.step) == nil)
         for flag in ["second", "third"] {
@@ -209,9 +189,9 @@ import Testing
 
     /// As in an upgrade, which changes kubelet and the manifests together.
     @Test func noPodIsReplacedWhileKubeletStarts() async throws {
-        let (leases, pod) = (Shared(), "kube-scheduler")
+        let (leases, pod) = (SharedLease(), "kube-scheduler")
         let machine = Machine("a", leases)
-        let turn = RestartTurn(subject: .controllers, leases: Shared(), identity: "a", api: machine.server) { 1 }
+        let turn = RestartTurn(subject: .controllers, leases: SharedLease(), identity: "a", api: machine.server) { 1 }
         let controllers = ControllerRestartStep(api: machine.server, pods: machine.pods, turn: turn) { _ in }
         machine.uptime.value = .seconds(2)
         for name in ["kube-apiserver", pod] { await machine.declare("old", name) }
@@ -231,7 +211,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func anAPIServerThatKeepsItsOldManifestKeepsTheTurn(stops: Bool) async throws {
-        let leases = Shared()
+        let leases = SharedLease()
         let machine = Machine("a", leases)
         await machine.declare("old")
         _ = await code(machine.step)
@@ -247,7 +227,7 @@ import Testing
     }
 
     @Test func aMachineThatIsGoneHoldsNobodyUp() async throws {
-        let leases = Shared()
+        let leases = SharedLease()
         _ = try leases.write(MachineLease(holder: "gone"))
         let machine = Machine("a", leases)
         await machine.declare("old")
@@ -259,7 +239,7 @@ import Testing
 
     /// So that the API stays available while a cluster grows.
     @Test func theOnlyAPIServerWaitsForAnotherButNotForEver() async throws {
-        let machine = Machine("a", Shared())
+        let machine = Machine("a", SharedLease())
         await machine.declare("old")
         _ = await code(machine.step)
         await machine.declare("new")
@@ -272,7 +252,7 @@ import Testing
     }
 
     @Test func anAPIServerThatDoesNotRunIsMendedAtOnce() async throws {
-        let leases = Shared()
+        let leases = SharedLease()
         _ = try leases.write(MachineLease(holder: "other"))
         let machine = Machine("a", leases)
         await machine.declare("wrong")
@@ -287,7 +267,7 @@ import Testing
     }
 
     @Test func anAPIServerIsOfAGenerationOnceItRunsAsThatSays() async throws {
-        let machine = Machine("a", Shared())
+        let machine = Machine("a", SharedLease())
         await machine.declare("old")
         let status = AgentStatus(
             agent: "nodeup",
@@ -314,7 +294,7 @@ import Testing
     }
 
     @Test func aSchedulerThatDoesNotStartKeepsTheOthersAsTheyAre() async throws {
-        let (leases, pod) = (Shared(), "kube-scheduler")
+        let (leases, pod) = (SharedLease(), "kube-scheduler")
         let machines = [Machine("a", leases), Machine("b", leases)]
         let steps = zip(machines, ["a", "b"]).map { machine, name in
             let turn = RestartTurn(subject: .controllers, leases: leases, identity: name, api: machine.server) { 2 }
@@ -347,7 +327,7 @@ import Testing
 
     /// kubelet then takes it for another pod, without the back-off of earlier failures.
     @Test func whatIsHandedOverAgainIsAnotherPod() async throws {
-        let machine = Machine("a", Shared())
+        let machine = Machine("a", SharedLease())
         await machine.declare("same", "kube-scheduler")
         let step = ManifestsStep(pods: machine.pods)
         try await step.converge(SilentObserver())
@@ -363,7 +343,7 @@ import Testing
     }
 
     @Test func onlyWhatCannotRunIsTakenBack() async throws {
-        let machine = Machine("a", Shared())
+        let machine = Machine("a", SharedLease())
         for name in ["kube-apiserver", "kube-scheduler"] {
             await machine.declare("x", name)
             try await machine.pods.hand(name + ".json")

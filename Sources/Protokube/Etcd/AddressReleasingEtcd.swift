@@ -6,6 +6,8 @@ import EtcdManager
 struct AddressReleasingEtcd: EtcdSupervisor {
     let etcd: any EtcdSupervisor
     let recess: AddressSuspension
+    /// `nil` if there is no other control plane to wait for.
+    let turn: MemberRestartTurn?
 
     func process() async throws -> MemberObservation.Process { try await etcd.process() }
     func checkStart() async throws { try await etcd.checkStart() }
@@ -15,7 +17,9 @@ struct AddressReleasingEtcd: EtcdSupervisor {
         guard case .running(isCurrent: false) = try await etcd.process() else {
             return try await etcd.ensureRunning(start)
         }
-        try await recess.during { try await etcd.ensureRunning(start) }
+        func restart() async throws { try await recess.during { try await etcd.ensureRunning(start) } }
+        guard let turn else { return try await restart() }
+        try await turn.during(restart)
     }
 
     func stop() async throws {

@@ -25,6 +25,7 @@ struct EtcdPlace: EtcdSite {
     let declared: DeclaredMembers
     /// Moves the API servers' address to another machine while this member is stopped.
     var recess = AddressSuspension()
+    var restartTurn: MemberRestartTurn?
 
     func runInBackground(_ work: @escaping @Sendable () async -> Void) { backgroundQueue.add(work) }
     var node: any NodeWriter { nodeState.node }
@@ -123,7 +124,7 @@ struct EtcdPlace: EtcdSite {
             source: EtcdCertificates(in: pki),
             programs: programs
         )
-        return AddressReleasingEtcd(etcd: service, recess: recess)
+        return AddressReleasingEtcd(etcd: service, recess: recess, turn: etcd.members.count > 1 ? restartTurn : nil)
     }
 
     /// Whether this machine's member serves, so that an API server can start.
