@@ -48,6 +48,16 @@ struct MemberRestartTurnTests {
         #expect(lease.holder == "b")
     }
 
+    @Test func theSecondMemberOfAMachineWaitsWhileItsAPIServerReconnects() async throws {
+        let main = member(on: "a")
+        let events = AddressReleasingEtcd(etcd: Member(), recess: main.recess, turn: main.turn)
+        #expect(try await restarts(main))
+        lease.readiness.value = { throw NotServing(description: "500") }
+        #expect(try await !restarts(events))
+        await background.value?()
+        #expect(try await restarts(events))
+    }
+
     @Test func theTurnOfADeadMachineExpiresForOneSuccessor() async throws {
         let others = [member(on: "b"), member(on: "c")]
         #expect(try await restarts(member(on: "a")))

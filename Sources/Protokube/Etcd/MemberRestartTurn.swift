@@ -19,12 +19,17 @@ struct MemberRestartTurn: Sendable {
     var runInBackground: @Sendable (@escaping @Sendable () async -> Void) -> Void = { work in Task { await work() } }
     /// The version of the Lease that was last read, and the time since it was first read.
     let observed = SharedValue<(version: String?, age: Stopwatch)>()
+    /// Whether this machine has yet to give its last turn back.
+    let isHeld = SharedValue<Bool>()
 
     /// Runs `restart` in this machine's turn, which is given back once its API server is ready again.
     ///
     /// - Throws: ``Failure`` `etcd-turn` (waiting).
     func during(_ restart: () async throws -> Void) async throws {
+        // An API server that is still reconnecting must not pass for one that needs no turn.
+        if isHeld.value == true { throw waiting(for: identity) }
         guard let lease = try await take() else { return try await restart() }
+        isHeld.value = true
         defer { runInBackground { await giveBack(lease) } }
         try await restart()
     }
@@ -67,6 +72,7 @@ struct MemberRestartTurn: Sendable {
         free.holder = ""
         // If this fails, the Lease expires.
         _ = await leases.resign(free, of: identity)
+        isHeld.value = false
     }
 
     private func waiting(for holder: String, cause: (any Error)? = nil) -> Failure {
