@@ -58,6 +58,7 @@ struct ControlPlaneHealth: Sendable {
             samples.set(.addonAvailable, [origin.rawValue, name], isTrue: health != .unavailable)
         }
         samples.set(.generationExpiry, time: Self.date(inputs?.followed.expires))
+        samples.set(.authorityExpiry, ["signing"], time: inputs?.followed.trust.signingEnd)
         // The keys for tokens have no certificate.
         for (name, end) in (inputs?.keysets ?? [:]).mapValues(\.end) where end != .distantPast {
             samples.set(.authorityExpiry, [name], time: end)

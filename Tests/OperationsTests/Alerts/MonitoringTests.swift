@@ -42,11 +42,12 @@ struct MonitoringTests {
         try Golden.check(text, "../../../../docs/operate/monitoring.md")
     }
 
-    @Test(arguments: [-1.0, 29, 31]) func validateWarnsWhenTheAlertsDo(days: Double) {
+    @Test(arguments: [-1.0, 29, 31, 89, 91]) func validateWarnsWhenTheAlertsDo(days: Double) {
         let warning = ExpiryWarning(cluster: "a", now: Date())
         let end = warning.now + days * 86400
         #expect(warning.ofGeneration(expiring: end.formatted(.iso8601)).isEmpty == (days != 29))
-        #expect(warning.ofAuthority("a", expiring: end).isEmpty == (days == 31))
+        #expect(warning.ofAuthority("a", expiring: end).isEmpty == (days == 91))
+        #expect(warning.ofSigningKey(expiring: end).isEmpty == (days == 91))
     }
 
     @Test(.tier(.integration)) func whatWouldStopAComponentIsRefused() async throws {

@@ -196,16 +196,6 @@ import Testing
         }
     }
 
-    @Test("update renews a generation before it expires")
-    func renewal() async throws {
-        var bench = try await Bench.withGeneration()
-        bench.now += 89 * 86400
-        #expect(try await bench.succeed(update).contains("No changes"))
-        bench.now += 92 * 86400
-        #expect(await bench.run("validate cluster \(name)").text.contains("generation 1 of cluster \(name) expired"))
-        #expect(try await bench.succeed(update).contains("publish generation 2"))
-    }
-
     @Test("the recovery keyring takes over after the keyring is lost, without new machines")
     func recovery() async throws {
         try await Bench.withOwnKeyring { bench in

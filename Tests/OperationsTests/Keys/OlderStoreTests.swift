@@ -83,7 +83,7 @@ import Testing
         let config = try #require(await current().controlPlaneNode())
         #expect(config.certificateAuthorities == authorities && config.hasMachineKeys == nil)
         #expect(
-            try await current().manifest.expires != nil && config.controlPlane?.etcdClusters[0].backupRecipients != nil
+            try await current().manifest.isFromKeyring && config.controlPlane?.etcdClusters[0].backupRecipients != nil
         )
         let addon = String(decoding: try await current().object(named: "addons/bootstrap.json"), as: UTF8.self)
         #expect(!addon.contains("system:bootstrappers"))

@@ -66,7 +66,7 @@ public struct ClusterCheck: Sendable {
         let all: [[SpecProblem]] = [
             identityProblems(), networkProblems(), subnetProblems(), settingProblems(),
             accessProblems(), fileProblems(), etcdProblems(), apiAddressProblems(), discoveryProblems(),
-            emulationProblems(),
+            emulationProblems(), cluster.generationLifetimeProblems,
             full.rollingUpdate?.problems() ?? [], flagProblems(), cloudSettingProblems(), rules.problems(in: self),
             cluster.bootstrapperProblems, full.reboots?.problems ?? [],
             BalancerAddresses(of: full).problems(beside: [:]),

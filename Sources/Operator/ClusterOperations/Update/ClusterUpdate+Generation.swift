@@ -29,13 +29,17 @@ extension ClusterUpdate {
         if !changes.isEmpty || !notes.isEmpty {
             return PlanEntry(.modify, PlanEntry.generationKind, changes: changes, notes: notes)
         }
-        let expiry = current.followed.expiry(of: cluster.name, at: now + GenerationManifest.lifetime / 2)
-        guard let expires = current.manifest.expires, expiry != nil else { return nil }
-        return PlanEntry(
-            .modify,
-            PlanEntry.generationKind,
-            changes: [Change("~", "renewal: it is valid only until \(expires)")]
-        )
+        return renewal(of: current).map { PlanEntry(.modify, PlanEntry.generationKind, changes: [Change("~", $0)]) }
+    }
+
+    /// Why an unchanged generation has to be published again; `nil` if it need not be.
+    private func renewal(of current: Generation) -> String? {
+        guard let expires = current.manifest.expires else { return nil }
+        guard let lifetime = cluster.cluster.generationLifetime else {
+            return "expiry: it is valid only until \(expires), and the next one does not expire"
+        }
+        let isDue = current.followed.expiry(of: cluster.name, at: now + lifetime / 2) != nil
+        return isDue ? "renewal: it is valid only until \(expires)" : nil
     }
 
     /// Nodes also need to learn of changed signing keys.
@@ -69,7 +73,8 @@ extension ClusterUpdate {
         if let key = keyring.signing.first, keyring.signing.allSatisfy({ $0.trusted.isExpired(at: now) }) {
             throw GenerationError.keyExpired(cluster: cluster.name, key: key.id, notAfter: key.notAfter)
         }
-        let writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
+        var writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
+        writer.lifetime = cluster.cluster.generationLifetime
         let message = try await message(for: objects, over: standing, keyring)
         let published = try await writer.publish(objects: objects, over: standing.place, message: message, now: now)
         try await repository.remember(published.manifest)

@@ -56,7 +56,7 @@ public struct UpdateRequest: Sendable {
         if history.isEmpty { _ = try await repository.existing(name) }
         let chosen = try history.generation(generation, of: name)
         var past = try await PastGeneration(chosen)
-        if chosen.manifest.expires == nil, let current = history.first, current.manifest.expires != nil {
+        if !chosen.manifest.isFromKeyring, let current = history.first, current.manifest.isFromKeyring {
             past.keepAgents(of: try await PastGeneration(current).lock)
         }
         let cluster: ResolvedCluster

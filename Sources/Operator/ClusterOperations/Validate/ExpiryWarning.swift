@@ -2,30 +2,49 @@
 import ClusterAPI
 import ClusterState
 package import Foundation
+import NodeAPI
 import PKI
 import StateStore
 
 /// Warns of what is about to expire, at the same time as the alerts do.
 package struct ExpiryWarning {
-    /// How long before the end, in seconds.
-    package static let notice: TimeInterval = 30 * 86400
+    /// How long before the end of a key, in seconds.
+    package static let notice: TimeInterval = 90 * 86400
+    /// The same for a generation, which one command renews.
+    package static let generationNotice: TimeInterval = 30 * 86400
 
     let cluster: String
     let now: Date
 
-    /// A keyset that cannot be read is reported elsewhere.
     func all(of generation: Generation, in store: any StateStore) async -> [String] {
         let usage = KeysetUsage(store: store, layout: ClusterLayout(clusterName: cluster))
         var lines = ofGeneration(expiring: generation.manifest.expires)
+        lines += ofSigningKey(expiring: generation.manifest.trust.signingEnd)
         for name in KeysetName.controlPlane {
-            if let keyset = try? await usage.publicPart(of: name) { lines += ofAuthority(name, expiring: keyset.end) }
+            do {
+                lines += try await usage.publicPart(of: name).map { ofAuthority(name, expiring: $0.end) } ?? []
+            } catch {
+                lines.append(
+                    "the expiry of \(name) was not checked: \(CommandFailure.lines(of: error).joined(separator: "; "))"
+                )
+            }
         }
         return lines
     }
 
+    func ofSigningKey(expiring end: Date?) -> [String] {
+        guard let end, isNear(end) else { return [] }
+        return [
+            "the signing key is valid only until \(end.formatted(.iso8601)), and machines follow no generation after that;"
+                + " begin its rotation with kopslite create keypair signing --name \(cluster)"
+        ]
+    }
+
     /// One that has expired is a failure, which ``StoreFaults`` finds.
     func ofGeneration(expiring text: String?) -> [String] {
-        guard let text, let end = try? Date(text, strategy: .iso8601), now < end, isNear(end) else { return [] }
+        guard let text, let end = try? Date(text, strategy: .iso8601), now < end,
+            end.timeIntervalSince(now) < Self.generationNotice
+        else { return [] }
         return [
             "the generation expires at \(text), and no machine can join after that; renew it with kopslite update"
                 + " cluster \(cluster) --yes"

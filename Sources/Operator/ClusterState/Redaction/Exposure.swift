@@ -34,7 +34,9 @@ enum Exposure {
         switch (names.first, names.dropFirst().first) {
         case ("spec", _): .ofSpec(names.dropFirst(), type: type)
         case ("apiVersion", nil), ("kind", nil): .word
-        case ("metadata", "annotations"): names.last == Cluster.emulatedVersionAnnotation ? .word : .nothing
+        case ("metadata", "annotations"):
+            [Cluster.emulatedVersionAnnotation, Cluster.generationLifetimeAnnotation].contains(names.last)
+                ? .word : .nothing
         case ("metadata", "name"), ("metadata", "labels"), ("metadata", "creationTimestamp"): .word
         case ("metadata", "generation"): .numbers
         default: .nothing

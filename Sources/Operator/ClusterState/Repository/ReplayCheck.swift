@@ -56,7 +56,7 @@ package struct ReplayCheck {
         do { current = try await repository.generations(of: name).current() } catch is GenerationError {}
         if let failure = try await withdrawnDrafts(beside: current) { return failure }
         // Older releases did not note when an object was written.
-        guard let current, current.manifest.expires != nil else { return nil }
+        guard let current, current.manifest.isFromKeyring else { return nil }
         let replayed = try await replayed(since: current)
         guard !replayed.isEmpty else { return nil }
         let remedy =

@@ -17,6 +17,7 @@ package struct AlertRules {
         "STALE_SECONDS": "\(Int(AgentStatus.patience))",
         "QUOTA_SHARE": "0.\(MemberReport.crowdedTenths)",
         "PROOF_SECONDS": "\(Int(BackupPolicy.standard.longestUnproven))",
+        "RENEWAL_SECONDS": "\(Int(ExpiryWarning.generationNotice))",
         "NOTICE_SECONDS": "\(Int(ExpiryWarning.notice))",
     ]
 

@@ -113,7 +113,7 @@
   severity: critical
   summary: etcd {{ $labels.etcd_cluster }} has no recent backup that is proven to restore.
 - alert: KopsliteGenerationExpiring
-  expr: max by (cluster) (kopslite_generation_expiry_timestamp_seconds) - time() < NOTICE_SECONDS
+  expr: max by (cluster) (kopslite_generation_expiry_timestamp_seconds) - time() < RENEWAL_SECONDS
   for: 15m
   severity: warning
   summary: The cluster's generation expires soon, and no machine can join after that.
@@ -121,7 +121,7 @@
   expr: max by (cluster, keyset) (kopslite_ca_expiry_timestamp_seconds) - time() < NOTICE_SECONDS
   for: 15m
   severity: critical
-  summary: The certificate authority {{ $labels.keyset }} expires soon.
+  summary: The keyset {{ $labels.keyset }} expires soon.
 - alert: KopsliteAddonUnavailable
   expr: max by (cluster, origin, addon) (kopslite_addon_available and on (cluster, machine) FRESH) == 0
   for: 20m

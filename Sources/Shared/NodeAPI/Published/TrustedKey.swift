@@ -27,3 +27,10 @@ public struct TrustedKey: Codable, Sendable, Equatable {
         return now >= end
     }
 }
+
+extension [TrustedKey] {
+    /// When the last key expires with which operators sign; `nil` if there is none.
+    package var signingEnd: Date? {
+        filter { $0.isRecovery != true }.compactMap { try? Date($0.notAfter, strategy: .iso8601) }.max()
+    }
+}

@@ -24,11 +24,16 @@ public struct GenerationManifest: Codable, Sendable, Equatable {
     public let objects: [String: String]
     /// When it expires, ISO 8601 in UTC, so that nobody can withhold its successors forever; `nil` for never.
     public var expires: String?
+    /// Set in place of ``expires`` by the releases whose generations need not expire.
+    package var isUnlimited: Bool?
     /// The revision of the keyring that published it; `nil` if that was never changed.
     public var keyringRevision: Int?
 
-    /// How long a generation is valid, in seconds.
+    /// How long a generation is valid, in seconds, unless its publisher chooses otherwise.
     public static let lifetime: TimeInterval = 180 * 86400
+
+    /// Whether a release with a keyring has published it; those note when each object was written.
+    package var isFromKeyring: Bool { expires != nil || isUnlimited == true }
 
     /// Creates a manifest from its parts.
     public init(

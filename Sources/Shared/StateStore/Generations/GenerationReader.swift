@@ -95,14 +95,25 @@ public struct GenerationReader: Sendable {
     /// - Returns: Nothing only if nothing has been published.
     /// - Throws: ``GenerationError``, ``StoreError``.
     public func history(limit: Int = .max) async throws -> [Generation] {
-        guard limit > 0, try await head() != nil else { return [] }
-        var history = [try await current()]
-        let numbers = try await numbers()
-        while history.count < limit, let last = history.last, let parent = last.manifest.parent {
-            guard let generation = try await ancestor(parent, below: last.number, among: numbers) else { break }
-            history.append(generation)
-        }
+        let (history, error) = try await readableHistory(limit: limit)
+        if let error { throw error }
         return history
+    }
+
+    /// The same as far as the predecessors can be read, with the error that has ended that.
+    package func readableHistory(limit: Int) async throws -> (history: [Generation], error: (any Error)?) {
+        guard limit > 0, try await head() != nil else { return ([], nil) }
+        var history = [try await current()]
+        do {
+            let numbers = try await numbers()
+            while history.count < limit, let last = history.last, let parent = last.manifest.parent {
+                guard let generation = try await ancestor(parent, below: last.number, among: numbers) else { break }
+                history.append(generation)
+            }
+        } catch {
+            return (history, error)
+        }
+        return (history, nil)
     }
 
     /// All used numbers, including those of generations that never came into force.

@@ -13,6 +13,8 @@ public struct GenerationWriter: Sendable {
     private let signers: [SigningKey]
     private let author: String
     private var keyring: Keyring?
+    /// How long the generations of a keyring are valid, in seconds; `nil` for ever.
+    package var lifetime: TimeInterval? = GenerationManifest.lifetime
 
     /// Creates a publisher of a cluster's generations.
     ///
@@ -95,7 +97,10 @@ public struct GenerationWriter: Sendable {
                 objects: Dictionary(uniqueKeysWithValues: objects.map { ($0.key, $0.value.sha256) })
             )
             list.keyringRevision = keyring?.revision
-            if keyring != nil { list.expires = (now + GenerationManifest.lifetime).formatted(.iso8601) }
+            if keyring != nil {
+                list.expires = lifetime.map { (now + $0).formatted(.iso8601) }
+                list.isUnlimited = lifetime == nil ? true : nil
+            }
             let manifest = try encodeForStore(list)
             try await store.write(manifest, to: layout.manifest(number), when: .absent)
             let head = try GenerationHead(
