@@ -9,6 +9,8 @@ struct EtcdDisk: Sendable, Equatable {
     var index: Int
     /// The minor release that last wrote it.
     var minor: Int
+    /// Whether etcd cannot open it.
+    var isDamaged = false
 }
 
 /// What members are declared to run.

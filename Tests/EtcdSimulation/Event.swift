@@ -29,6 +29,9 @@ enum Event: CaseIterable {
     case upgrade
     case backUp
     case command
+    case powerCut
+    case writeOff
+    case damageData
 
     /// The relative frequency of the event.
     var weight: Int {
@@ -38,8 +41,8 @@ enum Event: CaseIterable {
         case .boot, .resume, .heal, .hear, .storeBack: 12
         case .crashEtcd, .crashProgram, .crashMachine, .pause, .partition, .storeAway: 6
         case .loseDisk, .swapVolumes, .misleadMachine, .deafen, .declare, .upgrade, .clockJump: 3
-        case .loseData, .loseRecord, .loseLease, .rewindStore: 1
-        case .command: 6
+        case .loseData, .loseRecord, .loseLease, .rewindStore, .powerCut, .damageData: 1
+        case .command, .writeOff: 6
         case .backUp: 4
         }
     }

@@ -27,6 +27,20 @@ struct Program: Sendable {
             return
         }
         let clock = caller.clock
+        var dependencies = EtcdAgent.Dependencies(
+            registers: SimulatedRegisters(caller: caller),
+            host: SimulatedHost(caller: caller, rules: rules),
+            etcd: SimulatedEtcd(caller: caller),
+            backups: SimulatedBackups(caller: caller),
+            now: { clock.now },
+            date: { Date(timeIntervalSince1970: 0) },
+            randomID: { "id-\(machine)-\(caller.life)" }
+        )
+        dependencies.peers = SimulatedPeers(caller: caller)
+        dependencies.exits = { _ in
+            let count = try? await caller.take("read the journal") { $0.machines[machine].exits }
+            return Array(repeating: "failed to open database: invalid database", count: count ?? 0)
+        }
         var agent = EtcdAgent(
             place: EtcdAgent.Place(
                 machine: "m\(machine)",
@@ -35,15 +49,7 @@ struct Program: Sendable {
                 clientURL: Machine(number: machine, volume: nil).clientURL
             ),
             holder: "m\(machine)-\(caller.life)",
-            dependencies: EtcdAgent.Dependencies(
-                registers: SimulatedRegisters(caller: caller),
-                host: SimulatedHost(caller: caller, rules: rules),
-                etcd: SimulatedEtcd(caller: caller),
-                backups: SimulatedBackups(caller: caller),
-                now: { clock.now },
-                date: { Date(timeIntervalSince1970: 0) },
-                randomID: { "id-\(machine)-\(caller.life)" }
-            ),
+            dependencies: dependencies,
             rules: rules
         )
         while true {

@@ -184,9 +184,9 @@ extension World {
             let configuration = etcd.logs[lawful].configuration(at: etcd.logs[lawful].entries.count)
         else { return false }
         let good = volumes.filter { volume in
-            guard let data = volume.data, data.cluster == lawful, configuration.voters.contains(data.memberID) else {
-                return false
-            }
+            guard let data = volume.data, data.cluster == lawful, configuration.voters.contains(data.memberID),
+                !data.isDamaged
+            else { return false }
             return volume.note?.isOf(volume.member, in: record) == true
         }
         let missing = configuration.voters.count - good.count

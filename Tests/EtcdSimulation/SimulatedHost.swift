@@ -54,6 +54,7 @@ struct SimulatedHost: MemberHost {
     func setAside(_ kind: DisplacedData) async throws {
         try await act("set aside") { [machine = caller.machine] world, volume in
             if world.machines[machine].process != nil { world.violate("the data of a running etcd was moved") }
+            world.machines[machine].exits = 0
             if let data = world.volumes[volume].data { world.volumes[volume].aside.append(data) }
             world.volumes[volume].data = nil
         }
@@ -155,6 +156,11 @@ extension World {
             }
         }
         giveToRelease(volume)
+        guard volumes[volume].data?.isDamaged != true else {
+            machines[machine].exits += 1
+            throw Failure(.transient, code: "etcd-not-running", "it has ended")
+        }
+        machines[machine].exits = 0
         machines[machine].process = EtcdProcess(release: release, member: start.member)
         leaveIfRemoved(machine)
         if let disk = disk(of: machine), let volume = machines[machine].volume {

@@ -42,6 +42,9 @@ extension World {
         case .upgrade: upgrade()
         case .backUp: backUp(machine)
         case .command: command()
+        case .powerCut: return cutPower()
+        case .writeOff: writeOff()
+        case .damageData: damageData(machine)
         }
         return []
     }
@@ -79,13 +82,14 @@ extension World {
         machines[machine].isUp = false
         machines[machine].isPaused = false
         machines[machine].hasMounted = false
+        machines[machine].isForced = false
         machines[machine].process = nil
         trouble(machine)
         return [machine]
     }
 
     mutating func boot(_ machine: Int) {
-        guard !machines[machine].isUp else { return }
+        guard !machines[machine].isUp, !isHostile || machines[machine].writtenOff ?? -1 != etcd.lawful else { return }
         note("m\(machine) boots")
         machines[machine].isUp = true
     }
@@ -140,6 +144,28 @@ extension World {
         return crash(machine)
     }
 
+    /// Stops all machines at once; they come back before the store does.
+    mutating func cutPower() -> [Int] {
+        var ended: [Int] = []
+        for number in machines.indices {
+            ended += crash(number)
+            machines[number].reachesStore = false
+            boot(number)
+        }
+        return ended
+    }
+
+    /// Overwrites a part of etcd's files.
+    mutating func damageData(_ machine: Int) {
+        guard let volume = machines[machine].volume, volumes[volume].data != nil,
+            volumes[volume].note?.initialised == true, !keepsDisks, misled == nil
+        else { return }
+        note("the data on m\(machine) is damaged")
+        volumes[volume].data?.isDamaged = true
+        machines[machine].process = nil
+        trouble(machine)
+    }
+
     /// Deletes the record from the store, provided that backups or data on every volume still show that there was a
     /// cluster.
     private mutating func loseRecord() {
@@ -176,7 +202,9 @@ extension World {
 
     /// Swaps the volumes of two machines that are down.
     private mutating func swapVolumes(_ one: Int, _ other: Int) {
-        guard one != other, !machines[one].isUp, !machines[other].isUp, !sharesDisks else { return }
+        guard one != other, !machines[one].isUp, !machines[other].isUp, !sharesDisks,
+            machines[one].writtenOff == machines[other].writtenOff
+        else { return }
         note("m\(one) and m\(other) swap volumes")
         let volume = machines[one].volume
         machines[one].volume = machines[other].volume

@@ -48,12 +48,33 @@ extension World {
     /// Restores the newest backup as an operator would, naming the members whose disks are really gone.
     mutating func command() {
         guard let backup = backups.last, let lawful = etcd.lawful else { return }
-        let living = volumes.filter { $0.data?.cluster == lawful }.map(\.member)
+        let living = volumes.filter { $0.data?.cluster == lawful && $0.data?.isDamaged == false }.map(\.member)
         let log = etcd.logs[lawful]
         guard let configuration = log.configuration(at: log.entries.count) else { return }
         // Mostly when nothing else would help.
         guard chance(15) || living.count < configuration.quorum else { return }
         let lost = volumes.filter { $0.data == nil }.map(\.member)
+        restore(backup, lost: lost)
+    }
+
+    /// Restores the newest backup without the members whose machines are down, although those may come back with their data.
+    mutating func writeOff() {
+        guard let backup = backups.last, let lawful = etcd.lawful, let record, record.operation == nil, misled == nil
+        else { return }
+        let holders = machines.indices.filter { number in
+            machines[number].volume.map { record.voters.contains(volumes[$0].member) } ?? false
+        }
+        let down = holders.filter { !machines[$0].isUp }
+        // If every voter that a volume has noted were written off, none of them could know.
+        let isKnownToAll = holders.allSatisfy { number in
+            machines[number].volume.flatMap { volumes[$0].note?.voters }?.keys.sorted() == record.voters
+        }
+        guard isKnownToAll, down.count < holders.count, down.count > holders.count / 2 else { return }
+        for number in down { machines[number].writtenOff = lawful }
+        restore(backup, lost: down.compactMap { machines[$0].volume }.map { volumes[$0].member })
+    }
+
+    private mutating func restore(_ backup: Backup, lost: [String]) {
         let identifier = "command-\(commands.count)"
         commands.insert(identifier)
         note("command: restore \(backup.name), lost \(lost)")

@@ -91,6 +91,12 @@ struct Machine: Sendable {
     /// The turn since which a fault keeps it from serving; `nil` if there is none.
     var troubledSince: Int?
     var process: EtcdProcess?
+    /// How often etcd has exited over damaged data since it last ran.
+    var exits = 0
+    /// Whether an operator has ordered its member to start.
+    var isForced = false
+    /// The cluster whose restore has declared it lost; it stays down until that has been replaced.
+    var writtenOff: Int?
 
     /// The machine to which each member's name resolves.
     var names: [String: Int] = [:]

@@ -127,21 +127,23 @@ extension EtcdSite {
     }
 
     /// This machine's agent, which does not lead yet.
-    public func agent() async throws -> EtcdAgent {
+    public func agent() async throws -> EtcdAgent { try await agent(peers: nil, exits: nil) }
+
+    /// The same, with the other members' machines and etcd's journal.
+    package func agent(peers: (any MemberPeers)?, exits: EtcdExits?) async throws -> EtcdAgent {
         let (volume, place) = (try await volume(), try await place())
-        return EtcdAgent(
-            place: place,
-            holder: "\(place.machine)-\(randomID())",
-            dependencies: EtcdAgent.Dependencies(
-                registers: registers,
-                host: machine(volume, place),
-                etcd: DeclaredGateway { try await gateway() },
-                backups: backups(on: volume),
-                now: now,
-                randomID: { randomID() },
-                clearStale: { try await clearStale(at: $0) }
-            )
+        var dependencies = EtcdAgent.Dependencies(
+            registers: registers,
+            host: machine(volume, place),
+            etcd: DeclaredGateway { try await gateway() },
+            backups: backups(on: volume),
+            now: now,
+            randomID: { randomID() },
+            clearStale: { try await clearStale(at: $0) }
         )
+        dependencies.peers = peers
+        dependencies.exits = { await exits?.errors(within: $0) ?? [] }
+        return EtcdAgent(place: place, holder: "\(place.machine)-\(randomID())", dependencies: dependencies)
     }
 }
 

@@ -13,6 +13,9 @@ extension EtcdAgent {
         if case .restore = record.operation { return }
         let lost = record.voters.filter { $0 == place.member || round.reports[$0]?.hasNothing == true }
         guard record.voters.count - lost.count < MembershipView.quorum(of: record.voters.count) else { return }
+        if let trouble = report.trouble, trouble.code == MemberReport.damagedCode {
+            throw Failure(.permanent, code: trouble.code, trouble.message, hint: trouble.hint)
+        }
         let names = lost.joined(separator: ", ")
         throw Failure(
             .permanent,

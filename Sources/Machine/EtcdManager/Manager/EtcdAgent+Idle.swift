@@ -13,6 +13,7 @@ extension EtcdAgent {
     /// It decides nothing, so to the other machines an idle agent is the same as a paused one.
     public mutating func isIdle(_ spec: EtcdSpec) async -> Bool {
         guard let round = lastRound, round.spec == spec, round.record.operation == nil, warning == nil,
+            round.reports[place.member]?.unhealthyPeers == nil, round.reports[place.member]?.isLeaderless == nil,
             Set(round.record.voters) == Set(spec.members), let found = try? await dependencies.host.look(),
             found.process == .running(isCurrent: true), report(found, round.record).data == .good,
             (try? await dependencies.host.resolve(round.reports.mapValues(\.address))) != nil

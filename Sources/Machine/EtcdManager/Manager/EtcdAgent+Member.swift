@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeAPI
 
 /// What a machine does for its own member.
@@ -22,7 +23,15 @@ extension EtcdAgent {
         }
         // A member without an ID from etcd would take another one's place.
         if member.state == .joining, member.etcdID == nil { return report(observation, record) }
-        try await run(round, try await prepared(round, member, observation))
+        observation = try await prepared(round, member, observation)
+        do {
+            try await run(round, observation)
+        } catch let failure as Failure where failure.code == "etcd-not-running" {
+            // An etcd that cannot open its data may end before its start is over.
+            let report = try await settled(round)
+            guard report.data == .lost else { throw failure }
+            return report
+        }
         return try await settled(round)
     }
 
@@ -55,6 +64,7 @@ extension EtcdAgent {
     }
 
     private func kind(of observation: MemberObservation, _ record: ClusterRecord) -> DisplacedData {
+        if observation.note?.damage != nil { return .damaged }
         guard case .restore(let restore)? = record.operation, let served = restore.served, let note = observation.note,
             note.isOf(record), note.epoch > served
         else { return .replaced }
@@ -119,13 +129,15 @@ extension EtcdAgent {
         let status =
             observation.isRunning && observation.hasData
             ? try? await dependencies.etcd.status(of: place.clientURL) : nil
-        note.alone = record.members.count == 1
-        note.witnesses = witnesses(round)
+        let serves = status.map { isOwn($0, record) } ?? false
+        let exits = observation.hasData ? await exits(serves: serves, incarnation: note.incarnation) : []
+        note.damage = serves ? nil : EtcdExits.damage(in: exits) ?? note.damage
+        noteWitnesses(in: &note, round)
         if !record.isRestoring, let number = record.commandNumber {
             note.commandNumber = max(number, note.commandNumber ?? 0)
         }
         let isOpen = !note.initialised || note.releases.map { $0.oldest != $0.newest } ?? true
-        if isOpen, let status, isOwn(status, record) {
+        if isOpen, let status, serves {
             note.initialised = true
             note.releases = ReleaseRange(status.version)
         }
@@ -134,13 +146,38 @@ extension EtcdAgent {
         report.releases = observation.hasData ? note.releases : nil
         if report.data == .prepared, note.initialised { report.data = .good }
         report.backupInterval = round.spec.backupInterval
-        if observation.isRunning {
+        report.isLeaderless = status?.leader == 0 ? true : nil
+        if serves { report.unhealthyPeers = await unhealthyPeers(round) }
+        if let damage = note.damage, observation.hasData {
+            report.data = .lost
+            report.trouble = AgentFailure(of: trouble(round).damaged(damage))
+        } else if observation.isRunning {
             let room = try? await dependencies.host.room()
-            report.trouble = watch.look(room, status, trouble(round), at: dependencies.now()).map {
+            report.trouble = watch.look(room, status, trouble(round), exits: exits, at: dependencies.now()).map {
                 AgentFailure(of: $0)
             }
         }
         return report
+    }
+
+    /// The errors with which etcd has exited since it last served; those of earlier data do not count.
+    private mutating func exits(serves: Bool, incarnation: Int) async -> [String] {
+        let now = dependencies.now()
+        guard !serves, let outage, outage.incarnation == incarnation else {
+            outage = serves ? nil : (now, incarnation)
+            return []
+        }
+        return now - outage.since < EtcdExits.shortestLoop ? [] : await dependencies.exits(now - outage.since)
+    }
+
+    /// A machine that is cut off or dead cannot correct its own report, so the others say what they see.
+    private func unhealthyPeers(_ round: Round) async -> [String]? {
+        var urls = round.reports.filter { round.record.voters.contains($0.key) }.mapValues(\.clientURL)
+        urls[place.member] = nil
+        guard !urls.isEmpty else { return nil }
+        let statuses = await dependencies.etcd.statuses(of: urls.values.sorted())
+        let names = urls.filter { statuses[$0.value]?.leader ?? 0 == 0 }.keys.sorted()
+        return names.isEmpty ? nil : names
     }
 
     /// Whether this machine's etcd responds as the expected member and sees a leader.

@@ -13,6 +13,8 @@ extension EtcdAgent {
         public var hasAdvanced: Bool
         /// Whether the store could not be read, so that the member runs, but perhaps not as declared.
         public internal(set) var isWithoutStore = false
+        /// Whether the member is a running voter that only waits to be restarted.
+        package internal(set) var awaitsRestart = false
 
         /// Creates an outlook; by default nothing is awaited.
         public init(member: String? = nil, cluster: String? = nil, hint: String? = nil, hasAdvanced: Bool = false) {
@@ -30,6 +32,9 @@ extension EtcdAgent {
             cluster: lead.step ?? record.operation.map { "the \($0.text) to finish" },
             hasAdvanced: lead.step != nil
         )
+        outlook.awaitsRestart =
+            record.members[place.member]?.state == .voter && report.data == .good && report.isRunning
+            && !report.isCurrent
         if let trouble = lead.trouble {
             outlook.cluster = trouble.text
             outlook.hint = trouble.hint

@@ -15,9 +15,10 @@ extension EtcdAgent {
         if restore.isTried == false { return report(observation, record) }
         guard let founder = restore.founder else {
             // Another member may found the new cluster, so from now on this one must ask the store before it starts.
-            if var note = observation.note, note.alone || note.witnesses != nil {
+            if var note = observation.note, note.alone || note.witnesses != nil || note.voters != nil {
                 note.alone = false
                 note.witnesses = nil
+                note.voters = nil
                 try await dependencies.host.write(note)
             }
             if observation.isRunning { try await dependencies.host.stop() }

@@ -28,6 +28,10 @@ public struct EtcdAgent: Sendable {
         public var randomID: @Sendable () -> String
         /// Removes data that only clients from before a restore could use; takes the URL of a member.
         public var clearStale: @Sendable (String) async throws -> Void
+        /// The other members' machines; `nil` if they cannot be asked.
+        package var peers: (any MemberPeers)?
+        /// The errors with which this machine's etcd has exited within the given time, oldest first.
+        package var exits: @Sendable (Duration) async -> [String] = { _ in [] }
 
         /// Creates the dependencies.
         public init(
@@ -77,6 +81,8 @@ public struct EtcdAgent: Sendable {
     var leadership: Leadership
     var stalls = StallWatch()
     var watch = MemberWatch()
+    /// Since when this machine's member has not served, and with which data.
+    var outage: (since: Duration, incarnation: Int)?
     /// What the last pass found in the store; `nil` if it did not get to its end.
     var lastRound: Round?
     /// What was last found in the store, however that pass ended; only monitoring uses it.
@@ -134,6 +140,7 @@ public struct EtcdAgent: Sendable {
                 throw error
             }
         }
+        try await dependencies.peers?.setForced(false)
         leadership.fence = found.fence
         var round = try await round(spec, found, version)
         // A leader keeps working for the others even if its own member has a problem.

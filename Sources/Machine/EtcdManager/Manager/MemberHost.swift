@@ -36,6 +36,8 @@ public enum DisplacedData: String, Sendable {
     case replaced
     /// Data restored by an attempt at the current restore, which must not push out what served before.
     case unfinished
+    /// A member's data that etcd cannot open.
+    case damaged
 }
 
 extension MemberHost {

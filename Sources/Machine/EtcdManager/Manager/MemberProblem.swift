@@ -15,12 +15,14 @@ struct MemberProblem: Sendable {
     /// The member, such as `member a of etcd demo.example.com/main`.
     private let subject: String
     private let etcdCluster: String
+    private let commands: OperatorCommands
     /// How to make its volume larger.
     private let growth: String
 
     init(of member: String, in record: ClusterRecord, growth: String) {
         subject = "member \(member) of etcd \(record.clusterName)/\(record.etcdCluster)"
         etcdCluster = record.etcdCluster
+        commands = record.commands
         self.growth = growth
     }
 
@@ -48,6 +50,40 @@ struct MemberProblem: Sendable {
         )
     }
 
+    /// etcd responds, but serves nobody.
+    var leaderless: Failure {
+        Failure(
+            .waiting,
+            code: MemberReport.silentCode,
+            "\(subject) has no leader",
+            hint: "check that a majority of the members runs, and that their machines reach each other's peer port"
+        )
+    }
+
+    /// etcd exits again and again, for a reason that is not known to lie in its data.
+    func crashing(_ error: String) -> Failure {
+        Failure(
+            .waiting,
+            code: MemberReport.silentCode,
+            "\(subject) exits whenever it starts: \(error)",
+            hint:
+                "see journalctl -u etcd-\(etcdCluster) on its machine; if its data is the cause and a majority is healthy,"
+                + " rename the directory data on its volume, and the member is rebuilt"
+        )
+    }
+
+    /// etcd exits on every start because it cannot open its data.
+    func damaged(_ error: String) -> Failure {
+        Failure(
+            .permanent,
+            code: MemberReport.damagedCode,
+            "the data of \(subject) cannot be opened: \(error)",
+            hint:
+                "a healthy majority of three or more members rebuilds it automatically, and the old data stays in"
+                + " data.damaged on its volume; otherwise restore a backup: \(commands.restore())"
+        )
+    }
+
     /// There is no space for a copy of the database.
     func low(_ room: VolumeSpace) -> Failure {
         Failure(
@@ -55,8 +91,8 @@ struct MemberProblem: Sendable {
             code: Self.low,
             "the volume of \(subject) is nearly full: \(text(room.free)) of \(text(room.size)) free",
             hint:
-                "\(growth); the file system then grows automatically. The directory data.replaced on it, left by a"
-                + " restore, may be deleted"
+                "\(growth); the file system then grows automatically. The directories data.replaced and data.damaged"
+                + " on it hold former data, and may be deleted"
         )
     }
 

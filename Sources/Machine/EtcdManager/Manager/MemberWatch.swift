@@ -16,25 +16,29 @@ struct MemberWatch: Sendable {
     ///   - room: The space on the volume; `nil` if unknown.
     ///   - status: The response of the member's running etcd; `nil` if there was none.
     ///   - trouble: The messages to use.
+    ///   - exits: The errors with which etcd has exited since it last served.
     ///   - now: A monotonic time.
     /// - Returns: The problem that an operator has to solve, if any.
     mutating func look(
         _ room: VolumeSpace?,
         _ status: EtcdStatus?,
         _ trouble: MemberProblem,
+        exits: [String] = [],
         at now: Duration
     ) -> Failure? {
         let found: Failure?
-        if let status {
+        if let status, status.leader != 0 {
             silentSince = nil
             found = room.flatMap { shortage($0, status.databaseSizeInUse, trouble) }
         } else {
             let since = silentSince ?? now
             silentSince = since
-            if let room, room.isFull {
+            if status == nil, let room, room.isFull {
                 found = trouble.full(room)
+            } else if exits.count >= EtcdExits.loop, let error = exits.last {
+                found = trouble.crashing(error)
             } else if now - since >= Self.patience {
-                found = trouble.silent
+                found = status == nil ? trouble.silent : trouble.leaderless
             } else {
                 found = MemberReport.silences.contains(told?.code ?? "") ? nil : told
             }

@@ -24,6 +24,8 @@ public enum RiskyAction: Sendable, Equatable {
     case start(EtcdUnit.ClusterState, member: String, observation: MemberObservation, record: ClusterRecord)
     /// Starts etcd from the volume alone, because the store cannot be read.
     case startUnrecorded(note: VolumeNote, hasData: Bool, isConfirmed: Bool)
+    /// Starts etcd on the word of the other voters' volumes, or of an operator, because the store cannot be read.
+    case startTogether(note: VolumeNote, answers: [VolumeNote], isForced: Bool)
     /// Runs a release on data that another one may have written; `data` is `nil` if the member has none.
     case run(release: String?, member: String, data: ReleaseRange?, record: ClusterRecord?)
     /// Stops a running etcd to start it with other settings.
@@ -50,6 +52,8 @@ public struct SafetyRules: Sendable {
     public struct Rule: Sendable {
         /// The name in kebab case, which is also the failure's code.
         public let name: String
+        /// How an operator ends the wait; `nil` if it ends by itself.
+        var remedy: String?
         /// Why the act must not be done now; `nil` if the rule does not object.
         let objection: @Sendable (RiskyAction) -> String?
     }
@@ -59,7 +63,8 @@ public struct SafetyRules: Sendable {
 
     /// Every rule.
     public static let all = SafetyRules(
-        rules: claimRules + volumeRules + recallRules + startRules + releaseRules + membershipRules + leaderRules
+        rules: claimRules + volumeRules + recallRules + startRules + peerRules + releaseRules + membershipRules
+            + leaderRules
     )
 
     /// The rules without one of them, to prove that its absence is noticed.
@@ -79,7 +84,7 @@ public struct SafetyRules: Sendable {
     package func check(_ act: RiskyAction) throws {
         for rule in rules {
             guard let reason = rule.objection(act) else { continue }
-            throw Failure(.waiting, code: rule.name, reason, hint: Self.hint(for: act))
+            throw Failure(.waiting, code: rule.name, reason, hint: rule.remedy ?? Self.hint(for: act))
         }
     }
 

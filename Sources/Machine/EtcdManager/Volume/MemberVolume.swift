@@ -146,7 +146,8 @@ public struct MemberVolume: Sendable {
         if try await !hasData() { try await node.remove(dataDirectory) }
     }
 
-    private func note() async throws -> VolumeNote? {
+    /// The note on the volume, without mounting it.
+    package func note() async throws -> VolumeNote? {
         guard try await node.status(of: notePath) != nil else { return nil }
         do {
             let bytes = try await node.read(notePath)

@@ -38,17 +38,23 @@ package struct EtcdClusterState: Sendable {
         let record = try await place.record()
         let claims = try await place.registers.readReplaceable(.claims).value
         var members: [Member] = []
+        var unhealthy: Set<String> = []
         for (name, found) in record.members.sorted(by: { $0.key < $1.key }) {
             let report = try await place.registers.readReplaceable(.report(of: name)).value
             let machine = report?.machine ?? claims?.holders["\(name).etcd-\(place.etcdCluster)"]?.machine
+            let trouble = machines.trouble(of: report, on: machine)
+            if trouble == nil { unhealthy.formUnion(report?.unhealthyPeers ?? []) }
             members.append(
                 Member(
                     name: name,
                     machine: machine,
                     hasVote: found.state != .joining,
-                    trouble: machines.trouble(of: report, on: machine)
+                    trouble: trouble
                 )
             )
+        }
+        for index in members.indices where members[index].trouble == nil && unhealthy.contains(members[index].name) {
+            members[index].trouble = .isCutOff
         }
         let isRestored = if case .restore? = record.operation { true } else { false }
         self.init(
@@ -69,7 +75,7 @@ package struct EtcdClusterState: Sendable {
     package func objection(toLosing machine: String) -> CommandFailure? {
         // A member whose machine does not report may serve all the same.
         guard let member = voters.first(where: { $0.machine == machine }), voters.count > 1,
-            member.trouble == nil || member.trouble == .isSilent
+            [nil, .isSilent, .isCutOff].contains(member.trouble)
         else { return nil }
         let others = voters.filter { $0.machine != machine }
         guard others.count(where: { $0.trouble == nil }) < EtcdQuorum.majority(of: voters.count) else { return nil }
@@ -99,6 +105,10 @@ package struct EtcdClusterState: Sendable {
             case .isSilent:
                 "protokube on machine \(machine) does not report; restart it with "
                     + advice.running("systemctl restart protokube.service", on: machine)
+            case .isCutOff:
+                "etcd on machine \(machine) has no leader, or does not answer the others; check the network between the"
+                    + " control planes, and see its log with "
+                    + advice.running("journalctl -u etcd-\(etcdCluster) -n 50", on: machine)
             case .isDown:
                 "etcd is not running on machine \(machine); see its log with "
                     + advice.running("journalctl -u etcd-\(etcdCluster) -n 50", on: machine)

@@ -139,7 +139,7 @@ package struct MemberRemovalPlan {
         guard declared.machine != nil else { return false }
         guard let member = etcdState.members.first(where: { $0.name == declared.name }) else { return true }
         switch member.trouble {
-        case nil, .isDown: return true
+        case nil, .isDown, .isCutOff: return true
         case .isStopped, .isGone: return startsMachines
         case .isSilent: return false
         }
@@ -182,7 +182,7 @@ package struct MemberRemovalPlan {
         switch member.trouble {
         case nil: true
         case .isStopped, .isGone: startsMachines && declaration(of: member)?.machine != nil
-        case .isSilent, .isDown: false
+        case .isSilent, .isDown, .isCutOff: false
         }
     }
 

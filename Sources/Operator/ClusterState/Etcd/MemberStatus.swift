@@ -31,17 +31,21 @@ package struct MemberStatus {
     var silence: String? {
         guard let report else { return "has never reported" }
         guard isHeard else { return agent == nil ? "is on a machine that has never reported" : "was last seen \(seen)" }
-        if report.isSilent { return "does not answer" }
+        if report.isSilent, report.isLeaderless != true { return "does not answer" }
         return report.isRunning ? nil : "is not running"
     }
 
     /// What has become of its data, for a table.
-    package var data: String { isHeard ? report?.data.rawValue ?? "unknown" : "unknown" }
+    package var data: String {
+        guard let report, isHeard else { return "unknown" }
+        return report.trouble?.code == MemberReport.damagedCode ? "damaged" : report.data.rawValue
+    }
 
     /// Whether etcd is running, for a table.
     package var runs: String {
         guard let report, isHeard else { return "unknown" }
         guard report.isRunning else { return "no" }
+        if report.isLeaderless == true { return "has no leader" }
         if report.isSilent { return "does not answer" }
         return report.isCurrent ? "yes" : "needs a restart"
     }

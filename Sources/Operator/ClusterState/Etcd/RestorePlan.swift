@@ -2,6 +2,7 @@
 import Core
 import EtcdRecords
 import FoundationEssentials
+import NodeAPI
 
 /// The steps of a restore, shown to the operator before it starts.
 package struct RestorePlan {
@@ -79,6 +80,12 @@ package struct RestorePlan {
     package func remarks() -> [String] {
         let age = Age.text(now.timeIntervalSince(chosen.name.taken))
         var remarks = ["changes made since the backup was taken \(age) ago will be lost"]
+        if isNewest, !answering.isEmpty, answering.count < EtcdQuorum.majority(of: members.count) {
+            remarks = [
+                "what \(answering.joined(separator: ", ")) still holds is backed up and restored instead; only if that"
+                    + " fails, \(remarks[0])"
+            ]
+        }
         if answering.isEmpty {
             let silences = members.map { "\($0.name) \($0.silence ?? "")" }.joined(separator: ", ")
             remarks.append("no member answers, so the current data is not backed up first: \(silences)")

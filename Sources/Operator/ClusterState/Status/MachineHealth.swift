@@ -31,6 +31,8 @@ package struct MachineHealth: Sendable {
         case isSilent
         /// Its machine works, but etcd is not running there.
         case isDown
+        /// etcd runs, but has no leader, or a member that serves gets no answer from it.
+        case isCutOff
     }
 
     /// Why a member is not running on a machine; `nil` if it is.
@@ -46,6 +48,7 @@ package struct MachineHealth: Sendable {
         guard let machine, let agent = board.report(of: "protokube", on: machine), !agent.isStale(at: now) else {
             return .isSilent
         }
+        if report?.isRunning == true, report?.isLeaderless == true { return .isCutOff }
         guard let report, report.isRunning, !report.isSilent, report.data == .good else { return .isDown }
         return nil
     }

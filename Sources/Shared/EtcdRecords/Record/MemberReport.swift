@@ -13,7 +13,7 @@ public struct MemberReport: Codable, Sendable, Equatable {
         case stale
         /// The volume holds data that is not known to be from this cluster, so it is left untouched.
         case foreign
-        /// The member's data was there and is gone.
+        /// The member's data was there, and is gone or cannot be opened.
         case lost
         /// The volume is prepared, but etcd has not responded from it yet.
         case prepared
@@ -47,6 +47,10 @@ public struct MemberReport: Codable, Sendable, Equatable {
     public var trouble: AgentFailure?
     /// Seconds between backups of the cluster, if the machine knows; `nil` for those of ``BackupPolicy/standard``.
     public var backupInterval: Double?
+    /// Whether etcd has answered that it has no leader; `nil` means no.
+    package var isLeaderless: Bool?
+    /// The other voters that did not serve when this one did; `nil` for none.
+    package var unhealthyPeers: [String]?
 
     /// Whether etcd is running, or restarting again and again, without responding.
     public var isSilent: Bool { isRunning && MemberReport.silences.contains(trouble?.code ?? "") }
@@ -85,8 +89,9 @@ public struct MemberReport: Codable, Sendable, Equatable {
 extension MemberReport {
     package static let fullCode = "etcd-volume-full"
     package static let silentCode = "etcd-not-serving"
+    package static let damagedCode = "etcd-data-damaged"
     /// The problems that keep etcd from responding.
-    package static let silences: Set<String> = [fullCode, silentCode]
+    package static let silences: Set<String> = [fullCode, silentCode, damagedCode]
     /// The tenths of its quota from which a database is reported.
     package static let crowdedTenths: Int64 = 8
 }

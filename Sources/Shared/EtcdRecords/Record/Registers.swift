@@ -32,7 +32,7 @@ public struct Slot<Value: Codable & Sendable & Equatable>: Sendable, Hashable {
     /// The path below the etcd cluster's directory in the store, such as `identity.json`.
     public let path: String
 
-    init(_ path: String) { self.path = path }
+    package init(_ path: String) { self.path = path }
 }
 
 extension Slot where Value == ClusterRecord {

@@ -29,6 +29,22 @@ public struct VolumeNote: Codable, Sendable, Equatable {
     public var witnesses: Witnesses?
     /// The number of the last operator command that this data has outlived; `nil` if there was none.
     public var commandNumber: Int?
+    /// The voters by name when the record was last read; `nil` once a restore has stopped this member.
+    package var voters: [String: Voter]?
+    /// etcd's error if it cannot open the data; `nil` again once it has served from it.
+    package var damage: String?
+
+    /// A member whose word is needed for a start without the store.
+    package struct Voter: Codable, Sendable, Equatable {
+        package var incarnation: Int
+        /// The address of its machine; `nil` if that has not reported.
+        package var address: String?
+
+        package init(incarnation: Int, address: String?) {
+            self.incarnation = incarnation
+            self.address = address
+        }
+    }
 
     /// The other voters when the record was last read.
     public struct Witnesses: Codable, Sendable, Equatable {
