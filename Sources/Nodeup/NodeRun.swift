@@ -119,6 +119,10 @@ struct NodeRun {
         }
 
         let inputs = outcome.inputs
+        // As for kubelet's settings, an operator's run asks for another trial.
+        if isAttended, try await node.status(of: NodePaths.failedManifests) != nil {
+            try await node.remove(NodePaths.failedManifests)
+        }
         if fallback == nil, let former, loader.stage != .new,
             former.config.kubeletSettings != inputs.config.kubeletSettings
         {

@@ -57,6 +57,8 @@ struct Run: Sendable {
         async let _ = polls.run()
         let monitoring = BackgroundQueue()
         async let _ = monitoring.run()
+        let listening = BackgroundQueue()
+        async let _ = listening.run()
         let reported = ReportedRun(node: node, clusterState: clusterState, clock: clock, log: log, devices: devices)
         let watched = LocalAPIServer(nodeState: nodeState, http: http)
         let watches = ClusterWatches { try await watched.client() }
@@ -70,6 +72,12 @@ struct Run: Sendable {
             let recess = AddressSuspension()
             let places = etcdPlaces(clusterState, blueprint.etcdClusters, reported.backgroundQueue, recess)
             let etcd = places.map { etcdSteps($0, store, reporter) }
+            let listener = PeerListenerStep(
+                address: boot.address,
+                exchanges: places.map(\.peers),
+                job: BackgroundJob(on: listening),
+                isNeeded: { try await nodeState.controlPlaneCount() > 1 }
+            )
             let metrics = MetricsWriter(
                 machine: boot.instance,
                 nodeState: nodeState,
@@ -79,14 +87,16 @@ struct Run: Sendable {
             )
             monitoring.add { await monitor(metrics) }
             let keeper = SharedValue<AddressKeeper>()
-            let address = blueprint.apiAddress == nil ? [] : [addressStep(found, keeper, recess, places)]
+            let address = blueprint.apiAddress == nil ? [] : addressSteps(found, keeper, recess, places)
             // The machine that holds the API address decides; without such an address, every machine does.
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
-            let server = apiServerSteps(reporter, places, recess)
+            let server = StaticPodSteps(of: self, reporter: reporter, etcd: places, recess: recess)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
             let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
             let publishing: [any Step] =
-                address + [discovery] + carrierSteps(blueprint.carriers, clusterState, reporter) + [server.idle]
+                address + [listener, discovery] + carrierSteps(blueprint.carriers, clusterState, reporter) + [
+                    server.idle
+                ]
             let main = etcd.first?.member ?? []
             let volumes: [any Step] = cloud.volumes + main.dropLast()
             let serving: [any Step] = [server.early] + main.suffix(1)
@@ -103,7 +113,7 @@ struct Run: Sendable {
             }
             var steps = stages.flatMap(\.self) + etcd.flatMap(\.upkeep)
             steps +=
-                server.run + cloud.machines
+                server.later + cloud.machines
                 + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)
             let members = Dictionary(uniqueKeysWithValues: zip(blueprint.etcdClusters, etcd.map(\.runner)))
             return steps + clusterSteps(clusterState, reporter, watches, decides) + [
@@ -112,102 +122,57 @@ struct Run: Sendable {
         }
     }
 
-    /// The steps for static pods: one withdraws them and runs before anything that waits for etcd, the others start
-    /// them.
-    private func apiServerSteps(
-        _ reporter: Reporter,
-        _ etcd: [EtcdPlace],
-        _ recess: AddressSuspension
-    ) -> (idle: any Step, early: any Step, run: [any Step]) {
-        let nodeState = NodeState(node: node)
-        let api = LocalAPIServer(nodeState: nodeState, http: http, timeouts: KubeLeases.timeouts)
-        var pods = StaticPods(node: node, now: { Date() })
-        pods.log = { [log] in log.info("\($0)") }
-        let elapsed = Stopwatch(clock).elapsed
-        let restart = APIServerRestart(now: elapsed)
-        func turn(_ subject: RestartTurn.Subject) -> RestartTurn {
-            RestartTurn(
-                subject: subject,
-                leases: KubeLeases(name: subject.leaseName, api: api, now: { Date() }),
-                identity: boot.instance,
-                api: api,
-                machines: { try await nodeState.inputs().config.controlPlane?.etcdClusters.first?.members.count ?? 1 }
-            )
-        }
-        let sandboxImage = SandboxImage(pods: pods) {
-            let config = try await nodeState.inputs().config
-            guard config.containerRuntime == .containerd else { return nil }
-            return config.sandboxImage(in: try KubernetesRelease(config.kubernetesVersion))
-        }
-        return (
-            IdlePodsStep(
-                api: api,
-                pods: pods,
-                etcdServes: { await etcd.first?.serves() ?? false },
-                othersServe: {
-                    for place in etcd.dropFirst() where await !place.serves() { return false }
-                    return true
-                },
-                now: elapsed
-            ),
-            EarlyAPIServerStep(nodeState: nodeState, pods: pods),
-            [
-                APIServerStep(api: api, pods: pods, restart: restart, sandboxImage: sandboxImage) {
-                    try await KubernetesRelease(nodeState.inputs().config.kubernetesVersion).startsPodsWithoutAPI
-                },
-                APIServerRestartStep(
-                    api: api,
-                    pods: pods,
-                    restart: restart,
-                    turn: turn(.apiServer),
-                    recess: recess,
-                    runs: { await reporter.runs(generation: $0, .apiServer) }
-                ),
-                FirstNodeStep(nodeState: nodeState, api: api, pods: pods),
-                ManifestsStep(pods: pods),
-                ControllerRestartStep(api: api, pods: pods, turn: turn(.controllers)) {
-                    await reporter.runs(generation: $0, .controllers)
-                },
-            ]
-        )
-    }
-
     private static func keep(_ keepers: AsyncStream<AddressKeeper>) async {
         for await keeper in keepers { await keeper.run() }
     }
 
-    private func addressStep(
+    private func addressSteps(
         _ found: AsyncStream<AddressKeeper>.Continuation,
         _ kept: SharedValue<AddressKeeper>,
         _ recess: AddressSuspension,
         _ etcd: [EtcdPlace]
-    ) -> any Step {
+    ) -> [any Step] {
+        guard let main = etcd.first else { return [] }
         let nodeState = NodeState(node: node)
-        let api = LocalAPIServer(nodeState: nodeState, http: http, timeouts: KubeLeases.timeouts)
-        return AddressStep(
+        let quick = KubeLeases(
+            name: KubeLeases.address,
+            api: LocalAPIServer(nodeState: nodeState, http: http, timeouts: KubeLeases.timeouts),
+            now: { Date() }
+        )
+        let slow = KubeLeases(
+            name: KubeLeases.address,
+            api: LocalAPIServer(nodeState: nodeState, http: http, timeouts: KubeLeases.longTimeouts),
+            now: { Date() },
+            isLeaving: {
+                for place in etcd where await place.isLeaving() { return true }
+                return false
+            }
+        )
+        let step = AddressStep(
             nodeState: nodeState,
             keeper: { [clock, log, link] address, boot in
-                AddressKeeper(
+                let lease = AddressLease(
+                    reader: slow,
+                    writer: quick,
+                    elsewhere: { await quick.readElsewhere() },
+                    etcd: main,
+                    clock: clock
+                )
+                return AddressKeeper(
                     address: address,
                     identity: boot.instance,
-                    leases: KubeLeases(
-                        name: KubeLeases.address,
-                        api: api,
-                        now: { Date() },
-                        isLeaving: {
-                            for place in etcd where await place.isLeaving() { return true }
-                            return false
-                        }
-                    ),
+                    leases: lease,
                     link: try link(address, boot.address),
                     clock: clock,
                     log: log,
-                    recess: recess
+                    recess: recess,
+                    standing: { await lease.standing(of: boot.instance) }
                 )
             },
             found: found,
             kept: kept
         )
+        return [step]
     }
 
     /// This machine's members of the etcd clusters.
@@ -240,7 +205,8 @@ struct Run: Sendable {
                 programs: programs,
                 declared: declared,
                 recess: recess,
-                restartTurn: restartTurn
+                restartTurn: restartTurn,
+                exits: EtcdExits(of: name, runner: runner)
             )
         }
     }
@@ -255,6 +221,9 @@ struct Run: Sendable {
                 runs: { await reporter.runs(generation: $0, etcdCluster: place.etcdCluster) }
             ),
             idleStore: store,
+            peers: place.peers,
+            exits: place.exits,
+            rollback: { place.trial.value?.rollback },
             summarises: { await reporter.summarises($0, $1) }
         )
     }

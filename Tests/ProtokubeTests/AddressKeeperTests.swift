@@ -17,6 +17,7 @@ final class AddressBench: MachineLeases, AddressLink {
         /// Whether etcd takes a resignation.
         var hasLeader = true
         var linkFailure: Failure?
+        var refusal: (any Error)?
         var deeds: [String] = []
         /// Changes to make at the n-th check, counting from 1.
         var script: [Int: @Sendable (inout State) -> Void] = [:]
@@ -29,6 +30,7 @@ final class AddressBench: MachineLeases, AddressLink {
     let clock = SimulatedClock()
     /// The check at which the test ends.
     private let last: Int
+    private let running = Mutex<Task<Void, Never>?>(nil)
 
     init(_ last: Int, _ change: (inout State) -> Void = { _ in }) {
         self.last = last
@@ -46,7 +48,7 @@ final class AddressBench: MachineLeases, AddressLink {
             return (state.isReady, state.isReachable, state.looks >= last)
         }
         if isLast {
-            withUnsafeCurrentTask { $0?.cancel() }
+            running.withLock { $0?.cancel() }
             throw CancellationError()
         }
         guard isReachable else { throw Failure(.transient, code: "timeout", "no answer") }
@@ -57,6 +59,7 @@ final class AddressBench: MachineLeases, AddressLink {
 
     func write(_ lease: MachineLease) throws -> MachineLease {
         try state.withLock { state in
+            if let refusal = state.refusal { throw refusal }
             guard state.lease?.version == lease.version else { throw Failure(.transient, code: "conflict", "changed") }
             state.version += 1
             state.lease = lease
@@ -97,9 +100,14 @@ final class AddressBench: MachineLeases, AddressLink {
     }
 
     /// Runs a keeper until its last check.
-    func run() async -> AddressKeeper {
-        let keeper = keeper
-        await Task { await keeper.run() }.value
+    @discardableResult
+    func run(_ other: AddressKeeper? = nil) async -> AddressKeeper {
+        let keeper = other ?? keeper
+        let task = running.withLock { running in
+            running = Task { await keeper.run() }
+            return running
+        }
+        await task?.value
         return keeper
     }
 }
@@ -134,7 +142,7 @@ final class AddressBench: MachineLeases, AddressLink {
         #expect(bench.deeds == ["drop", "lease cp-1", "hold 6", "announce", "drop", "lease nobody"])
     }
 
-    @Test("without an answer the address stays until the tenure ends, and returns once there is one")
+    @Test("without an answer or a sound member the address stays until the tenure ends, and returns once there is one")
     func unreachable() async {
         let bench = AddressBench(20) { state in
             state.script = [2: { $0.isReachable = false }, 16: { $0.isReachable = true }]
@@ -183,7 +191,7 @@ final class AddressBench: MachineLeases, AddressLink {
         try keeper.check()
     }
 
-    @Test("an address that was added too late is removed again")
+    @Test("an address that was added late stays, but is not announced")
     func slow() async {
         let bench = AddressBench(2) { $0.slowness = .seconds(3) }
         _ = await bench.run()

@@ -39,7 +39,8 @@ import Testing
         )
         let place = EtcdAgent.Place(machine: "m", member: "a", address: "10.3.0.2", clientURL: "https://10.3.0.2:2379")
         let supervisor = try await scene.site.supervisor(on: volume, of: place) as? AddressReleasingEtcd
-        let unit = (supervisor?.etcd as? EtcdService)?.unit
+        let trial = try #require(supervisor?.etcd as? EtcdSettingsTrial)
+        let unit = (try await trial.service(trial.declared) as? EtcdService)?.unit
         #expect(unit?.requests == ResourceRequests(milliCPU: 200, memoryBytes: 1 << 20))
         #expect(try unit?.arguments().last == "--listen-metrics-urls=http://0.0.0.0:8081")
         let text = try #require(unit).text()

@@ -17,6 +17,7 @@ final class LeaseServer: HTTPClient {
         var lease: JSONValue?
         var version = 0
         var readiness = 200
+        var isShuttingDown = false
         var isListening = true
         var requests: [String] = []
         /// Treats a write as no change, as the API server does for an identical object.
@@ -33,6 +34,7 @@ final class LeaseServer: HTTPClient {
             state.requests.append("\(request.method) \(path)")
             switch (request.method, path) {
             case ("GET", "/readyz"): return HTTPResponse(status: state.readiness)
+            case ("GET", "/readyz/shutdown"): return HTTPResponse(status: state.isShuttingDown ? 500 : 200)
             case ("GET", Self.path): return try Self.answer(state.lease)
             case ("POST", _) where state.lease != nil: return HTTPResponse(status: 409)
             case ("POST", _), ("PUT", Self.path):
@@ -117,6 +119,8 @@ final class LeaseServer: HTTPClient {
         let leases = try await leases()
         try await leases.ready()
         server.state.withLock { $0.readiness = 500 }
+        await #expect(throws: NotReady.self) { try await leases.ready() }
+        server.state.withLock { $0.isShuttingDown = true }
         await #expect(throws: NotServing.self) { try await leases.ready() }
         server.state.withLock { $0.isListening = false }
         await #expect(throws: NotServing.self) { try await leases.ready() }

@@ -53,6 +53,32 @@ import Testing
         #expect(busy.times == (0...4).map { .milliseconds(500 * $0) })
     }
 
+    @Test func aStepThatOnlyWaitsIsReportedButBlocksNoOther() async {
+        let etcd = ScriptedStep("etcd", clock: clock) { _, _ in throw Self.failure(.waiting, "turn") }
+        let admission = ScriptedStep("admission", clock: clock, cadence: .seconds(10))
+        await bench.run([etcd, admission], for: .seconds(95))
+        #expect(admission.times.count == 10)
+        #expect(bench.statuses.last?.failure?.code == "turn" && bench.statuses.last?.phase == .failed)
+    }
+
+    @Test func anIndependentStepGoesOnWhenAnEarlierOneFails() async {
+        let etcd = ScriptedStep("etcd", clock: clock, cadence: .seconds(1)) { look, _ in
+            if look > 1 { throw Self.failure(.waiting) }
+        }
+        let later = [true, false].map { ScriptedStep("\($0)", clock: clock, cadence: .seconds(10), isIndependent: $0) }
+        await bench.run([etcd] + later, for: .seconds(45))
+        #expect(later.map(\.times.count) == [5, 1])
+    }
+
+    @Test func slowStepsStarveNoLaterOne() async {
+        let slow = ["main", "events"].map { name in
+            ScriptedStep(name, clock: clock, cadence: .seconds(1)) { [clock] _, _ in clock.advance(by: .seconds(4)) }
+        }
+        let backup = ScriptedStep("backup", clock: clock, cadence: .seconds(5))
+        await bench.run(slow + [backup], for: .seconds(100))
+        #expect(backup.times.count > 5)
+    }
+
     @Test func whatIsAwaitedIsPolledOftenAndNamed() async throws {
         let api = ScriptedStep("api-server", clock: clock) { _, now in
             if now < .seconds(20) { throw Self.failure(.waiting) }

@@ -127,7 +127,8 @@ import Testing
         #expect(status.generation == 1)
         #expect(
             status.spans.map(\.name) == [
-                "inputs", "discovery", "idle-pods", "volume", "volume-size", "api-server-early", "etcd", "space",
+                "inputs", "etcd-peers", "discovery", "idle-pods", "volume", "volume-size", "api-server-early", "etcd",
+                "space",
                 "etcd-program",
                 "backup-main",
                 "backup-request-main",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Core
 import FoundationEssentials
 import Logging
 import NodeOS
@@ -17,6 +18,7 @@ final class ScriptedStep: Step {
     let cadence: Duration
     let isEssential: Bool
     let lane: String?
+    let isIndependent: Bool
     private let clock: SimulatedClock
     private let script: @Sendable (Int, Duration) throws -> Void
     private let looks = Mutex<[Duration]>([])
@@ -28,6 +30,7 @@ final class ScriptedStep: Step {
         cadence: Duration = .seconds(30),
         isEssential: Bool = true,
         lane: String? = nil,
+        isIndependent: Bool = false,
         _ script: @escaping @Sendable (_ look: Int, _ now: Duration) throws -> Void = { _, _ in }
     ) {
         self.name = name
@@ -36,12 +39,15 @@ final class ScriptedStep: Step {
         self.cadence = cadence
         self.isEssential = isEssential
         self.lane = lane
+        self.isIndependent = isIndependent
         self.clock = clock
         self.script = script
     }
 
     /// When it ran.
     var times: [Duration] { looks.withLock { $0 } }
+
+    func blocks(after failure: Failure) -> Bool { failure.code != "turn" }
 
     func converge(_ observer: any StepObserver) async throws {
         let count = looks.withLock { times in

@@ -15,89 +15,10 @@ import Testing
 
 /// When kubelet has which static pod, and in which order API servers restart.
 @Suite struct StaticPodTests {
-    /// An API server whose readiness a test decides.
-    private final class Server: ControlPlaneAPI {
-        private let failure = Mutex<Failure?>(nil)
-        let others = SharedValue<Int>()
-        let mirror = SharedValue<JSONValue>()
-        let registered: [String]
+    private typealias Machine = PodMachine
 
-        init(_ registered: [String]) { self.registered = registered }
-
-        func answer(_ failure: Failure?) { self.failure.withLock { $0 = failure } }
-        func ready() throws { if let failure = failure.withLock({ $0 }) { throw failure } }
-        func find(_ object: ObjectReference) -> JSONValue? { .none }
-        func write(_ object: JSONValue, isDryRun: Bool) -> JSONValue { object }
-        func remove(_ object: ObjectReference) {}
-        func objects(matching rule: PruneRule) -> [JSONValue] { [] }
-        func amend(_ object: ObjectReference, by patch: JSONValue) throws -> JSONValue {
-            throw AddonError.permanent("no object here has an installer")
-        }
-        func hasNodes() -> Bool { false }
-        func servers() -> Int { 1 + (others.value ?? 2) }
-        func nodes() -> [JSONValue] { registered.map { ["metadata": ["name": .string($0)]] } }
-        func systemPod(_ name: String) -> JSONValue? { mirror.value }
-        func change(node name: String, by patch: JSONValue) {}
-    }
-
-    private struct Machine {
-        let node = FakeNode()
-        let server = Server(["a", "b", "other"])
-        let clock = SimulatedClock()
-        let runs = SharedValue<Int>()
-        /// Units of a fake node start at time zero.
-        let uptime = SharedValue<Duration>()
-        let step: APIServerStep
-        let restart: APIServerRestartStep
-        let pods: StaticPods
-
-        init(_ name: String, _ leases: SharedLease, sandboxImage: String? = nil) {
-            let stamp = SharedValue<Int>()
-            pods = StaticPods(
-                node: node,
-                now: {
-                    stamp.value = (stamp.value ?? 0) + 1
-                    return Date(timeIntervalSince1970: Double(stamp.value ?? 0))
-                },
-                uptime: { [uptime] in uptime.value ?? .seconds(3600) }
-            )
-            let state = APIServerRestart(now: Stopwatch(clock).elapsed)
-            let image = SandboxImage(pods: pods) { sandboxImage }
-            step = APIServerStep(api: server, pods: pods, restart: state, sandboxImage: image)
-            restart = APIServerRestartStep(
-                api: server,
-                pods: pods,
-                restart: state,
-                turn: RestartTurn(leases: leases, identity: name, api: server, machines: { 3 }),
-                recess: AddressSuspension(),
-                runs: { [runs] in runs.value = $0 }
-            )
-        }
-
-        func declare(_ flag: String, _ name: String = "kube-apiserver") async {
-            await node.change {
-                $0.putDirectory(NodePaths.manifests)
-                $0.put(
-                    #"{"metadata":{"annotations":{}},"spec":{"flag":"\#(flag)"}}"#,
-                    at: NodePaths.deferredManifests.appending(name + ".json")
-                )
-            }
-        }
-
-        func handed(_ name: String = "kube-apiserver") async -> JSONValue? {
-            let bytes = try? await node.read(NodePaths.manifests.appending(name + ".json"))
-            return bytes.flatMap { try? JSONValue(parsing: $0) }
-        }
-        var flag: String? { get async { await handed()?["spec"]?["flag"]?.string } }
-    }
-
-    private static let silent = Failure(.waiting, code: "api-server-not-ready", "503")
-    private static let down = Failure(
-        .waiting,
-        code: "api-server-not-ready",
-        "down",
-        cause: FetchError(.transient, code: "connection-refused", "refused")
-    )
+    private static let silent = PodMachine.silent
+    private static let down = PodMachine.down
 
     @Test(arguments: [false, true]) func theControllersStartOnceWhenTheAPIServerFirstAnswers(
         overlaps: Bool
@@ -116,15 +37,6 @@ import Testing
         try await machine.pods.take("kube-scheduler.json")
         _ = await code(step)
         #expect(await machine.handed("kube-scheduler")?.object == nil)
-    }
-
-    private func code(_ step: any Step) async -> String? {
-        do {
-            try await step.converge(SilentObserver())
-            return nil
-        } catch {
-            return (error as? Failure)?.code ?? "\(error)"
-        }
     }
 
     @Test(arguments: [
@@ -192,7 +104,7 @@ import Testing
         let (leases, pod) = (SharedLease(), "kube-scheduler")
         let machine = Machine("a", leases)
         let turn = RestartTurn(subject: .controllers, leases: SharedLease(), identity: "a", api: machine.server) { 1 }
-        let controllers = ControllerRestartStep(api: machine.server, pods: machine.pods, turn: turn) { _ in }
+        let controllers = machine.controllers(turn)
         machine.uptime.value = .seconds(2)
         for name in ["kube-apiserver", pod] { await machine.declare("old", name) }
         #expect(await code(machine.step) == nil)
@@ -298,7 +210,7 @@ import Testing
         let machines = [Machine("a", leases), Machine("b", leases)]
         let steps = zip(machines, ["a", "b"]).map { machine, name in
             let turn = RestartTurn(subject: .controllers, leases: leases, identity: name, api: machine.server) { 2 }
-            return ControllerRestartStep(api: machine.server, pods: machine.pods, turn: turn) { _ in }
+            return machine.controllers(turn)
         }
         func start(_ machine: Machine) async throws {
             var mirror = try #require(await machine.handed(pod))
@@ -318,6 +230,9 @@ import Testing
         #expect(await machines[1].handed(pod)?["spec"]?["flag"]?.string == "old")
 
         for machine in machines { await machine.declare("good", pod) }
+        #expect(await code(steps[0]) == "controller-restarts")
+        #expect(await machines[0].handed(pod)?["spec"]?["flag"]?.string == "old", "what has worked comes first")
+        try await start(machines[0])
         #expect(await code(steps[0]) == "controller-restarts")
         try await start(machines[0])
         #expect(await code(steps[0]) == nil)
@@ -357,6 +272,17 @@ import Testing
             now: Stopwatch(machine.clock).elapsed
         )
         machine.server.answer(Self.silent)
+        serves.value = false
+        for _ in 0..<10 {
+            try await step.converge(SilentObserver())
+            machine.clock.advance(by: .seconds(60))
+        }
+        #expect(await machine.handed("kube-scheduler") != nil, "a server that runs keeps its controllers")
+        #expect(await machine.handed() != nil)
+        serves.value = true
+        machine.server.answer(nil)
+        try await step.converge(SilentObserver())
+        machine.server.answer(Self.down)
         try await step.converge(SilentObserver())
         machine.clock.advance(by: .seconds(59))
         try await step.converge(SilentObserver())

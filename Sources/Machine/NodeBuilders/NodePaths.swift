@@ -17,6 +17,10 @@ public enum NodePaths {
     /// The static pods that protokube copies to ``manifests`` once their dependencies serve: the API server after etcd,
     /// the others after the API server.
     public static let deferredManifests: FilePath = "/var/lib/kopslite/manifests"
+    /// The last manifests that have worked, with which a control plane boots.
+    package static let workingManifests: FilePath = "/var/lib/kopslite/working-manifests"
+    /// The declared manifests that have failed; protokube tries one again once its file here is removed.
+    package static let failedManifests: FilePath = "/var/lib/kopslite/failed-manifests"
     /// The API server's file in both directories.
     public static let apiServerManifest = "kube-apiserver.json"
     /// The file name of the controller manager's manifest.

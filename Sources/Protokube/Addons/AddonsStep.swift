@@ -6,7 +6,7 @@ import NodeAPI
 
 /// Applies add-ons of the current generation: at once when it changes, and every few minutes to correct drift.
 ///
-/// A pipeline has two. The first applies the add-ons that the cluster cannot work without, and later steps need it. The
+/// A pipeline has two. The first applies the add-ons that the cluster cannot work without, and the machine is not up before that. The
 /// second applies all others and removes those that are gone; one that fails there is only reported.
 struct AddonsStep: Step {
     let isEssential: Bool
@@ -40,6 +40,9 @@ struct AddonsStep: Step {
         )
         stopwatch = Stopwatch(clock)
     }
+
+    /// An add-on that the API server refuses must not keep machines from being repaired.
+    func blocks(after failure: Failure) -> Bool { failure.code != "addon-not-applied" }
 
     func converge(_ observer: any StepObserver) async throws {
         guard let published = try await published() else { return }

@@ -5,7 +5,8 @@
 /// Clocks of different machines are never compared. A machine that waits counts from when it last saw the Lease change,
 /// and takes over when nothing has changed for a whole lease. The holder counts from before it sent its last renewal,
 /// which nobody can have seen earlier, and releases the address after part of that time. As long as all clocks run at
-/// the same rate, the address is released before another machine takes it.
+/// the same rate, the address is released before another machine takes it. Only a holder that
+/// is sound but slow keeps it beyond that time (``AddressKeeper``).
 ///
 /// - Units: instants are durations since an arbitrary moment on this machine.
 struct AddressElection: Sendable {
@@ -42,20 +43,27 @@ struct AddressElection: Sendable {
     /// - Parameters:
     ///   - lease: The Lease; `nil` if there is none.
     ///   - now: When the answer had arrived, and thus after the Lease was written.
+    ///   - latency: How long the answer took; the holder's requests may be as slow.
+    ///   - isReady: Whether this machine's API server is ready; if not, the others go first.
     /// - Returns: The Lease to write; `nil` to leave it alone.
-    mutating func read(_ lease: MachineLease?, at now: Duration) -> MachineLease? {
+    mutating func read(
+        _ lease: MachineLease?,
+        at now: Duration,
+        latency: Duration = .zero,
+        isReady: Bool = true
+    ) -> MachineLease? {
         if seen.map({ $0.lease?.version != lease?.version }) ?? true { seen = (lease, now) }
-        let isStale = now - (seen?.since ?? now) >= timing.lease
+        let isStale = now - (seen?.since ?? now) >= timing.lease * (isReady ? 1 : 2) + latency * 4
         guard let lease else {
             // A Lease that was deleted may still have a holder, which counts its tenure by itself. A machine that has
             // never seen a Lease takes the cluster for new, because waiting would delay every first boot.
             let mayHaveHolder = hasSeenLease && tenureEnd.map { $0 <= now } ?? true
-            return mayHaveHolder && !isStale ? nil : MachineLease(holder: identity)
+            return (mayHaveHolder || !isReady) && !isStale ? nil : MachineLease(holder: identity)
         }
         hasSeenLease = true
         if lease.holder == identity { return lease }
         tenureEnd = nil
-        guard lease.holder.isEmpty || isStale else { return nil }
+        guard lease.holder.isEmpty && isReady || isStale else { return nil }
         return MachineLease(holder: identity, transitions: lease.transitions + 1, version: lease.version)
     }
 
@@ -70,6 +78,9 @@ struct AddressElection: Sendable {
         hasSeenLease = true
         tenureEnd = asked + timing.tenure
     }
+
+    /// When the holder has to find out by other means whether it may stay; `nil` if it has given the address up.
+    var doubtBegins: Duration? { tenureEnd.map { $0 - timing.renewal } }
 
     /// Gives up the address, even if the Lease would still allow it.
     mutating func giveUp() { tenureEnd = nil }

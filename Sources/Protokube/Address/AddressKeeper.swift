@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import KubeAPI
 import Logging
 
 /// Holds the API servers' address on this machine while it is this machine's turn, and only then.
 ///
-/// It runs in parallel with the pipeline, whose steps may take longer than a lease lasts.
+/// It runs in parallel with the pipeline, whose steps may take longer than a lease lasts. Slow is not dead: the holder
+/// lets go when its API server is down, its etcd member has no leader or the Lease names another machine, but not
+/// because an answer is late or a renewal is refused.
 struct AddressKeeper: Sendable {
     /// Who holds the address, as far as this machine knows.
     enum Ownership: Sendable {
@@ -22,10 +25,17 @@ struct AddressKeeper: Sendable {
     var timing = AddressElection.Timing()
     /// Tells when the address must be elsewhere, whatever the Lease says.
     var recess = AddressSuspension()
+    /// Finds out without this machine's API server whether it may keep the address.
+    var standing: @Sendable () async -> AddressLease.Standing = { .lost("its API server does not answer") }
     let ownership = SharedValue<Ownership>()
 
-    /// The longest time between reading the clock and setting the kernel's timer; beyond it, the timer runs too long.
+    /// The longest time between reading the clock and setting the kernel's timer, after which nothing is announced.
     private static let patience: Duration = .milliseconds(500)
+
+    /// For how many seconds at a time the address is kept beyond a tenure.
+    private static let extensionTime = 6
+    /// How long it is kept while neither the API server nor etcd answers.
+    private static let longestSilence = Duration.seconds(120)
 
     /// The state of one run.
     private struct Turn {
@@ -80,7 +90,7 @@ struct AddressKeeper: Sendable {
     }
 
     /// Checks the Lease once and acts on it; returns when the next check is due.
-    private func look(_ turn: inout Turn, _ elapsed: @Sendable () -> Duration) async -> Duration {
+    private func look(_ turn: inout Turn, _ elapsed: @escaping @Sendable () -> Duration) async -> Duration {
         let began = elapsed()
         if recess.isUnderWay {
             await leave(&turn, at: elapsed())
@@ -88,22 +98,10 @@ struct AddressKeeper: Sendable {
             return elapsed() + timing.retry
         }
         do {
-            try await leases.ready()
-            let lease = try await leases.read()
-            if let claim = turn.election.read(lease, at: elapsed()) {
-                let asked = elapsed()
-                turn.awaitedUntil = asked + timing.lease
-                do {
-                    turn.election.wrote(try await leases.write(claim), asked: asked, at: elapsed())
-                } catch is WritesRefused where lease?.holder == identity {
-                    // Deleting what fills etcd still works, as long as the API servers can be reached.
-                    turn.election.wrote(claim, asked: asked, at: elapsed())
-                }
-            }
+            try await exchange(&turn, elapsed)
         } catch {
-            // Unless the API server is known to be down, keep the address for the rest of the tenure.
-            if error is NotServing || turn.election.tenure(at: elapsed()) == nil { await leave(&turn, at: elapsed()) }
-            if !Task.isCancelled, elapsed() - turn.good >= timing.lease || ownership.value == nil {
+            if await !keeps(turn, after: error, elapsed) { await leave(&turn, at: elapsed()) }
+            if !Task.isCancelled, !turn.isHere, elapsed() - turn.good >= timing.lease || ownership.value == nil {
                 ownership.value = .unknown(Failure(error, during: "address"))
             }
             return elapsed() + timing.retry
@@ -121,6 +119,83 @@ struct AddressKeeper: Sendable {
         return turn.election.nextLook(after: began)
     }
 
+    /// Reads the Lease, and renews or takes it.
+    private func exchange(_ turn: inout Turn, _ elapsed: @escaping @Sendable () -> Duration) async throws {
+        let began = elapsed()
+        let (isReady, lease) = try await attending(turn, elapsed) { [leases] in
+            do {
+                try await leases.ready()
+            } catch is NotReady {
+                return (false, try await leases.read())
+            }
+            return (true, try await leases.read())
+        }
+        let asked = elapsed()
+        guard let claim = turn.election.read(lease, at: asked, latency: asked - began, isReady: isReady) else { return }
+        turn.awaitedUntil = asked + timing.lease
+        let isNamed = lease?.holder == identity
+        do {
+            let written = try await attending(turn, elapsed) { [leases] in try await leases.write(claim) }
+            turn.election.wrote(written, asked: isNamed ? max(asked, elapsed() - timing.renewal) : asked, at: elapsed())
+        } catch {
+            let isOvertaken = (error as? KubeError)?.code == 409
+            guard isNamed, !isOvertaken, !(error is NotServing), !Task.isCancelled else { throw error }
+            turn.election.wrote(claim, asked: elapsed(), at: elapsed())
+        }
+    }
+
+    /// Makes a request, however long it takes, and looks after the address meanwhile.
+    ///
+    /// The pauses are on the real clock, as the kernel's timer is.
+    ///
+    /// - Throws: ``NotServing`` as soon as the address has to leave.
+    private func attending<Value: Sendable>(
+        _ turn: Turn,
+        _ elapsed: @escaping @Sendable () -> Duration,
+        _ request: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        let doubt = turn.isHere ? turn.election.doubtBegins : nil
+        return try await withThrowingTaskGroup(of: Value.self) { group in
+            defer { group.cancelAll() }
+            group.addTask(operation: request)
+            group.addTask {
+                while true {
+                    try await ContinuousClock().sleep(for: timing.retry)
+                    if recess.isUnderWay { throw NotServing(description: "it is about to restart") }
+                    if let doubt, elapsed() >= doubt { try link.hold(seconds: Self.extensionTime) }
+                }
+            }
+            if let doubt {
+                group.addTask {
+                    while true {
+                        try await ContinuousClock().sleep(for: timing.retry)
+                        guard elapsed() >= doubt, let reason = await loss(silentSince: doubt, elapsed) else { continue }
+                        throw NotServing(description: reason)
+                    }
+                }
+            }
+            guard let value = try await group.next() else { throw CancellationError() }
+            return value
+        }
+    }
+
+    /// Whether the address stays after a request has failed.
+    private func keeps(_ turn: Turn, after error: any Error, _ elapsed: @Sendable () -> Duration) async -> Bool {
+        guard !(error is NotServing), let doubt = turn.election.doubtBegins else { return false }
+        guard elapsed() >= doubt else { return true }
+        guard turn.isHere, await loss(silentSince: doubt, elapsed) == nil else { return false }
+        return (try? link.hold(seconds: Self.extensionTime)) != nil
+    }
+
+    /// Why a holder that has not seen the Lease for a while must let go; `nil` if it need not.
+    private func loss(silentSince: Duration, _ elapsed: @Sendable () -> Duration) async -> String? {
+        switch await standing() {
+        case .sound: nil
+        case .lost(let reason): reason
+        case .unknown: elapsed() - silentSince < Self.longestSilence ? nil : "neither its API server nor etcd answers"
+        }
+    }
+
     /// Updates the interface according to the election.
     private func settle(_ turn: inout Turn, _ elapsed: @Sendable () -> Duration) throws {
         let asked = elapsed()
@@ -128,7 +203,8 @@ struct AddressKeeper: Sendable {
         if !turn.isHere { log.notice("claiming \(address)") }
         turn.isHere = true
         try link.hold(seconds: seconds)
-        guard elapsed() - asked < Self.patience else { return try drop(&turn) }
+        // After a pause the Lease may name another machine, which the next check finds out.
+        guard elapsed() - asked < Self.patience else { return }
         // Repeated every time, for neighbours that missed it and switches that forgot it.
         try link.announce()
     }

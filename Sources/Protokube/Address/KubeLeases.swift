@@ -16,8 +16,10 @@ struct KubeLeases: MachineLeases {
     /// The only connection error that proves that nobody is listening.
     private static let refused = "connection-refused"
 
-    /// Short enough for a second attempt within a tenure.
+    /// For whatever has something better to do than to wait.
     static let timeouts = Timeouts(connect: .seconds(1), total: .seconds(2), stall: .seconds(2))
+    /// As long as an API server works on a request.
+    static let longTimeouts = Timeouts(connect: .seconds(60), total: .seconds(65), stall: .seconds(65))
 
     let name: String
     let api: LocalAPIServer
@@ -30,9 +32,15 @@ struct KubeLeases: MachineLeases {
     func ready() async throws {
         guard await !isLeaving() else { throw NotServing(description: "its etcd members are no longer declared") }
         do {
-            try await api.client().healthz()
+            do {
+                try await api.client().healthz()
+            } catch let error as KubeError {
+                _ = try await api.client().text(at: "/readyz/shutdown")
+                throw NotReady(description: "\(error)")
+            }
         } catch let error as KubeError {
-            throw NotServing(description: "\(error)")
+            if error.code >= 500 { throw NotServing(description: "it is shutting down") }
+            throw NotReady(description: "\(error)")
         } catch let error as FetchError where error.code == Self.refused {
             throw NotServing(description: "\(error)")
         }
@@ -40,6 +48,18 @@ struct KubeLeases: MachineLeases {
 
     func read() async throws -> MachineLease? {
         try await api.client().get(path).map(Self.lease)
+    }
+
+    /// The Lease as the first other API server to answer has it; `nil` if none does.
+    func readElsewhere() async -> MachineLease? {
+        await withTaskGroup(of: MachineLease?.self) { group in
+            for client in (try? await api.others()) ?? [] {
+                group.addTask { try? await client.get(path).map(Self.lease) }
+            }
+            defer { group.cancelAll() }
+            for await case let lease? in group { return lease }
+            return nil
+        }
     }
 
     func write(_ lease: MachineLease) async throws -> MachineLease {

@@ -18,7 +18,8 @@ struct MachineLease: Sendable, Equatable {
 protocol MachineLeases: Sendable {
     /// Returns when the API server is ready.
     ///
-    /// - Throws: ``NotServing`` if it is certainly not ready; any other error leaves that open.
+    /// - Throws: ``NotServing`` if it is down or shutting down, ``NotReady`` if one of its checks fails; any other error
+    ///   leaves that open.
     func ready() async throws
     /// The Lease; `nil` if there is none.
     func read() async throws -> MachineLease?
@@ -34,10 +35,15 @@ protocol MachineLeases: Sendable {
     func resign(_ known: MachineLease?, of holder: String) async -> Bool
 }
 
-/// Thrown when no machine can write the Lease, because etcd has no space left: whoever has it keeps it.
+/// Thrown when no machine can write the Lease, because etcd has no space left.
 struct WritesRefused: Error {}
 
 /// Thrown when this machine's API server does not serve.
 struct NotServing: Error, CustomStringConvertible {
+    let description: String
+}
+
+/// Thrown when this machine's API server runs but fails a check, as it does whenever etcd takes more than two seconds.
+struct NotReady: Error, CustomStringConvertible {
     let description: String
 }

@@ -5,7 +5,7 @@ import ArgumentParser
 struct EtcdCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "etcd",
-        abstract: "Run or migrate a standalone etcd cluster.",
-        subcommands: [EtcdRunCommand.self, EtcdMigrateCommand.self]
+        abstract: "Run or migrate a standalone etcd cluster, or start etcd without the state store.",
+        subcommands: [EtcdRunCommand.self, EtcdMigrateCommand.self, EtcdStartCommand.self]
     )
 }

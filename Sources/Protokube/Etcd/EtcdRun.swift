@@ -65,6 +65,7 @@ struct EtcdRun: Sendable {
                         site,
                         log: words,
                         backgroundQueue: reported.backgroundQueue,
+                        exits: isSystemd ? EtcdExits(of: machine.name, runner: runner) : nil,
                         summarises: { await reporter.summarises($0, $1) }
                     )
                     return etcd.member + etcd.upkeep

@@ -15,6 +15,8 @@ struct BackgroundJob<Outcome: Sendable>: Sendable {
         get throws { try outcome.value?.get() }
     }
 
+    var isRunning: Bool { isUnderWay.value == true }
+
     /// Starts another run, unless one is still under way.
     func begin(_ work: @escaping @Sendable () async throws -> Outcome) {
         guard isUnderWay.value != true else { return }

@@ -4,7 +4,7 @@ import NodeOS
 
 /// Converges a list of steps in order, then keeps them converged.
 ///
-/// A single loop runs one step at a time: the first that is due and whose essential predecessors have all converged. A
+/// A single loop runs one step at a time: the one that is due longest and that no essential predecessor blocks. A
 /// wait for the API server thus blocks only the steps that need it, and a step that regresses later is converged again
 /// in the same way. Every wait has a name and a deadline, and the loop sleeps when nothing is due.
 struct Pipeline: Sendable {
@@ -59,24 +59,23 @@ struct Pipeline: Sendable {
         }
     }
 
-    /// The first step that is due and not blocked by an earlier one.
+    /// The step that has been due longest, so that slow steps with short cadences cannot starve later ones.
     static func next(_ steps: [any Step], _ states: [StepState], now: Duration) -> Int? {
-        unblocked(steps, states).first { states[$0].due <= now }
+        unblocked(steps, states).filter { states[$0].due <= now }.min { states[$0].due < states[$1].due }
     }
 
-    /// The steps whose essential predecessors have all converged, apart from those of other lanes.
+    /// The steps that no essential predecessor blocks, apart from those of other lanes.
     private static func unblocked(_ steps: [any Step], _ states: [StepState]) -> [Int] {
-        var (indices, waiting) = ([Int](), Set<String>())
+        var indices: [Int] = []
+        // The lanes that are blocked, with `nil` for all of them.
+        var blocked: Set<String?> = []
+        let hasFailed = states.contains(where: \.hasFailed)
         for (index, step) in steps.enumerated() {
-            guard let lane = step.lane else {
-                guard waiting.isEmpty else { break }
+            let isBlocked = step.lane == nil ? !blocked.isEmpty : !blocked.isDisjoint(with: [nil, step.lane])
+            if !isBlocked || step.isIndependent && (states[index].hasEverConverged || hasFailed) {
                 indices.append(index)
-                if step.isEssential, !states[index].hasConverged { break }
-                continue
             }
-            guard !waiting.contains(lane) else { continue }
-            indices.append(index)
-            if step.isEssential, !states[index].hasConverged { waiting.insert(lane) }
+            if isBlocked || step.isEssential && !states[index].isPassable { blocked.insert(step.lane) }
         }
         return indices
     }
@@ -112,7 +111,10 @@ struct Pipeline: Sendable {
             let failure = Failure(error, during: step.name)
             var pace = pace
             pace.poll = step.poll(after: failure) ?? pace.poll
+            let isPassable = !step.blocks(after: failure)
+            if isPassable { pace = .besideOthers }
             states[index].failed(failure, at: stopwatch.elapsed(), patience: step.patience, pace: pace)
+            states[index].isPassable = isPassable
         }
         return nil
     }

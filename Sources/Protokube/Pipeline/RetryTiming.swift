@@ -12,6 +12,9 @@ struct RetryTiming: Sendable, Equatable {
     /// The longest sleep, so that the loop can feed the watchdog.
     var idle: Duration = .seconds(5)
 
+    /// For a step that blocks no other: it leaves them time, and a leader of etcd still renews its lease.
+    static let besideOthers = RetryTiming(poll: .seconds(1), slow: .seconds(8))
+
     /// The pause after the n-th failure in a row, counting from 1.
     func delay(after failure: Failure, attempt: Int, isOverdue: Bool) -> Duration {
         switch failure.kind {

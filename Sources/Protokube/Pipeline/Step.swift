@@ -19,6 +19,11 @@ protocol Step: Sendable {
 
     /// The name of steps that need none of another lane, and thus run while those wait; `nil` needs all earlier steps.
     var lane: String? { get }
+    /// Whether it goes on while earlier steps fail, once it has had its turn or they have missed their deadlines.
+    var isIndependent: Bool { get }
+
+    /// Whether an essential step holds up later ones after this failure; if not, they have what they need of it.
+    func blocks(after failure: Failure) -> Bool
     /// How long to wait before the next attempt after `failure`; `nil` for the default.
     func poll(after failure: Failure) -> Duration?
     /// Whether a device event is a reason to run the step now.
@@ -33,6 +38,8 @@ protocol Step: Sendable {
 extension Step {
     var isEssential: Bool { true }
     var lane: String? { nil }
+    var isIndependent: Bool { false }
+    func blocks(after failure: Failure) -> Bool { true }
     func poll(after failure: Failure) -> Duration? { nil }
     func concerns(_ event: DeviceEvent, hasConverged: Bool) -> Bool { false }
 }

@@ -9,6 +9,8 @@ struct StepState: Sendable, Equatable {
     var hasConverged = false
     /// Whether it has ever converged.
     var hasEverConverged = false
+    /// Whether later steps may run: it has converged, or only waits for what they do not need.
+    var isPassable = false
     /// When it runs next.
     var due: Duration = .zero
     /// When it first ran since it last converged; `nil` before that.
@@ -36,6 +38,7 @@ struct StepState: Sendable, Equatable {
 
     mutating func succeeded(at now: Duration, cadence: Duration) {
         hasConverged = true
+        isPassable = true
         hasEverConverged = true
         due = now + cadence
         since = nil
@@ -48,6 +51,7 @@ struct StepState: Sendable, Equatable {
         let waited = now - (since ?? now)
         let isOverdue = waited >= patience
         hasConverged = false
+        isPassable = false
         attempts += 1
         hasFailed = failure.kind == .permanent || isOverdue
         self.failure = failure

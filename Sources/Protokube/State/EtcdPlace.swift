@@ -26,6 +26,8 @@ struct EtcdPlace: EtcdSite {
     /// Moves the API servers' address to another machine while this member is stopped.
     var recess = AddressSuspension()
     var restartTurn: MemberRestartTurn?
+    var exits: EtcdExits?
+    let trial = SharedValue<EtcdSettingsTrial.Memory>()
 
     func runInBackground(_ work: @escaping @Sendable () async -> Void) { backgroundQueue.add(work) }
     var node: any NodeWriter { nodeState.node }
@@ -94,7 +96,33 @@ struct EtcdPlace: EtcdSite {
     }
 
     func supervisor(on volume: MemberVolume, of place: EtcdAgent.Place) async throws -> any EtcdSupervisor {
+        let generation = try await nodeState.inputs().followed.number
         let etcd = try await nodeState.etcd(etcdCluster)
+        let supervisor = EtcdSettingsTrial(
+            etcdCluster: etcdCluster,
+            member: place.member,
+            declared: EtcdSettings(etcd),
+            generation: generation,
+            node: node,
+            path: volume.directory.appending("settings.json"),
+            registers: registers,
+            memory: trial,
+            now: now,
+            service: { try await service(of: etcd, with: $0, on: volume, of: place) },
+            serves: { await serves() },
+            exits: { await exits?.errors(within: $0) ?? [] }
+        )
+        return AddressReleasingEtcd(etcd: supervisor, recess: recess, turn: etcd.members.count > 1 ? restartTurn : nil)
+    }
+
+    func service(
+        of etcd: EtcdClusterConfig,
+        with settings: EtcdSettings,
+        on volume: MemberVolume,
+        of place: EtcdAgent.Place
+    ) async throws -> EtcdService {
+        var volume = volume
+        volume.declaredQuota = settings.quotaBytes.map { Int64($0) }
         let name = try await nodeState.inputs().config.clusterName
         let runtime = EtcdService.runtimeDirectory(of: etcdCluster)
         var unit = EtcdUnit(
@@ -114,25 +142,20 @@ struct EtcdPlace: EtcdSite {
             environmentFile: runtime.appending("environment"),
             quota: try await volume.room().quota
         )
-        unit.requests = ResourceRequests(milliCPU: etcd.milliCPU, memoryBytes: etcd.memoryBytes)
-        unit.metricsURLs = etcd.metricsURLs ?? []
-        unit.variables = etcd.variables ?? [:]
-        let service = EtcdService(
+        unit.requests = ResourceRequests(milliCPU: settings.milliCPU, memoryBytes: settings.memoryBytes)
+        unit.metricsURLs = settings.metricsURLs ?? []
+        unit.variables = settings.variables ?? [:]
+        return EtcdService(
             node: node,
             unit: unit,
             program: NodePaths.etcd.appending("etcd"),
             source: EtcdCertificates(in: pki),
             programs: programs
         )
-        return AddressReleasingEtcd(etcd: service, recess: recess, turn: etcd.members.count > 1 ? restartTurn : nil)
     }
 
-    /// Whether this machine's member serves, so that an API server can start.
-    func serves() async -> Bool {
-        guard let place = try? await place(), let status = try? await gateway().status(of: place.clientURL) else {
-            return false
-        }
-        return status.leader != 0 && !status.isLearner
+    var peers: PeerExchange {
+        PeerExchange(etcdCluster: etcdCluster, nodeState: nodeState, http: http) { try await volume().note() }
     }
 
     func gateway() async throws -> EtcdGateway {

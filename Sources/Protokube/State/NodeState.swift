@@ -54,6 +54,11 @@ struct NodeState: Sendable {
         return inputs
     }
 
+    /// The number of declared control-plane machines.
+    func controlPlaneCount() async throws -> Int {
+        try await inputs().config.controlPlane?.etcdClusters.first?.members.count ?? 1
+    }
+
     /// The keys of control planes' endpoint records, of which the first one signs.
     func endpointKeys() async throws -> [ReaderKey] {
         try await readerKey()?.keys(named: inputs().config.readerKeys) ?? []

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeAPI
 
 /// Restarts a part of the control plane on one machine after another, each once the previous one is ready again.
 ///
 /// A machine keeps the turn until it gives it back, however long that takes: a change that breaks one machine must not
-/// reach the others.
+/// reach the others. The Lease's note names the change, which thus stays blocked when that machine is deleted.
 struct RestartTurn: Sendable {
     /// What is restarted.
     enum Subject: String, CaseIterable, Sendable {
@@ -26,10 +27,12 @@ struct RestartTurn: Sendable {
 
     /// Takes the turn, unless another machine has it or no other API server could serve in the meantime.
     ///
-    /// - Parameter isPatient: Whether to wait for another API server to appear, as when a cluster grows.
+    /// - Parameters:
+    ///   - change: The digest of what is to be tried.
+    ///   - isPatient: Whether to wait for another API server to appear, as when a cluster grows.
     /// - Throws: ``Failure`` `api-server-turn` or `controllers-turn` (waiting), which names the machine that has the
-    ///   turn, or `api-server-alone` (waiting).
-    func take(isPatient: Bool = false) async throws {
+    ///   turn, or `api-server-alone` (waiting), or `control-plane-change-blocked` (permanent).
+    func take(for change: String, isPatient: Bool = false) async throws {
         guard try await machines() > 1 else { return }
         if isPatient, try await api.servers() < 2 {
             throw Failure(
@@ -41,8 +44,10 @@ struct RestartTurn: Sendable {
         }
         let lease = try await leases.read()
         let holder = lease?.holder ?? ""
-        guard holder != identity else { return }
-        if !holder.isEmpty, try await api.nodes().contains(where: { $0["metadata"]?["name"]?.string == holder }) {
+        let note = lease?.note == Self.passed(change) ? Self.passed(change) : Self.trying(change)
+        guard holder != identity || lease?.note != note else { return }
+        let isAnothers = !holder.isEmpty && holder != identity
+        if isAnothers, try await hasNode(holder) {
             throw Failure(
                 .waiting,
                 code: "\(subject.rawValue)-turn",
@@ -52,15 +57,54 @@ struct RestartTurn: Sendable {
                 hint: "see what delays \(holder): journalctl -u kubelet on that machine"
             )
         }
+        if isAnothers, lease?.note == Self.trying(change) {
+            throw Failure(
+                .permanent,
+                code: AgentFailure.blockedChangeCode,
+                "\(identity) keeps its settings, because \(holder) was deleted before the new ones had worked on it",
+                hint: "correct or revert the change; to try it on another machine: kubectl -n kube-system delete lease"
+                    + " \(subject.leaseName)"
+            )
+        }
+        let transitions = (lease?.transitions ?? -1) + 1
         _ = try await leases.write(
-            MachineLease(holder: identity, transitions: (lease?.transitions ?? -1) + 1, version: lease?.version)
+            MachineLease(holder: identity, transitions: transitions, version: lease?.version, note: note)
         )
     }
 
-    func giveBack() async throws {
-        guard var lease = try await held() else { return }
+    /// Holds up the other machines after a change has failed here, unless another one has the turn.
+    func block(_ change: String) async throws {
+        guard try await machines() > 1 else { return }
+        var lease = try await leases.read() ?? MachineLease(holder: "")
+        guard lease.holder.isEmpty || lease.holder == identity && lease.note != Self.trying(change) else { return }
+        lease.holder = identity
+        lease.note = Self.trying(change)
+        _ = try await leases.write(lease)
+    }
+
+    /// Whether a change has worked on some machine.
+    func hasPassed(_ change: String) async throws -> Bool {
+        try await machines() > 1 ? try await leases.read()?.note == Self.passed(change) : false
+    }
+
+    /// Ends this machine's turn, or that of a deleted one which had tried the change that works here.
+    func giveBack(passing change: String) async throws {
+        guard try await machines() > 1, var lease = try await leases.read(), !lease.holder.isEmpty else { return }
+        if lease.holder != identity {
+            guard lease.note == Self.trying(change), try await !hasNode(lease.holder) else { return }
+            lease.note = nil
+        } else {
+            lease.note = Self.passed(change)
+        }
         lease.holder = ""
         _ = try await leases.write(lease)
+    }
+
+    private static func trying(_ change: String) -> String { "trying \(change)" }
+    private static func passed(_ change: String) -> String { "passed \(change)" }
+
+    private func hasNode(_ machine: String) async throws -> Bool {
+        try await api.nodes().contains { $0["metadata"]?["name"]?.string == machine }
     }
 
     private func held() async throws -> MachineLease? {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import FoundationEssentials
+import KubeAPI
 import NodeAPI
 import NodeBuilders
 import NodeOS
@@ -30,6 +31,7 @@ struct StaticPods: Sendable {
 
     var log: @Sendable (String) -> Void = { _ in }
 
+    static let kubelet = "kubelet.service"
     /// How long kubelet may take to adopt the pods that ran before it started.
     private static let adoption: Duration = .seconds(10)
     /// The annotation that makes each handover a new pod.
@@ -64,13 +66,37 @@ struct StaticPods: Sendable {
     }
 
     func podState(of name: String) async throws -> PodState {
-        guard let declared = try await manifest(source.appending(name)) else { return .undeclared }
+        guard let declared = try await declared(name) else { return .undeclared }
         guard try await node.status(of: target.appending(name)) != nil else { return .absent }
-        guard var handed = try await manifest(target.appending(name)) else { return .outdated }
-        var annotations = handed["metadata"]?["annotations"]?.object
-        annotations?[Self.mark] = nil
-        if let annotations { handed["metadata"]?["annotations"] = .object(annotations) }
-        return handed == declared ? .current : .outdated
+        return try await handed(name)?.manifest == declared ? .current : .outdated
+    }
+
+    func declared(_ name: String) async throws -> JSONValue? { try await manifest(source.appending(name)) }
+
+    /// What kubelet has, without the marks of its handover; earlier releases gave a pod no UID.
+    func handed(_ name: String) async throws -> (manifest: JSONValue, uid: String?)? {
+        guard var handed = try await manifest(target.appending(name)) else { return nil }
+        guard var metadata = handed["metadata"]?.object else { return (handed, nil) }
+        let uid = metadata.removeValue(forKey: "uid")?.string
+        if var annotations = metadata["annotations"]?.object {
+            annotations[Self.mark] = nil
+            metadata["annotations"] = .object(annotations)
+        }
+        handed["metadata"] = .object(metadata)
+        return (handed, uid)
+    }
+
+    /// When kubelet was handed a pod, to the second.
+    func handoverTime(of name: String) async throws -> Date? {
+        try await manifest(target.appending(name))?.annotation(Self.mark).flatMap { try? Date($0, strategy: .iso8601) }
+    }
+
+    var working: WorkingManifests { WorkingManifests(node: node) }
+
+    /// How long kubelet has been running; `nil` if it is not.
+    func kubeletUptime() async throws -> Duration? {
+        let unit = try await node.unit(named: Self.kubelet)
+        return unit.active == "active" ? uptime() - .microseconds(unit.activeSince) : nil
     }
 
     /// Makes sure that kubelet has run for long enough to replace a running pod promptly.
@@ -80,15 +106,27 @@ struct StaticPods: Sendable {
     ///
     /// - Throws: ``Failure`` `kubelet-starts` (waiting).
     func requireSettledKubelet() async throws {
-        let started = try await node.unit(named: "kubelet.service").activeSince
+        let started = try await node.unit(named: Self.kubelet).activeSince
         guard uptime() - .microseconds(started) < Self.adoption else { return }
         throw Failure(.waiting, code: "kubelet-starts", "kubelet has only just started")
     }
 
+    /// Hands kubelet a pod as it has last worked, so that a newer manifest is tried only in this machine's turn.
+    func start(_ name: String) async throws {
+        guard let declared = try await declared(name) else { return }
+        try await hand(working.read(name)?.fallback(from: declared) ?? declared, as: name)
+    }
+
     /// Hands kubelet a pod as it is currently declared.
     func hand(_ name: String) async throws {
-        guard var manifest = try await manifest(source.appending(name)) else { return }
+        if let declared = try await declared(name) { try await hand(declared, as: name) }
+    }
+
+    /// kubelet keeps a UID that a manifest has, and names the pod's log directory after it.
+    private func hand(_ manifest: JSONValue, as name: String) async throws {
+        var manifest = manifest
         manifest["metadata"]?["annotations"]?[Self.mark] = .string(now().formatted(.iso8601))
+        manifest["metadata"]?["uid"] = .string(UUID().uuidString.lowercased().replacing("-", with: ""))
         try await node.write(
             try manifest.encoded(),
             to: target.appending(name),

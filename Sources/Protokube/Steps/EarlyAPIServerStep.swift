@@ -28,6 +28,6 @@ struct EarlyAPIServerStep: Step {
         guard clusters.allSatisfy({ $0.members.count == 1 }),
             try await pods.podState(of: NodePaths.apiServerManifest) == .absent
         else { return }
-        try await pods.hand(NodePaths.apiServerManifest)
+        try await pods.start(NodePaths.apiServerManifest)
     }
 }

@@ -23,6 +23,8 @@ struct EtcdBackupStep: Step {
     let patience: Duration = .seconds(1800)
     let cadence: Duration = .seconds(60)
     let isEssential = false
+    /// Any member can be backed up, and the leader's own may be down.
+    let isIndependent = true
 
     func converge(_ observer: any StepObserver) async throws {
         guard await member.leads else {
@@ -30,6 +32,7 @@ struct EtcdBackupStep: Step {
             await summarises(etcdCluster, nil)
             return try await site.clearScratch()
         }
+        guard await member.hasSource else { return }
         pass.begin { [self] in
             let pass = try await site.keepBackups(attempts, cache: cache)
             await summarises(etcdCluster, pass.summary)
@@ -74,9 +77,12 @@ struct EtcdBackupRequestStep: Step {
     /// Short, because a person is waiting.
     let cadence: Duration = .seconds(5)
     let isEssential = false
+    /// Any member can be backed up, and the leader's own may be down.
+    let isIndependent = true
 
     func converge(_ observer: any StepObserver) async throws {
         guard await member.leads else { return answer.forget() }
+        guard await member.hasSource else { return }
         answer.begin { [self] in try await site.answerBackupRequest(attempts) }
         do {
             _ = try answer.last

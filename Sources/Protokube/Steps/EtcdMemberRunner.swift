@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import EtcdManager
+import EtcdRecords
 import NodeAPI
 
 /// Runs the agent of one member, and remembers between runs whether it leads.
@@ -37,6 +38,9 @@ actor EtcdMemberRunner {
 
     /// The cluster as this machine last saw it; `nil` unless it holds the lease now.
     var lastView: MembershipView? { agent?.leads == true ? agent?.lastView : nil }
+    /// Whether there is a member to take a backup from, as far as this machine has seen.
+    var hasSource: Bool { agent?.lastView.map { !$0.statuses.isEmpty && !$0.record.isRestoring } ?? true }
+
     /// A problem of this machine's member that needs a person, although the member serves.
     var warning: AgentFailure? { agent?.warning }
 

@@ -11,6 +11,15 @@ struct EtcdStep: Step {
     /// Where to find etcd's log.
     let log: String
     var generation = MemberGeneration()
+    /// Whether this machine's member has a leader.
+    var serves: @Sendable () async -> Bool = { false }
+    /// Why the member runs with former settings; `nil` if it does not.
+    var rollback: @Sendable () -> Failure? = { nil }
+    /// Whether the member served although the last run failed.
+    let isServing = SharedValue<Bool>()
+
+    /// The failures that only delay a change.
+    private static let delays = ["etcd-turn", "etcd-version-refused", "store-unreadable", "etcd-record-contended"]
 
     var name: String { EtcdSteps.name("etcd", of: etcdCluster) }
     var activity: String { "waiting for etcd" }
@@ -19,10 +28,23 @@ struct EtcdStep: Step {
     /// Short enough for a leader to renew its lease, and shorter still while more steps are to follow.
     var cadence: Duration { member.isSettled ? .seconds(8) : .seconds(1) }
 
+    func blocks(after failure: Failure) -> Bool { isServing.value != true }
+
     func converge(_ observer: any StepObserver) async throws {
+        isServing.value = false
         // Read first: only then does the check cover everything that this generation brings.
         let applied = await generation.applied()
-        let outlook = try await member.look()
+        let outlook: EtcdAgent.Outlook
+        do {
+            outlook = try await member.look()
+        } catch let failure as Failure {
+            if Self.delays.contains(failure.code) { isServing.value = await serves() }
+            throw (isServing.value == true || failure.kind == .permanent ? nil : rollback()) ?? failure
+        }
+        if let failure = rollback() {
+            isServing.value = outlook.member == nil || outlook.awaitsRestart ? await serves() : false
+            throw failure
+        }
         if let awaited = outlook.cluster {
             let remedy = outlook.hint.map { "; \($0)" } ?? ""
             await observer.progress("etcd \(etcdCluster) is waiting for \(awaited)\(remedy)")
@@ -32,6 +54,7 @@ struct EtcdStep: Step {
             if let applied, !outlook.isWithoutStore { await generation.runs(applied) }
             return
         }
+        if outlook.awaitsRestart { isServing.value = await serves() }
         throw Failure(
             .waiting,
             code: "etcd-not-as-declared",

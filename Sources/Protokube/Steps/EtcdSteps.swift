@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import NodeAPI
 
@@ -27,16 +28,26 @@ struct EtcdSteps {
         backgroundQueue: BackgroundQueue,
         generation: MemberGeneration = MemberGeneration(),
         idleStore: IdleStore? = nil,
+        peers: (any MemberPeers)? = nil,
+        exits: EtcdExits? = nil,
+        rollback: @escaping @Sendable () -> Failure? = { nil },
         summarises: @escaping @Sendable (String, BackupSummary?) async -> Void
     ) {
         runner = EtcdMemberRunner(
-            make: { try await site.agent() },
+            make: { try await site.agent(peers: peers, exits: exits) },
             spec: { try await site.spec() },
             idling: idleStore.map { ($0, site.now) }
         )
         member = [
             VolumeStep(site: site), VolumeGrowthStep(site: site),
-            EtcdStep(etcdCluster: site.etcdCluster, member: runner, log: log, generation: generation),
+            EtcdStep(
+                etcdCluster: site.etcdCluster,
+                member: runner,
+                log: log,
+                generation: generation,
+                serves: { await site.serves() },
+                rollback: rollback
+            ),
         ]
         upkeep = [
             EtcdSpaceStep(site: site, member: runner, pass: BackgroundJob(on: backgroundQueue)),
@@ -50,5 +61,15 @@ struct EtcdSteps {
             ),
             EtcdBackupRequestStep(site: site, member: runner, answer: BackgroundJob(on: backgroundQueue)),
         ]
+    }
+}
+
+extension EtcdSite {
+    /// Whether this machine's member serves, so that an API server can start.
+    func serves() async -> Bool {
+        guard let place = try? await place(), let status = try? await gateway().status(of: place.clientURL) else {
+            return false
+        }
+        return status.leader != 0 && !status.isLearner
     }
 }

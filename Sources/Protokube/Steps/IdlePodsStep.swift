@@ -4,13 +4,13 @@ import NodeOS
 
 /// Withdraws static pods that could only fail: the API server without etcd, and the others without an API server.
 ///
-/// The steps that start them hand them back once they can run. It runs before every step that waits for etcd.
+/// Nothing is withdrawn from an API server that runs, however slow it is. The steps that start the pods hand
+/// them back once they can run. It runs before every step that waits for etcd.
 struct IdlePodsStep: Step {
     let api: any ControlPlaneAPI
     let pods: StaticPods
+    /// Whether this machine's members of all etcd clusters serve, without which an API server does not start.
     let etcdServes: @Sendable () async -> Bool
-    /// Whether the other etcd clusters serve, without which an API server does not start.
-    let othersServe: @Sendable () async -> Bool
     let now: @Sendable () -> Duration
     /// When the API server was first found not to be ready.
     private let silence = SharedValue<Duration>()
@@ -28,13 +28,11 @@ struct IdlePodsStep: Step {
         api: any ControlPlaneAPI,
         pods: StaticPods,
         etcdServes: @escaping @Sendable () async -> Bool,
-        othersServe: @escaping @Sendable () async -> Bool = { true },
         now: @escaping @Sendable () -> Duration
     ) {
         self.api = api
         self.pods = pods
         self.etcdServes = etcdServes
-        self.othersServe = othersServe
         self.now = now
     }
 
@@ -49,9 +47,8 @@ struct IdlePodsStep: Step {
         }
         let since = silence.value ?? now()
         silence.value = since
-        guard now() - since >= Self.patience else { return }
+        guard isDown, now() - since >= Self.patience else { return }
         for name in try await pods.dependents() { try await pods.take(name) }
-        let cannotStart = if isDown { await !othersServe() } else { false }
-        if await !etcdServes() || cannotStart { try await pods.take(NodePaths.apiServerManifest) }
+        if await !etcdServes() { try await pods.take(NodePaths.apiServerManifest) }
     }
 }

@@ -13,6 +13,6 @@ struct ManifestsStep: Step {
     let cadence: Duration = .seconds(30)
 
     func converge(_ observer: any StepObserver) async throws {
-        for name in try await pods.dependents(.absent) { try await pods.hand(name) }
+        for name in try await pods.dependents(.absent) { try await pods.start(name) }
     }
 }

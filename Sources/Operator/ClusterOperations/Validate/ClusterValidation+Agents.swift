@@ -15,7 +15,7 @@ extension ClusterValidation {
             let isRetrying = report.phase != .converged && report.failure != nil && !report.isHeld
             // A rollback of the current generation is among the reasons for running an older one.
             let isTold = report.failedGeneration != nil && told.contains(report.instance)
-            return (report.phase == .failed || isRetrying || report.takesNoWrites) && !isTold
+            return (report.phase == .failed || isRetrying || report.isBlocked) && !isTold
         }
         let damaged = observation.board.damaged.map { key in
             ValidationReport.Problem(
@@ -31,7 +31,7 @@ extension ClusterValidation {
     func agentWarnings() -> [ValidationReport.Problem] {
         let told = Set(laggards.filter { $0.obstacle ?? $0.wait != nil }.map(\.machine))
         return observation.board.reports.filter { report in
-            report.phase == .converged && report.failure != nil && !report.takesNoWrites
+            report.phase == .converged && report.failure != nil && !report.isBlocked
                 && (report.agent != "nodeup" || !told.contains(report.instance))
         }.map { report in
             Self.row(of: report, "has converged, but reports")
@@ -86,6 +86,6 @@ extension AgentStatus {
     /// Whether it waits for an operator or for the machine that tries a change first, which is no failure.
     var isHeld: Bool { [DisruptiveChange.code, CanaryAnnotation.code].contains(failure?.code) }
 
-    /// Whether etcd has raised an alarm: it rejects writes, and everything in the cluster stays as it last was.
-    fileprivate var takesNoWrites: Bool { failure?.code.hasPrefix("etcd-alarm-") == true }
+    /// Whether a change has been rolled back, or etcd has raised an alarm and rejects writes.
+    fileprivate var isBlocked: Bool { failure?.rejectsChange == true || failure?.code.hasPrefix("etcd-alarm-") == true }
 }

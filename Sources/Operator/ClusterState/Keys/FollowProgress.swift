@@ -48,7 +48,7 @@ package struct FollowProgress: Sendable {
                 state: report?.phase.rawValue ?? "has not reported",
                 hasFollowed: isConverged && api >= head && wait == nil && report?.faults == [],
                 obstacle: isConverged
-                    ? nil
+                    ? Self.rejection(by: board.report(of: "protokube", on: machine.name), after: report)
                     : rollback ?? report.flatMap { Self.obstacle($0, cluster.advice) } ?? disruptions[machine.name],
                 wait: wait
             )
@@ -136,6 +136,14 @@ package struct FollowProgress: Sendable {
 
     /// The machines that have not applied the generation yet.
     var waiting: [String] { rows.filter { !$0.hasFollowed }.map(\.machine) }
+
+    /// Why protokube keeps former settings, once it has had the time to see those that nodeup has applied.
+    private static func rejection(by protokube: AgentStatus?, after nodeup: AgentStatus?) -> AgentFailure? {
+        guard let protokube, let nodeup, protokube.failure?.rejectsChange == true,
+            protokube.updated.timeIntervalSince(nodeup.updated) > 20
+        else { return nil }
+        return protokube.failure
+    }
 
     private static func obstacle(_ report: AgentStatus, _ advice: MachineAdvice) -> AgentFailure? {
         if let failure = report.failure, failure.code == DisruptiveChange.code { return failure }

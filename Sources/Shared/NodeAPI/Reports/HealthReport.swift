@@ -25,6 +25,15 @@ extension AgentStatus {
 }
 
 extension AgentFailure {
+    package static let controlPlaneRollbackCode = "control-plane-rolled-back"
+    package static let etcdRollbackCode = "etcd-rolled-back"
+    package static let blockedChangeCode = "control-plane-change-blocked"
+
+    /// Whether a control plane keeps its former settings until an operator corrects the new ones.
+    package var rejectsChange: Bool {
+        [Self.controlPlaneRollbackCode, Self.etcdRollbackCode, Self.blockedChangeCode].contains(code)
+    }
+
     /// The code, the message and the remedy.
     package var summary: String { "[\(code)] \(message)" + (hint.isEmpty ? "" : "; \(hint)") }
 }

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import NodeOS
+
+/// Answers the other control planes, whose members may have to start without the store.
+struct PeerListenerStep: Step {
+    let address: String
+    let exchanges: [PeerExchange]
+    let job: BackgroundJob<Void>
+    /// Whether there are other members; a machine without any opens no port.
+    let isNeeded: @Sendable () async throws -> Bool
+
+    let name = "etcd-peers"
+    let activity = "listening for the other control planes"
+    let patience: Duration = .seconds(60)
+    let cadence: Duration = .seconds(30)
+    let isEssential = false
+
+    func converge(_ observer: any StepObserver) async throws {
+        guard !job.isRunning, try await isNeeded() else { return }
+        let listener: RequestListener
+        do {
+            listener = try RequestListener(address: address, port: PeerExchange.port)
+        } catch {
+            throw Failure(
+                .transient,
+                code: "etcd-peer-port",
+                "after a power cut, the other members of etcd could not start without the store",
+                hint: "free TCP port \(PeerExchange.port) on this machine",
+                cause: error
+            )
+        }
+        job.begin { [exchanges] in
+            try await listener.run { path in
+                for exchange in exchanges {
+                    // To the machine that asks, this one is then silent.
+                    if let answer = try? await exchange.answer(to: path) { return answer }
+                }
+                return nil
+            }
+        }
+    }
+}

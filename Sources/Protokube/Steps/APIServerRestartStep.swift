@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import KubeAPI
+import NodeBuilders
+
+/// Restarts a running API server whose manifest has changed, in its turn and after another machine has taken over the
+/// address.
+struct APIServerRestartStep: Step {
+    let api: any ControlPlaneAPI
+    let pods: StaticPods
+    let restart: APIServerRestart
+    let turn: RestartTurn
+    let recess: AddressSuspension
+    let recovery: PodRecovery
+    /// Receives the generation of the running API server.
+    let runs: @Sendable (Int) async -> Void
+    let holder = AddressSuspension.Holder()
+
+    let name = "api-server-restart"
+    let activity = "restarting the API server"
+    let patience: Duration = .seconds(300)
+    let cadence: Duration = .seconds(5)
+    let isEssential = false
+
+    private static let manifest = NodePaths.apiServerManifest
+
+    func converge(_ observer: any StepObserver) async throws {
+        // Read before the manifests, which may change in between.
+        let applied = await pods.appliedGeneration()
+        let change = try await recovery.change(of: [Self.manifest])
+        if let rollback = try await recovery.rollback(of: Self.manifest) {
+            restart.end()
+            recess.end(for: holder)
+            // The rollback says more than a failure of this, which the next run repeats.
+            try? await turn.block(change)
+            throw rollback
+        }
+        if !restart.isUnderWay {
+            guard case .outdated = try await pods.podState(of: Self.manifest) else {
+                // protokube may have restarted since it took the turn.
+                if try await turn.isTaken() { try await requireNewServer(hasStopped: true) }
+                try await api.ready()
+                try await recovery.noteReady(Self.manifest, generation: applied)
+                if let applied { await runs(applied) }
+                restart.end()
+                return try await turn.giveBack(passing: change)
+            }
+            try await api.ready()
+            try await recovery.noteReady(Self.manifest, generation: nil, isProven: true)
+            try await pods.requireSettledKubelet()
+            try await turn.take(for: change, isPatient: restart.isPatient())
+            await recess.begin(for: holder)
+            restart.begin()
+            try await pods.hand(Self.manifest)
+        }
+        do {
+            try await api.ready()
+            if restart.wasSilent { recess.end(for: holder) }
+            try await requireNewServer(hasStopped: restart.wasSilent)
+        } catch let failure as Failure {
+            if APIServerStep.isDown(failure) { restart.noteSilence() }
+            // Exits are judged by the step that knows whether etcd serves; this is for a kubelet that does nothing.
+            throw try await recovery.mend(Self.manifest, isDown: false, exitLimit: .max, awaitsReadiness: false)
+                ?? failure
+        }
+        restart.end()
+        recess.end(for: holder)
+        if try await pods.podState(of: Self.manifest) == .current { try await turn.giveBack(passing: change) }
+    }
+
+    /// kubelet replaces the mirror pod when it takes a manifest; a stop alone proves nothing, since it may find an older copy.
+    private func requireNewServer(hasStopped: Bool) async throws {
+        if let mirror = try await api.systemPod("kube-apiserver-\(turn.identity)") {
+            if try await pods.isHanded(mirror, as: NodePaths.apiServerManifest), hasStopped || mirror.isReady { return }
+        } else if hasStopped {
+            return
+        }
+        throw Failure(.waiting, code: "api-server-restarts", "kubelet is about to restart the API server")
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import FoundationEssentials
+import HTTP
+import Logging
+import NodeAPI
+import NodeBuilders
+import NodeOS
+import SystemPackage
+
+/// The steps for static pods.
+struct StaticPodSteps {
+    /// Withdraws them, and runs before anything that waits for etcd.
+    let idle: any Step
+    let early: any Step
+    /// Start them once etcd serves, and restart them.
+    let later: [any Step]
+
+    /// A busy API server takes seconds, but the pipeline has to keep looking after etcd.
+    private static let timeouts = Timeouts(connect: .seconds(5), total: .seconds(8), stall: .seconds(8))
+
+    init(of run: Run, reporter: Reporter, etcd: [EtcdPlace], recess: AddressSuspension) {
+        let nodeState = NodeState(node: run.node)
+        let api = LocalAPIServer(nodeState: nodeState, http: run.http, timeouts: Self.timeouts)
+        var pods = StaticPods(node: run.node, now: { Date() })
+        pods.log = { run.log.info("\($0)") }
+        let elapsed = Stopwatch(run.clock).elapsed
+        let restart = APIServerRestart(now: elapsed)
+        func turn(_ subject: RestartTurn.Subject) -> RestartTurn {
+            RestartTurn(
+                subject: subject,
+                leases: KubeLeases(name: subject.leaseName, api: api, now: { Date() }),
+                identity: run.boot.instance,
+                api: api,
+                machines: { try await nodeState.controlPlaneCount() }
+            )
+        }
+        let sandboxImage = SandboxImage(pods: pods) {
+            let config = try await nodeState.inputs().config
+            guard config.containerRuntime == .containerd else { return nil }
+            return config.sandboxImage(in: try KubernetesRelease(config.kubernetesVersion))
+        }
+        let logs = PodLogs(node: run.node) {
+            let declared = try await nodeState.inputs().config.kubeletConfiguration?["podLogsDir"]?.string
+            return declared.map { FilePath($0) } ?? PodLogs.standard
+        }
+        let recovery = PodRecovery(
+            pods: pods,
+            logs: logs,
+            boot: run.boot,
+            now: elapsed,
+            cloud: { try await nodeState.inputs().config.facts },
+            isAlone: { try await nodeState.controlPlaneCount() == 1 }
+        )
+        let leadership = LeadershipTrial(
+            api: api,
+            hostname: { try await run.node.sysctl("kernel.hostname") ?? run.boot.instance },
+            date: { Date() },
+            now: elapsed
+        )
+        let etcdServes: @Sendable () async -> Bool = {
+            for place in etcd where await !place.serves() { return false }
+            return true
+        }
+        idle = IdlePodsStep(
+            api: LocalAPIServer(nodeState: nodeState, http: run.http, timeouts: KubeLeases.timeouts),
+            pods: pods,
+            etcdServes: etcdServes,
+            now: elapsed
+        )
+        early = EarlyAPIServerStep(nodeState: nodeState, pods: pods)
+        later = [
+            APIServerStep(
+                api: api,
+                pods: pods,
+                restart: restart,
+                sandboxImage: sandboxImage,
+                recovery: recovery,
+                etcdServes: etcdServes,
+                mendingInterval: .seconds(2),
+                overlaps: {
+                    try await KubernetesRelease(nodeState.inputs().config.kubernetesVersion).startsPodsWithoutAPI
+                }
+            ),
+            APIServerRestartStep(
+                api: api,
+                pods: pods,
+                restart: restart,
+                turn: turn(.apiServer),
+                recess: recess,
+                recovery: recovery,
+                runs: { await reporter.runs(generation: $0, .apiServer) }
+            ),
+            FirstNodeStep(nodeState: nodeState, api: api, pods: pods),
+            ManifestsStep(pods: pods),
+            ControllerRestartStep(
+                api: api,
+                pods: pods,
+                turn: turn(.controllers),
+                recovery: recovery,
+                leadership: leadership,
+                runs: { await reporter.runs(generation: $0, .controllers) }
+            ),
+        ]
+    }
+}
