@@ -18,7 +18,7 @@ public struct KubeClient: Sendable {
     }
 
     private let endpoint: String
-    private let address: String?
+    package let address: String?
     private let identity: TLSIdentity
     let http: any HTTPClient
     private let timeouts: Timeouts

@@ -11,6 +11,8 @@ package struct VolumeLoss: Sendable {
     private var isGuarded = false
     /// Why they could not be listed.
     private var doubt: String?
+    /// The same if the API server has answered.
+    private var refusal: String?
 
     init() {}
 
@@ -29,9 +31,12 @@ package struct VolumeLoss: Sendable {
                 try await world.kubeAPI(of: cluster, in: repository).get(LocalVolume.collection)["items"]?.array ?? []
             volumes = LocalVolume.all(on: machines, among: all)
         } catch {
-            if isGuarded {
-                doubt =
-                    "any local volumes on \(TrafficCheck.listing(machines)) would be lost, but the API does not answer, so they cannot be named"
+            guard isGuarded else { return }
+            let subject = "any local volumes on \(TrafficCheck.listing(machines)) would be lost"
+            doubt = "\(subject), but the API does not answer, so they cannot be named"
+            // A server that refuses the list is not down, and could name them on another try.
+            if let refusal = error as? KubeError, !refusal.isTransient {
+                self.refusal = "\(subject), and the API server refuses to list them: \(refusal)"
             }
         }
     }
@@ -42,6 +47,7 @@ package struct VolumeLoss: Sendable {
 
     /// Throws unless the operator has given all of them up.
     package func refuse(alsoInDoubt: Bool = false) throws {
+        if let refusal { throw CommandFailure(refusal, remedy: "use credentials that may list PersistentVolumes") }
         if alsoInDoubt, let doubt { throw CommandFailure(doubt, remedy: "try again") }
         let kept = volumes.filter { !$0.isDiscarded }
         guard isGuarded, !kept.isEmpty else { return }

@@ -38,7 +38,9 @@ struct DrainWait {
             }
             try await world.clock.sleep(for: .seconds(1))
         } while elapsed() < limit
-        for machine in machines { try? await drain?.uncordon(machine) }
+        for machine in machines {
+            do { try await drain?.uncordon(machine) } catch { progress(NodeDrain.stillCordoned(machine, after: error)) }
+        }
         return .blocked("\(names) could not be drained within \(limit.components.seconds) s: \(said)")
     }
 }

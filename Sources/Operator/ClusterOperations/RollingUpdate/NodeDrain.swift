@@ -89,3 +89,11 @@ struct NodeDrain {
 
     private static func path(_ node: String) -> String { "/api/v1/nodes/\(node)" }
 }
+
+extension NodeDrain {
+    /// What to tell an operator if a drain could not be taken back.
+    static func stillCordoned(_ machine: String, after error: any Error) -> String {
+        let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+        return "warning: \(machine) is still cordoned: \(reason); run kubectl uncordon \(machine)"
+    }
+}

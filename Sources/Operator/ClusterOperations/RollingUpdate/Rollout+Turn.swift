@@ -63,17 +63,25 @@ extension Rollout {
             do {
                 return try await eviction.advance()
             } catch let timeout as RolloutWatch.Timeout where !timeout.isUnanswered {
-                for machine in machines { try? await watch.drain().uncordon(machine) }
+                await takeBackDrain(of: machines)
                 throw CommandFailure("\(timeout)", remedy: NodeDrain.remedy)
             }
         }
         let volumes = RolloutStep.action { [self] in
             do { try await refuseVolumeLoss(on: machines.filter(watch.doomed.contains), isFinal: true) } catch {
-                for machine in machines { try? await watch.drain().uncordon(machine) }
+                await takeBackDrain(of: machines)
                 throw error
             }
         }
         return .sequence([.action { [self] in observer.progress("draining \(names)") }, guarded, volumes])
+    }
+
+    private func takeBackDrain(of machines: [String]) async {
+        for machine in machines {
+            do { try await watch.drain().uncordon(machine) } catch {
+                observer.progress(NodeDrain.stillCordoned(machine, after: error))
+            }
+        }
     }
 
     func uncordon(_ machine: String) async throws {

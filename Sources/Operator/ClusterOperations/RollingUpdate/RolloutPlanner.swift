@@ -40,11 +40,22 @@ package struct RolloutPlanner {
         board = try await StatusBoard.read(of: name, in: repository.store)
         let numbers = board.reports.compactMap(\.generation).filter { (1..<target.generation + 1).contains($0) }
         guard let oldest = numbers.min(), oldest < target.generation else { return }
-        let history = (try? await repository.generations(of: name).history(limit: target.generation - oldest + 1)) ?? []
+        // Only a generation that is missing or altered counts as gone: a failed read would hide the need for a drain.
+        var history: [Generation] = []
+        do {
+            let found = try await repository.generations(of: name).readableHistory(
+                limit: target.generation - oldest + 1
+            )
+            history = found.history
+            if let error = found.error { throw error }
+        } catch is GenerationError {}
         for generation in history {
             let machines = launched.filter { board.report(of: "nodeup", on: $0.name)?.generation == generation.number }
             for (group, members) in Dictionary(grouping: machines, by: \.instanceGroup) {
-                let config = try? await NodeConfig("nodes/\(group).json", in: generation)
+                var config: NodeConfig?
+                do {
+                    config = try await NodeConfig("nodes/\(group).json", in: generation)
+                } catch let error where !(error is StoreError || error is CancellationError) {}
                 for machine in members { running[machine.name] = config }
             }
         }

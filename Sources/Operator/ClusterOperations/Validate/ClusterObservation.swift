@@ -35,6 +35,10 @@ struct ClusterObservation: Sendable {
     var addonFailure: String?
     /// What the cluster has been asked for, but does not provide.
     var unserved: [ValidationReport.Problem] = []
+    /// What keeps the cluster from working, whoever has installed it.
+    var blockers = ClusterBlockers.Findings()
+    /// The address of kubeconfigs, if it does not answer although another one does.
+    var silentAddress: (address: String, reason: String)?
     /// How long the Lease of each node lasts, in seconds.
     var leaseDurations: [String: Int] = [:]
     /// When each node last renewed its Lease, by its own clock.
@@ -122,8 +126,13 @@ struct ClusterObservation: Sendable {
             }
         }
         do {
-            let api = try await world.kubeAPI(of: cluster, in: repository)
+            var api = try await world.kubeAPI(of: cluster, in: repository)
+            let silent = try await (api as? LiveKubeAPI)?.withoutSilentAddress()
+            if let silent { api = silent.others }
             result.nodes = try await api.get("/api/v1/nodes")["items"]?.array ?? []
+            result.silentAddress = silent.map { ($0.address, $0.reason) }
+            result.blockers = try await ClusterBlockers(cluster: cluster.name, api: api, nodes: result.nodes ?? [])
+                .find()
             result.pods = try await api.get("/api/v1/pods")["items"]?.array ?? []
             let leases = try await api.get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")
             result.renewals = renewals(in: leases["items"]?.array ?? [])

@@ -33,7 +33,8 @@ struct ClusterValidation {
         let lost = observation.storeFaults.map { reason in
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
         }
-        var problems: [ValidationReport.Problem] =
+        var problems = observation.blockers.problems
+        problems +=
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + strangeNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         problems += healthProblems() + workloadProblems() + versionProblems() + runtimeProblems()
@@ -43,6 +44,7 @@ struct ClusterValidation {
         var warnings =
             agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings() + takeoverWarnings()
         warnings += healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
+        warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
@@ -85,7 +87,21 @@ struct ClusterValidation {
                 .init(kind: "API", name: cluster.network.apiHost, message: "the API server does not answer: \(reason)")
             )
         }
-        return problems
+        return problems + (hasSharedAddress ? silentAddress() : [])
+    }
+
+    /// Whether kubeconfigs name an address that moves between machines, rather than one machine.
+    private var hasSharedAddress: Bool { observation.silentAddress?.address == cluster.network.apiAddress }
+
+    private func silentAddress() -> [ValidationReport.Problem] {
+        guard let (address, reason) = observation.silentAddress else { return [] }
+        let remedy =
+            hasSharedAddress
+            ? "a control plane takes it within 30 s; if none does, see journalctl -u protokube on them, and check that"
+                + " this host reaches their network"
+            : "check that machine and its firewall"
+        let message = "the kubeconfig's address does not answer, although another API server does: \(reason); \(remedy)"
+        return [.init(kind: "API", name: address, message: message)]
     }
 
     /// Groups with fewer machines than their minimum size.

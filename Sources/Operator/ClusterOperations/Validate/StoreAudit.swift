@@ -56,35 +56,67 @@ package struct StoreAudit {
     ///
     /// Machines need neither history nor backups to run, so damage there is a problem only for a check of the whole store.
     func findings(beside observation: ClusterObservation) async throws -> (problems: [String], warnings: [String]) {
-        guard let history = try? await repository.generations(of: cluster.name).history(limit: depth),
-            let current = history.first, current.manifest.objects[AssetLock.objectName] != nil
-        else { return ([], []) }
+        var unchecked: [String] = []
+        /// Runs one audit, whose failure is a finding and keeps no other from running.
+        func checking(_ subject: String, _ audit: () async throws -> [String]) async throws -> [String] {
+            do { return try await audit() } catch let error where !(error is CancellationError) {
+                unchecked.append(Self.unchecked(subject, error))
+                return []
+            }
+        }
+        var history: [Generation] = []
+        var historyError: (any Error)?
+        do {
+            (history, historyError) = try await repository.generations(of: cluster.name).readableHistory(limit: depth)
+        } catch let error where !(error is CancellationError) {
+            // What is wrong with the current generation is among the store's faults.
+            if observation.storeFaults.isEmpty { unchecked.append(Self.unchecked("the store", error)) }
+            return (unchecked, [])
+        }
+        guard let current = history.first, current.manifest.objects[AssetLock.objectName] != nil else {
+            return ([], [])
+        }
         let expiring = await ExpiryWarning(cluster: cluster.name, now: observation.taken).all(of: current, in: store)
         guard let keyring = try await repository.keyringPlace(of: cluster.name).available() else {
             return (
                 [], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"] + expiring
             )
         }
-        var warnings =
-            try await weaknesses() + missing() + certificates() + trust(current)
-            + EndpointAudit(cluster: cluster.name, repository: repository).findings(beside: observation)
-        warnings += try await etcd() + drift(observation) + expiring
-        if cluster.facts.keys == .admission {
-            warnings += try await AdmissionAudit(store: store, keyring: keyring)
-                .findings(beside: observation, isWhole: isWhole)
+        var warnings = try await checking("the keyring", weaknesses)
+        warnings += try await checking("the list of objects", missing)
+        warnings += try await checking("the keysets") { try await certificates() + trust(current) }
+        warnings += try await checking("the API servers' addresses") {
+            try await EndpointAudit(cluster: cluster.name, repository: repository).findings(beside: observation)
         }
-        warnings += try await cluster.launcher.audit(cluster, in: store)
-        var damage = try await damage(in: history) + damagedAgents(of: current)
-        if isWhole {
-            warnings += try await traces(observation)
-            for etcd in cluster.etcdClusters {
-                let found = try await audit(of: etcd.name).backups()
-                damage += found.damaged
-                warnings += found.unfinished
+        warnings += try await checking("etcd's records", etcd)
+        warnings += try await checking("the reports of drift") { try await drift(observation) } + expiring
+        if cluster.facts.keys == .admission {
+            warnings += try await checking("the admissions") {
+                try await AdmissionAudit(store: store, keyring: keyring).findings(beside: observation, isWhole: isWhole)
             }
         }
-        warnings += try await rollbacks(in: history, observation, besides: observation.storeFaults + warnings + damage)
-        return isWhole ? (damage, warnings) : ([], warnings + damage)
+        warnings += try await checking("the tickets") { try await cluster.launcher.audit(cluster, in: store) }
+        var damage = try await damage(in: history, endedBy: historyError)
+        damage += try await checking("the stored agents") { try await damagedAgents(of: current) }
+        if isWhole {
+            warnings += try await checking("the markers and claims") { try await traces(observation) }
+            for etcd in cluster.etcdClusters {
+                damage += try await checking("the backups of etcd \(etcd.name)") {
+                    let found = try await audit(of: etcd.name).backups()
+                    warnings += found.unfinished
+                    return found.damaged
+                }
+            }
+        }
+        let named = observation.storeFaults + warnings + damage
+        warnings += try await checking("the age of objects") {
+            try await rollbacks(in: history, observation, besides: named)
+        }
+        return isWhole ? (unchecked + damage, warnings) : (unchecked, warnings + damage)
+    }
+
+    private static func unchecked(_ subject: String, _ error: any Error) -> String {
+        "\(subject) could not be checked: \(CommandFailure.lines(of: error).joined(separator: "; "))"
     }
 
     /// The older and missing objects that no other line starts with, and how these warnings end.
@@ -177,14 +209,20 @@ package struct StoreAudit {
         return ["\(try layout.trust()) does not list the keys of generation \(current.number); run \(update)"]
     }
 
-    private func damage(in history: [Generation]) async throws -> [String] {
+    private func damage(in history: [Generation], endedBy error: (any Error)?) async throws -> [String] {
         var lines: [String] = []
         for generation in history.dropFirst() {
-            do { _ = try await generation.objects() } catch let error as GenerationError {
+            do {
+                _ = try await generation.objects()
+            } catch let error as GenerationError {
                 lines.append("\(error); machines no longer need it, but a revert may")
+            } catch let error where !(error is CancellationError) {
+                lines.append(Self.unchecked("generation \(generation.number)", error))
             }
         }
-        if history.count < depth, let last = history.last, last.manifest.parent != nil {
+        if let error, let last = history.last {
+            lines.append(Self.unchecked("the history before generation \(last.number)", error))
+        } else if history.count < depth, let last = history.last, last.manifest.parent != nil {
             lines.append(
                 "the manifest before generation \(last.number) is missing or altered, so the history ends there"
             )

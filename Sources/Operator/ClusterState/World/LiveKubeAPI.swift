@@ -32,6 +32,19 @@ package struct LiveKubeAPI: KubernetesAPI {
         try await first { try await $0.exec(command, inPod: path) }
     }
 
+    /// Tries the first address by itself, which is the one that kubeconfigs get.
+    ///
+    /// - Returns: Why it does not answer, and a client for the others; `nil` if it answers, or there are no others.
+    package func withoutSilentAddress() async throws -> (address: String, reason: String, others: Self)? {
+        guard clients.count > 1, let address = clients[0].address else { return nil }
+        do {
+            _ = try await clients[0].get("/version")
+        } catch let error as FetchError {
+            return (address, "\(error)", Self(clients: Array(clients.dropFirst())))
+        } catch is KubeError {}
+        return nil
+    }
+
     private func first<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
         for client in clients.dropLast() {
             do { return try await body(client) } catch is FetchError {}

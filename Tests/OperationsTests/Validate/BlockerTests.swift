@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import EtcdRecords
+import HTTP
+import KubeAPI
+import Operations
+import StateStore
+import TestSupport
+import Testing
+
+@testable import ClusterOperations
+@testable import ClusterState
+@testable import CommandTesting
+
+/// `validate` names what blocks a cluster, and says what it could not check.
+@Suite struct BlockerTests {
+    private struct Server: KubernetesAPI {
+        /// By the end of their paths.
+        var lists: [String: [JSONValue]]
+        var refusal: String?
+        var forbidden = "nothing"
+
+        func get(_ path: String) throws -> JSONValue {
+            if path.contains(forbidden) { throw KubeError(code: 403, reason: "Forbidden", message: "forbidden") }
+            return lists.first { path.contains($0.key) }.map { ["items": .array($0.value)] } ?? .null
+        }
+        func delete(_ path: String) { Issue.record("\(path) is deleted") }
+        func merge(_ patch: JSONValue, into path: String) throws { try create(patch, in: path) }
+        func create(_ object: JSONValue, in path: String) throws {
+            #expect(path.contains("dryRun=All"))
+            if let refusal { throw KubeError(code: 500, reason: "InternalError", message: refusal) }
+        }
+    }
+
+    private struct Addresses: HTTPClient {
+        func send(_ request: HTTPRequest) throws -> HTTPResponse {
+            guard request.address != "10.0.0.254" else { throw FetchError(.transient, code: "timeout", "no route") }
+            return HTTPResponse(status: 200, body: Array("{}".utf8))
+        }
+    }
+
+    private struct FailingStore: StateStore {
+        let base: any StateStore
+        let unreadable: StoreKey
+        var url: String { base.url }
+
+        func read(_ key: StoreKey) async throws -> StoredObject? {
+            guard key != unreadable else { throw StoreError.unavailable(url: url, reason: "no answer") }
+            return try await base.read(key)
+        }
+        func list(_ prefix: StoreKey) async throws -> [StoreKey] { try await base.list(prefix) }
+        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
+            try await base.write(bytes, to: key, when: condition)
+        }
+        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
+            try await base.remove(key, when: condition)
+        }
+    }
+
+    private static let webhook: JSONValue = [
+        "metadata": ["name": "policy"],
+        "webhooks": [["name": "check.example.com", "clientConfig": ["service": ["namespace": "n", "name": "s"]]]],
+    ]
+
+    private func find(_ server: Server) async throws -> ClusterBlockers.Findings {
+        try await ClusterBlockers(cluster: "c", api: server, nodes: [["metadata": ["name": "a"]]]).find()
+    }
+
+    @Test(arguments: [
+        ("validatingwebhookconfiguration", #"failed calling webhook "check.example.com": no endpoints"#),
+        ("mutatingwebhookconfiguration", #"admission webhook "check.example.com" denied the request"#),
+        ("validatingadmissionpolicybinding", "ValidatingAdmissionPolicy 'p' with binding 'policy' denied request"),
+    ])
+    func whatRefusesTheClustersOwnWritesIsAProblem(kind: String, refusal: String) async throws {
+        let found = try await find(Server(lists: [kind: [Self.webhook]], refusal: refusal))
+        #expect(found.problems.count == 1 && found.warnings == [])
+        #expect(
+            found.problems.first?.message.hasSuffix("\(refusal); mend it, or run kubectl delete \(kind) policy") == true
+        )
+    }
+
+    @Test func whatBlocksLessIsAWarningAndAFailedListHidesNothingElse() async throws {
+        let api: JSONValue = [
+            "metadata": ["name": "v1.x"], "status": ["conditions": [["type": "Available", "status": "False"]]],
+        ]
+        var server = Server(lists: [
+            "validatingwebhook": [Self.webhook], "apiservices": [api], "resourcequotas": [["metadata": ["name": "q"]]],
+            "events": [["message": "pods is forbidden: exceeded quota: q, requested: pods=1"]],
+        ])
+        #expect(try await find(server).warnings.map(\.name) == ["policy", "v1.x", "q"])
+        #expect(try await find(server).problems == [])
+        server.forbidden = "admissionregistration"
+        #expect(try await find(server).warnings.map(\.name) == ["c", "v1.x", "q"])
+    }
+
+    @Test(arguments: ["10.0.0.254", "10.0.0.253"]) func theKubeconfigsAddressIsTriedByItself(
+        shared: String
+    ) async throws {
+        let clients = [shared, "10.0.0.2"].map {
+            KubeClient(endpoint: "https://api", address: $0, identity: TLSIdentity(authorities: ""), http: Addresses())
+        }
+        let silent = try await LiveKubeAPI(clients: clients).withoutSilentAddress()
+        #expect(silent?.address == (shared == "10.0.0.254" ? shared : nil))
+    }
+
+    @Test(.tier(.integration)) func aFailedReadEndsNoAudit() async throws {
+        let name = "demo.example.com"
+        let layout = ClusterLayout(clusterName: name)
+        let bench = try await Bench.withGeneration()
+        for pods in [50, 60] {
+            try await bench.succeed("set cluster \(name) spec.kubelet.maxPods=\(pods)")
+            try await bench.succeed("update cluster \(name) --yes")
+        }
+        try await bench.store.write([], to: layout.object("nodes/nodes.json", in: 2), when: .always)
+        let store = FailingStore(base: bench.store, unreadable: try layout.manifest(1))
+        let repository = ClusterRepository(store: store, keyringDirectory: nil)
+        let audit = StoreAudit(of: try await bench.repository.resolved(name), in: repository, isWhole: true)
+        let text = try await audit.findings(beside: ClusterObservation(taken: bench.now)).problems.joined()
+        #expect(text.contains("machines no longer need it"), "\(text)")
+        #expect(text.contains("the history before generation 2 could not be checked"), "\(text)")
+    }
+
+    @Test(arguments: [false, true]) func aMemberThatIsCutOffDoesNotCountForTheQuorum(saysSo: Bool) async throws {
+        let scene = try await EtcdScene()
+        let registers = scene.place("main").registers
+        let slot = Slot.report(of: saysSo ? "c" : "b")
+        let held = try #require(await registers.read(slot))
+        var report = held.value
+        if saysSo { report.isLeaderless = true } else { report.unhealthyPeers = ["c"] }
+        try await registers.write(report, to: slot, replacing: held.version)
+        let refused = await scene.bench.run("delete instance control-plane-local-a-1 --name demo.example.com --yes")
+        #expect(refused.code == 1 && refused.notes.contains("would have no quorum"), "\(refused.text)")
+        #expect(
+            await scene.bench.run("delete instance control-plane-local-c-1 --name demo.example.com --yes").code == 0
+        )
+    }
+}
