@@ -76,7 +76,14 @@ struct Run: Sendable {
                 address: boot.address,
                 exchanges: places.map(\.peers),
                 job: BackgroundJob(on: listening),
-                isNeeded: { try await nodeState.controlPlaneCount() > 1 }
+                isNeeded: {
+                    // A port that the spec gives to etcd's metrics stays theirs.
+                    let clusters = try await nodeState.inputs().config.controlPlane?.etcdClusters ?? []
+                    let isTaken = clusters.flatMap { $0.metricsURLs ?? [] }.contains {
+                        $0.hasSuffix(":\(PeerExchange.port)")
+                    }
+                    return try await nodeState.controlPlaneCount() > 1 && !isTaken
+                }
             )
             let metrics = MetricsWriter(
                 machine: boot.instance,
@@ -223,7 +230,7 @@ struct Run: Sendable {
             idleStore: store,
             peers: place.peers,
             exits: place.exits,
-            rollback: { place.trial.value?.rollback },
+            trial: place.trial,
             summarises: { await reporter.summarises($0, $1) }
         )
     }

@@ -112,4 +112,11 @@ import Testing
         _ = watch.look(view, at: .seconds(62))
         #expect(watch.look(view, at: .seconds(600)).isEmpty)
     }
+
+    @Test(arguments: [true, false]) func aMemberKeepsItsTurnWhileItsSettingsAreOnTrial(isOnTrial: Bool) {
+        var view = MembershipView.threeMembers("3.5.30").during(.restart(member: "b"))
+        view.reports["b"]?.isOnTrial = isOnTrial
+        let step = LeaderStep.next(view, spec: AgentScene.spec("3.5.30", ["a", "b", "c"]), command: nil, token: 1)
+        #expect(step == (isOnTrial ? nil : .endRestart(member: "b")))
+    }
 }

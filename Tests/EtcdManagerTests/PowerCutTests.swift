@@ -138,9 +138,10 @@ import Testing
     @Test func aMemberThatIsCutOffSaysSoAndSoDoTheOthers() async throws {
         var scene = try await Scene(3, seed: 1)
         scene.world.machines[2].group = 1
-        await scene.run(for: 10)
+        await scene.run(for: 70)
         let reports = ["a", "b", "c"].map { scene.world.store.slots["reports/\($0).json"]?.value as? MemberReport }
         #expect(reports.map { $0?.unhealthyPeers } == [["c"], ["c"], nil])
         #expect(reports.map { $0?.isLeaderless } == [nil, nil, true])
+        #expect(reports[2]?.trouble?.message.hasSuffix("has no leader") == true)
     }
 }

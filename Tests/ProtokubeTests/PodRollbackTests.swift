@@ -65,9 +65,9 @@ import Testing
         #expect(leases.holder ?? "" == "")
     }
 
-    @Test func aMachineBootsWithWhatHasWorked() async throws {
+    @Test(arguments: ["v1.34.3", "v1.35.0"]) func aMachineBootsWithWhatHasWorked(image: String) async throws {
         let machine = await working("a")
-        await machine.declare(Self.manifest("fatal"), as: "kube-apiserver")
+        await machine.declare(Self.manifest("fatal", image: image), as: "kube-apiserver")
         try await machine.pods.take(NodePaths.apiServerManifest)
         machine.server.answer(PodMachine.down)
         for _ in 0..<3 { _ = await code(machine.step) }
@@ -131,9 +131,11 @@ import Testing
         let machine = await working("a")
         machine.etcdServes.value = false
         _ = await fail(machine)
+        let handed = await machine.handed()
         machine.etcdServes.value = true
         _ = await code(machine.step)
         #expect(await machine.flag == "fatal")
+        #expect(await machine.handed() != handed, "its back-off ends")
     }
 
     @Test(arguments: [true, false]) func onlyATrialHasADeadline(isOnTrial: Bool) async {
@@ -199,5 +201,26 @@ import Testing
         #expect(await code(step) == (failsAsLeader ? Self.rolledBack : nil))
         #expect(leases.holder == (failsAsLeader ? "a" : ""))
         #expect(await machine.handed(pod)?["spec"]?["flag"]?.string == (failsAsLeader ? "old" : "new"))
+    }
+
+    @Test func aSuccessorHasToLeadBeforeItUnblocksAChange() async throws {
+        let pod = "kube-controller-manager"
+        let machine = PodMachine("a", leases)
+        let step = machine.controllers(
+            RestartTurn(subject: .controllers, leases: leases, identity: "a", api: machine.server) { 3 }
+        )
+        await machine.declare("new", pod)
+        try await machine.pods.start(pod + ".json")
+        await machine.run(pod)
+        #expect(await code(step) == nil)
+        let change = try await machine.recovery.change(of: [pod + ".json"])
+        _ = try leases.write(MachineLease(holder: "gone", note: "trying \(change)"))
+        var codes: Set<String?> = []
+        for _ in 0..<13 {
+            machine.server.lease.value = ["spec": ["holderIdentity": "b_1"]]
+            codes.insert(await code(step))
+            machine.clock.advance(by: .seconds(30))
+        }
+        #expect(codes == ["controller-on-trial", "static-pod-failed"] && leases.holder == "gone")
     }
 }

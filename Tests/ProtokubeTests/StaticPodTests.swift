@@ -62,6 +62,7 @@ import Testing
         for machine in [first, second] {
             await machine.declare("old")
             #expect(await code(machine.step) == nil)
+            #expect(await code(machine.restart) == nil)
             await machine.declare("new")
             #expect(await code(machine.step) == nil)
             #expect(await machine.flag == "old", "an API server that serves waits for its turn")
@@ -77,6 +78,9 @@ import Testing
         #expect(await second.flag == "old", "a change that breaks the first must not reach the second")
         first.server.answer(nil)
         #expect(await code(first.step) == nil)
+        #expect(await code(first.restart) == "api-server-on-trial")
+        #expect(await code(second.restart) == "api-server-turn", "it may yet exit")
+        first.clock.advance(by: .seconds(20))
         #expect(await code(first.restart) == nil)
         #expect(leases.holder == "")
         #expect(await code(second.restart) == "api-server-restarts")
@@ -94,7 +98,7 @@ import Testing
             machine.server.answer(Self.down)
             #expect(await code(machine.step) == "api-server-not-ready")
             machine.server.answer(nil)
-            #expect(await code(machine.restart) == nil)
+            #expect(await code(machine.restart) == "api-server-on-trial")
             #expect(!machine.restart.recess.isUnderWay)
         }
     }
@@ -200,7 +204,8 @@ import Testing
         machine.server.mirror.value = await machine.handed()?.overlaid(with: [
             "status": ["conditions": [["type": "Ready", "status": "True"]]]
         ])
-        #expect(await code(machine.restart) == nil)
+        #expect(await code(machine.restart) == "api-server-on-trial")
+        machine.clock.advance(by: .seconds(20))
         #expect(await code(machine.restart) == nil)
         #expect(machine.runs.value == 7)
     }
@@ -280,8 +285,6 @@ import Testing
         #expect(await machine.handed("kube-scheduler") != nil, "a server that runs keeps its controllers")
         #expect(await machine.handed() != nil)
         serves.value = true
-        machine.server.answer(nil)
-        try await step.converge(SilentObserver())
         machine.server.answer(Self.down)
         try await step.converge(SilentObserver())
         machine.clock.advance(by: .seconds(59))

@@ -48,7 +48,13 @@ struct AddressLease: MachineLeases {
             throw error
         } catch {
             try Task.checkCancellation()
-            guard !(error is WritesRefused), let written = try? await override(by: lease) else { throw error }
+            let refusal = error
+            guard !(refusal is WritesRefused) else { throw refusal }
+            let written: MachineLease?
+            do { written = try await override(by: lease) } catch { throw refusal }
+            guard let written else {
+                throw KubeError(code: 409, reason: "Conflict", message: "another machine has changed the Lease")
+            }
             return written
         }
     }

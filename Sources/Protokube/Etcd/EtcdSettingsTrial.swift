@@ -24,7 +24,10 @@ struct EtcdSettingsTrial: EtcdSupervisor {
     struct Memory {
         /// When etcd was started, or first seen.
         var started: Duration?
-        var servingSince: Duration?
+        /// When it first served after that.
+        var firstServed: Duration?
+        /// Whether it runs with new settings that have yet to prove themselves.
+        var isOnTrial = false
         /// Why the settings that had worked fail now.
         var formerError: String?
         var rollback: Failure?
@@ -55,8 +58,9 @@ struct EtcdSettingsTrial: EtcdSupervisor {
     func process() async throws -> MemberObservation.Process {
         var state = memory.value ?? Memory()
         defer { memory.value = state }
+        state.isOnTrial = false
         var record = try await read()
-        let failed = try await failure(in: &record)
+        let failed = try await failure(in: record)
         let wanted = failed == nil ? declared : record.working ?? failed?.working ?? declared
         let process = try await service(wanted).process()
         let isSettled = record.working == declared && process == .running(isCurrent: true)
@@ -66,22 +70,25 @@ struct EtcdSettingsTrial: EtcdSupervisor {
         let started = state.started ?? now()
         state.started = started
         let isOnTrial = process == .running(isCurrent: true) && failed == nil
-        if await serves() {
-            let since = state.servingSince ?? now()
-            state.servingSince = since
-            state.formerError = nil
-            if isOnTrial, record.working == nil || now() - since >= Self.stableTime {
-                await write(Record(working: declared))
-            }
+        let isServing = await serves()
+        if isServing { state.firstServed = state.firstServed ?? now() }
+        if isServing, !isOnTrial { state.formerError = nil }
+        guard let working = record.working, working != declared else {
+            if isServing, isOnTrial { await write(Record(working: declared)) }
             return process
         }
-        state.servingSince = nil
-        guard let working = record.working, working != declared else { return process }
+        if isServing, !isOnTrial { return process }
+        if isServing, now() - (state.firstServed ?? now()) >= Self.stableTime, await exits(Self.stableTime).isEmpty {
+            await write(Record(working: declared))
+            return process
+        }
+        state.isOnTrial = isOnTrial
         let errors = await exits(now() - started)
         guard EtcdExits.damage(in: errors) == nil else { return process }
         let crash = errors.count >= EtcdExits.loop ? errors.last : nil
         if isOnTrial {
-            let isLate = now() - started >= Self.timeout
+            // Once it has served, the other members are the likelier cause of its silence.
+            let isLate = state.firstServed == nil && now() - started >= Self.timeout
             guard let error = crash ?? (isLate ? "it has not served within three minutes" : nil) else { return process }
             record.failed = .init(
                 settings: declared,
@@ -91,7 +98,7 @@ struct EtcdSettingsTrial: EtcdSupervisor {
                 working: working
             )
             await write(record)
-            state.rollback = try await failure(in: &record).map { report(of: $0, formerError: nil) }
+            state.rollback = try await failure(in: record).map { report(of: $0, formerError: nil) }
             state.formerError = nil
         } else {
             guard let crash else { return process }
@@ -104,19 +111,19 @@ struct EtcdSettingsTrial: EtcdSupervisor {
     }
 
     func ensureRunning(_ start: EtcdStart) async throws {
-        var record = try await read()
-        let failed = try await failure(in: &record)
+        let record = try await read()
+        let failed = try await failure(in: record)
         let working = record.working ?? failed?.working ?? declared
         let isRestart = try await service(declared).process() != .stopped
         // A member that is down with its former settings has nothing to lose.
         let triesDeclared = failed == nil && (isRestart || memory.value?.formerError != nil)
         memory.value?.started = now()
-        memory.value?.servingSince = nil
+        memory.value?.firstServed = nil
         try await service(triesDeclared ? declared : working).ensureRunning(start)
     }
 
     /// How the declared settings have failed on any member; it shares this one's failure with the others.
-    private func failure(in record: inout Record) async throws -> FailedEtcdSettings? {
+    private func failure(in record: Record) async throws -> FailedEtcdSettings? {
         func concerns(_ failed: FailedEtcdSettings?) -> Bool {
             failed?.settings == declared && failed?.generation ?? 0 >= generation
         }

@@ -45,6 +45,14 @@ struct EtcdStartCommand: AsyncParsableCommand {
     }
 
     func start(on node: any NodeWriter, clock: any Clock<Duration>, say: (String) -> Void) async throws {
+        guard try await node.status(of: NodeInputs.path) != nil else {
+            throw Failure(
+                .permanent,
+                code: "not-control-plane",
+                "this machine is no control plane",
+                hint: "run the command on one whose etcd waits"
+            )
+        }
         let names = try await NodeState(node: node).inputs().config.controlPlane?.etcdClusters.map(\.name) ?? []
         func stopped() async throws -> [String] {
             var stopped: [String] = []

@@ -82,6 +82,14 @@ struct RestartTurn: Sendable {
         _ = try await leases.write(lease)
     }
 
+    /// Whether the machine that was trying a change has been deleted.
+    func isOrphaned(_ change: String) async throws -> Bool {
+        guard try await machines() > 1, let lease = try await leases.read(), lease.note == Self.trying(change),
+            !["", identity].contains(lease.holder)
+        else { return false }
+        return try await !hasNode(lease.holder)
+    }
+
     /// Whether a change has worked on some machine.
     func hasPassed(_ change: String) async throws -> Bool {
         try await machines() > 1 ? try await leases.read()?.note == Self.passed(change) : false

@@ -119,7 +119,14 @@ struct StaticPods: Sendable {
 
     /// Hands kubelet a pod as it is currently declared.
     func hand(_ name: String) async throws {
-        if let declared = try await declared(name) { try await hand(declared, as: name) }
+        guard let declared = try await declared(name) else { return }
+        try await working.prepare(for: declared, as: name)
+        try await hand(declared, as: name)
+    }
+
+    /// Hands kubelet the pod that it has once more, which ends its back-off.
+    func renew(_ name: String) async throws {
+        if let handed = try await handed(name) { try await hand(handed.manifest, as: name) }
     }
 
     /// kubelet keeps a UID that a manifest has, and names the pod's log directory after it.

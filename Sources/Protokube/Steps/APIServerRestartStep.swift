@@ -38,15 +38,18 @@ struct APIServerRestartStep: Step {
         if !restart.isUnderWay {
             guard case .outdated = try await pods.podState(of: Self.manifest) else {
                 // protokube may have restarted since it took the turn.
-                if try await turn.isTaken() { try await requireNewServer(hasStopped: true) }
+                let isTaken = try await turn.isTaken()
+                if isTaken { try await requireNewServer(hasStopped: true) }
                 try await api.ready()
-                try await recovery.noteReady(Self.manifest, generation: applied)
+                guard try await recovery.noteReady(Self.manifest, generation: applied) || !isTaken else {
+                    throw onTrial
+                }
                 if let applied { await runs(applied) }
                 restart.end()
                 return try await turn.giveBack(passing: change)
             }
             try await api.ready()
-            try await recovery.noteReady(Self.manifest, generation: nil, isProven: true)
+            try await recovery.noteReady(Self.manifest, generation: nil)
             try await pods.requireSettledKubelet()
             try await turn.take(for: change, isPatient: restart.isPatient())
             await recess.begin(for: holder)
@@ -65,8 +68,15 @@ struct APIServerRestartStep: Step {
         }
         restart.end()
         recess.end(for: holder)
-        if try await pods.podState(of: Self.manifest) == .current { try await turn.giveBack(passing: change) }
+        let isStable = try await recovery.noteReady(Self.manifest, generation: nil)
+        if !isStable, try await turn.machines() > 1 { throw onTrial }
     }
+
+    private var onTrial: Failure {
+        Failure(.waiting, code: "api-server-on-trial", "the new API server has to stay up before the next one restarts")
+    }
+
+    func poll(after failure: Failure) -> Duration? { failure.code == onTrial.code ? .seconds(2) : nil }
 
     /// kubelet replaces the mirror pod when it takes a manifest; a stop alone proves nothing, since it may find an older copy.
     private func requireNewServer(hasStopped: Bool) async throws {

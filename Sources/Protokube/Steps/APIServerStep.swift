@@ -50,7 +50,12 @@ struct APIServerStep: Step {
         if let last = lastMend.value, recovery.now() - last.time < mendingInterval { return last.fault }
         let absence = isDown ? await sandboxImage.absence() : nil
         let mayBeBlamed = absence == nil ? await etcdServes() : false
-        var fault = try await recovery.mend(Self.manifest, isDown: isDown, mayBeBlamed: mayBeBlamed)
+        var fault = try await recovery.mend(
+            Self.manifest,
+            isDown: isDown,
+            isInBackOff: isDown,
+            mayBeBlamed: mayBeBlamed
+        )
         // The former settings are about to start, which the retries after a permanent failure would be slow to notice.
         fault = fault.map { Failure(.waiting, code: $0.code, $0.message, hint: $0.hint) }
         lastMend.value = (recovery.now(), absence ?? fault)

@@ -17,6 +17,13 @@ struct ControllerRestartStep: Step {
     /// Whether a pod has been restarted, and has not been seen ready since.
     let isRestarting = SharedValue<Bool>()
 
+    private enum Trial {
+        /// Without a turn, as on an only control plane.
+        case alone
+        case inTurn
+        case inherited
+    }
+
     let name = "controller-restart"
     let activity = "restarting the controller manager and the scheduler"
     let patience: Duration = .seconds(300)
@@ -35,10 +42,13 @@ struct ControllerRestartStep: Step {
             do { try await restart(name, for: change) } catch let failure as Failure { faults.append(failure) }
         }
         // protokube may have restarted since it took the turn.
-        let isOnTrial = try await turn.isTaken() || isRestarting.value == true
+        let isTaken = try await turn.isTaken()
+        // A successor starts with the declared manifests, and so goes on with the trial of the deleted machine.
+        let isInherited = isTaken ? false : try await turn.isOrphaned(change)
+        let trial: Trial? = isInherited ? .inherited : isTaken ? .inTurn : isRestarting.value == true ? .alone : nil
         for name in try await pods.dependents(.current) {
             do {
-                try await check(name, of: change, generation: applied, isOnTrial: isOnTrial)
+                try await check(name, of: change, generation: applied, trial: trial)
             } catch let failure as Failure { faults.append(failure) }
         }
         if let rollback = faults.first(where: { $0.code == AgentFailure.controlPlaneRollbackCode }) {
@@ -47,7 +57,7 @@ struct ControllerRestartStep: Step {
             throw rollback
         }
         if let fault = faults.first { throw fault }
-        if isOnTrial, let absent = try await pods.dependents(.absent).first { throw notReady(absent) }
+        if trial != nil, let absent = try await pods.dependents(.absent).first { throw notReady(absent) }
         isRestarting.value = false
         try await turn.giveBack(passing: change)
         if let applied { await runs(applied) }
@@ -56,43 +66,49 @@ struct ControllerRestartStep: Step {
     /// Hands over the declared manifest in this machine's turn, which it keeps after a rollback.
     private func restart(_ name: String, for change: String) async throws {
         try await pods.requireSettledKubelet()
-        guard try await isReady(name) else {
-            let fault = try await recovery.mend(name, isDown: true, awaitsReadiness: false)
+        let pod = try await handedPod(name)
+        guard pod?.isReady == true else {
+            let isInBackOff = pod?.isInBackOff == true
+            let fault = try await recovery.mend(name, isDown: true, isInBackOff: isInBackOff, awaitsReadiness: false)
             guard try await pods.podState(of: name) == .current else { throw fault ?? notReady(name) }
             isRestarting.value = true
             return
         }
         if let rollback = try await recovery.rollback(of: name) { throw rollback }
-        try await recovery.noteReady(name, generation: nil, isProven: true)
+        try await recovery.noteReady(name, generation: nil)
         try await turn.take(for: change)
         isRestarting.value = true
         try await pods.hand(name)
     }
 
     /// Judges a pod that runs as declared.
-    private func check(_ name: String, of change: String, generation: Int?, isOnTrial: Bool) async throws {
+    private func check(_ name: String, of change: String, generation: Int?, trial: Trial?) async throws {
         guard let manifest = try await pods.declared(name) else { return }
-        let working = try await pods.working.read(name)
-        let mustLead =
-            if isOnTrial, name == NodePaths.controllerManagerManifest, working?.hasSettings(of: manifest) != true {
-                try await !turn.hasPassed(change)
-            } else { false }
+        var mustLead = trial != nil && name == NodePaths.controllerManagerManifest
+        if mustLead, trial != .inherited {
+            let isKnown = try await pods.working.read(name)?.hasSettings(of: manifest) == true
+            mustLead = isKnown ? false : try await !turn.hasPassed(change)
+        }
         let handedOver = try await pods.handoverTime(of: name) ?? .distantPast
         let standing = mustLead ? try await leadership.standing(of: manifest, handedOver: handedOver) : .proven
-        let isReady = try await isReady(name)
+        let pod = try await handedPod(name)
         let fault = try await recovery.mend(
             name,
-            isDown: !isReady,
+            isDown: pod?.isReady != true,
+            isInBackOff: pod?.isInBackOff == true,
             exitLimit: standing == .leading ? 1 : 2,
             awaitsReadiness: false
         )
-        guard isReady, try await pods.podState(of: name) == .current else {
+        guard pod?.isReady == true, try await pods.podState(of: name) == .current else {
             if let fault { throw fault }
-            if isOnTrial { throw notReady(name) }
+            if trial != nil { throw notReady(name) }
             return
         }
         guard standing == .proven else {
-            if standing == .standby, try await turn.isTaken() { try await leadership.depose(for: manifest) }
+            if standing == .standby, trial != .alone, try await !leadership.depose(for: manifest) {
+                leadership.rounds.value = nil
+                throw try await recovery.reject(name, after: "it has not led, although the leader has often made way")
+            }
             throw Failure(
                 .waiting,
                 code: "controller-on-trial",
@@ -115,9 +131,18 @@ struct ControllerRestartStep: Step {
     /// The name under which the API server knows the pod of a manifest.
     private func mirror(of name: String) -> String { "\(PodRecovery.component(name))-\(turn.identity)" }
 
-    /// Whether the pod that kubelet was last handed is ready, according to its mirror in the API server.
-    private func isReady(_ name: String) async throws -> Bool {
-        guard let pod = try await api.systemPod(mirror(of: name)) else { return false }
-        return try await pods.isHanded(pod, as: name) && pod.isReady
+    /// The mirror of the pod that kubelet was last handed; `nil` if the API server does not have it yet.
+    private func handedPod(_ name: String) async throws -> JSONValue? {
+        guard let pod = try await api.systemPod(mirror(of: name)), try await pods.isHanded(pod, as: name) else {
+            return nil
+        }
+        return pod
+    }
+}
+
+extension JSONValue {
+    fileprivate var isInBackOff: Bool {
+        let status = self["status"]?["containerStatuses"]?.array?.first
+        return status?.member(at: "state.waiting.reason")?.string == "CrashLoopBackOff"
     }
 }

@@ -19,7 +19,9 @@ struct EtcdStep: Step {
     let isServing = SharedValue<Bool>()
 
     /// The failures that only delay a change.
-    private static let delays = ["etcd-turn", "etcd-version-refused", "store-unreadable", "etcd-record-contended"]
+    private static let delays = [
+        "etcd-turn", "etcd-version-refused", "store-unreadable", "etcd-record-contended", "etcd-unhealthy",
+    ]
 
     var name: String { EtcdSteps.name("etcd", of: etcdCluster) }
     var activity: String { "waiting for etcd" }

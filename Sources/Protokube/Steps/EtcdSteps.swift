@@ -30,11 +30,11 @@ struct EtcdSteps {
         idleStore: IdleStore? = nil,
         peers: (any MemberPeers)? = nil,
         exits: EtcdExits? = nil,
-        rollback: @escaping @Sendable () -> Failure? = { nil },
+        trial: SharedValue<EtcdSettingsTrial.Memory> = SharedValue(),
         summarises: @escaping @Sendable (String, BackupSummary?) async -> Void
     ) {
         runner = EtcdMemberRunner(
-            make: { try await site.agent(peers: peers, exits: exits) },
+            make: { try await site.agent(peers: peers, exits: exits) { trial.value?.isOnTrial == true } },
             spec: { try await site.spec() },
             idling: idleStore.map { ($0, site.now) }
         )
@@ -46,7 +46,7 @@ struct EtcdSteps {
                 log: log,
                 generation: generation,
                 serves: { await site.serves() },
-                rollback: rollback
+                rollback: { trial.value?.rollback }
             ),
         ]
         upkeep = [

@@ -12,7 +12,7 @@ struct IdlePodsStep: Step {
     /// Whether this machine's members of all etcd clusters serve, without which an API server does not start.
     let etcdServes: @Sendable () async -> Bool
     let now: @Sendable () -> Duration
-    /// When the API server was first found not to be ready.
+    /// Since when the API server has refused every connection.
     private let silence = SharedValue<Duration>()
 
     let name = "idle-pods"
@@ -21,7 +21,7 @@ struct IdlePodsStep: Step {
     let cadence: Duration = .seconds(10)
     let isEssential = false
 
-    /// Shorter than the 80 s after which kubelet declares the API server dead, and longer than a restart of etcd takes.
+    /// Longer than a restart of the API server takes.
     private static let patience: Duration = .seconds(60)
 
     init(
@@ -37,16 +37,10 @@ struct IdlePodsStep: Step {
     }
 
     func converge(_ observer: any StepObserver) async throws {
-        let isDown: Bool
-        do {
-            try await api.ready()
-            silence.value = nil
-            return
-        } catch {
-            isDown = APIServerStep.isDown(error)
-        }
+        var isDown = false
+        do { try await api.ready() } catch { isDown = APIServerStep.isDown(error) }
         let since = silence.value ?? now()
-        silence.value = since
+        silence.value = isDown ? since : nil
         guard isDown, now() - since >= Self.patience else { return }
         for name in try await pods.dependents() { try await pods.take(name) }
         if await !etcdServes() { try await pods.take(NodePaths.apiServerManifest) }

@@ -76,7 +76,9 @@ import Testing
         let found = try await find(Server(lists: [kind: [Self.webhook]], refusal: refusal))
         #expect(found.problems.count == 1 && found.warnings == [])
         #expect(
-            found.problems.first?.message.hasSuffix("\(refusal); mend it, or run kubectl delete \(kind) policy") == true
+            found.problems.first?.message.hasSuffix(
+                "run kubectl delete \(kind) policy; the API server says: \(refusal)"
+            ) == true
         )
     }
 
@@ -124,11 +126,12 @@ import Testing
     @Test(arguments: [false, true]) func aMemberThatIsCutOffDoesNotCountForTheQuorum(saysSo: Bool) async throws {
         let scene = try await EtcdScene()
         let registers = scene.place("main").registers
-        let slot = Slot.report(of: saysSo ? "c" : "b")
-        let held = try #require(await registers.read(slot))
-        var report = held.value
-        if saysSo { report.isLeaderless = true } else { report.unhealthyPeers = ["c"] }
-        try await registers.write(report, to: slot, replacing: held.version)
+        for member in saysSo ? ["c"] : ["a", "b"] {
+            let held = try #require(await registers.read(.report(of: member)))
+            var report = held.value
+            if saysSo { report.isLeaderless = true } else { report.unhealthyPeers = ["c"] }
+            try await registers.write(report, to: .report(of: member), replacing: held.version)
+        }
         let refused = await scene.bench.run("delete instance control-plane-local-a-1 --name demo.example.com --yes")
         #expect(refused.code == 1 && refused.notes.contains("would have no quorum"), "\(refused.text)")
         #expect(

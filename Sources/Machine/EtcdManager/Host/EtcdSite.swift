@@ -130,7 +130,11 @@ extension EtcdSite {
     public func agent() async throws -> EtcdAgent { try await agent(peers: nil, exits: nil) }
 
     /// The same, with the other members' machines and etcd's journal.
-    package func agent(peers: (any MemberPeers)?, exits: EtcdExits?) async throws -> EtcdAgent {
+    package func agent(
+        peers: (any MemberPeers)?,
+        exits: EtcdExits?,
+        isOnTrial: @escaping @Sendable () -> Bool = { false }
+    ) async throws -> EtcdAgent {
         let (volume, place) = (try await volume(), try await place())
         var dependencies = EtcdAgent.Dependencies(
             registers: registers,
@@ -142,6 +146,7 @@ extension EtcdSite {
             clearStale: { try await clearStale(at: $0) }
         )
         dependencies.peers = peers
+        dependencies.isOnTrial = isOnTrial
         dependencies.exits = { await exits?.errors(within: $0) ?? [] }
         return EtcdAgent(place: place, holder: "\(place.machine)-\(randomID())", dependencies: dependencies)
     }

@@ -146,6 +146,7 @@ extension EtcdAgent {
         report.releases = observation.hasData ? note.releases : nil
         if report.data == .prepared, note.initialised { report.data = .good }
         report.backupInterval = round.spec.backupInterval
+        report.isOnTrial = dependencies.isOnTrial() ? true : nil
         report.isLeaderless = status?.leader == 0 ? true : nil
         if serves { report.unhealthyPeers = await unhealthyPeers(round) }
         if let damage = note.damage, observation.hasData {

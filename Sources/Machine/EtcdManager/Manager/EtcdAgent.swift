@@ -32,6 +32,8 @@ public struct EtcdAgent: Sendable {
         package var peers: (any MemberPeers)?
         /// The errors with which this machine's etcd has exited within the given time, oldest first.
         package var exits: @Sendable (Duration) async -> [String] = { _ in [] }
+        /// Whether this machine's etcd has new settings that have yet to prove themselves.
+        package var isOnTrial: @Sendable () -> Bool = { false }
 
         /// Creates the dependencies.
         public init(

@@ -149,7 +149,7 @@ public enum LeaderStep: Sendable, Equatable {
         _ rules: SafetyRules
     ) -> LeaderStep? {
         let report = view.reports[member]
-        let isDone = view.isHealthy(member) || view.stalled.contains(member)
+        let isDone = view.isHealthy(member) && report?.isOnTrial != true || view.stalled.contains(member)
         if report?.isCurrent == true, report?.isRunning == true, isDone { return .endRestart(member: member) }
         // A member that has lost its data meanwhile is replaced instead, and one that is no longer wanted is removed.
         let isUnwanted = !spec.members.contains(member) && !view.isHealthy(member)

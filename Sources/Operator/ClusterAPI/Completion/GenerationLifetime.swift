@@ -17,6 +17,16 @@ extension Cluster {
     private static let lifetimeDays = 60...3650
 
     var generationLifetimeProblems: [SpecProblem] {
+        // Whoever mistypes the key would believe in a limit that is not there.
+        let right = Self.generationLifetimeAnnotation
+        let mistyped = metadata.annotations.keys.sorted().first {
+            $0 != right && $0.hasPrefix("kopslite") && $0.contains("io/generation-l")
+        }
+        if let mistyped {
+            return [
+                SpecProblem(SpecPath("metadata", "annotations").key(mistyped), "is not known", remedy: "use \(right)")
+            ]
+        }
         guard let text = metadata.annotations[Self.generationLifetimeAnnotation], generationLifetime == nil else {
             return []
         }

@@ -27,6 +27,11 @@ extension ClusterUpdate {
         let isRevised = keyring?.revision != current.manifest.keyringRevision
         if changes.isEmpty, notes.isEmpty, isRevised { changes = [Change("~", "keyring")] }
         if !changes.isEmpty || !notes.isEmpty {
+            if let lifetime = cluster.cluster.generationLifetime {
+                changes.append(Change("~", "expiry: after \(Int(lifetime / 86400)) days"))
+            } else if let lifted = renewal(of: current) {
+                changes.append(Change("~", lifted))
+            }
             return PlanEntry(.modify, PlanEntry.generationKind, changes: changes, notes: notes)
         }
         return renewal(of: current).map { PlanEntry(.modify, PlanEntry.generationKind, changes: [Change("~", $0)]) }

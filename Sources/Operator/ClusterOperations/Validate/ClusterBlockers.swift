@@ -69,7 +69,7 @@ struct ClusterBlockers {
                 !findings.problems.contains(where: { $0.name == name })
             else { continue }
             let kind = webhook?.kind ?? "ValidatingAdmissionPolicyBinding"
-            let text = "blocks \(what): \(message); \(Self.remedy(kind, name))"
+            let text = "blocks \(what); \(Self.remedy(kind, name)); the API server says: \(message)"
             findings.problems.append(.init(kind: kind, name: name, message: text))
         }
         for webhook in webhooks where webhook.spec["failurePolicy"]?.string != "Ignore" {

@@ -38,12 +38,13 @@ package struct EtcdClusterState: Sendable {
         let record = try await place.record()
         let claims = try await place.registers.readReplaceable(.claims).value
         var members: [Member] = []
-        var unhealthy: Set<String> = []
+        // What each member that serves has seen of the others.
+        var witnesses: [String: [String]] = [:]
         for (name, found) in record.members.sorted(by: { $0.key < $1.key }) {
             let report = try await place.registers.readReplaceable(.report(of: name)).value
             let machine = report?.machine ?? claims?.holders["\(name).etcd-\(place.etcdCluster)"]?.machine
             let trouble = machines.trouble(of: report, on: machine)
-            if trouble == nil { unhealthy.formUnion(report?.unhealthyPeers ?? []) }
+            if trouble == nil { witnesses[name] = report?.unhealthyPeers ?? [] }
             members.append(
                 Member(
                     name: name,
@@ -53,8 +54,11 @@ package struct EtcdClusterState: Sendable {
                 )
             )
         }
-        for index in members.indices where members[index].trouble == nil && unhealthy.contains(members[index].name) {
-            members[index].trouble = .isCutOff
+        for (index, member) in members.enumerated() where member.trouble == nil {
+            let others = witnesses.filter { $0.key != member.name }.values
+            if others.count(where: { $0.contains(member.name) }) * 2 > others.count {
+                members[index].trouble = .isCutOff
+            }
         }
         let isRestored = if case .restore? = record.operation { true } else { false }
         self.init(
@@ -113,6 +117,8 @@ package struct EtcdClusterState: Sendable {
                 "etcd is not running on machine \(machine); see its log with "
                     + advice.running("journalctl -u etcd-\(etcdCluster) -n 50", on: machine)
             }
-        return reason.map { "member \(member.name) is not running: \($0)" }
+        return reason.map {
+            "member \(member.name) \(member.trouble == .isCutOff ? "does not serve" : "is not running"): \($0)"
+        }
     }
 }

@@ -31,7 +31,7 @@ package struct MachineHealth: Sendable {
         case isSilent
         /// Its machine works, but etcd is not running there.
         case isDown
-        /// etcd runs, but has no leader, or a member that serves gets no answer from it.
+        /// etcd runs, but has no leader, or most other members that serve get no answer from it.
         case isCutOff
     }
 

@@ -49,6 +49,8 @@ public struct MemberReport: Codable, Sendable, Equatable {
     public var backupInterval: Double?
     /// Whether etcd has answered that it has no leader; `nil` means no.
     package var isLeaderless: Bool?
+    /// Whether etcd has new settings and keeps its turn until they have proven themselves; `nil` means no.
+    package var isOnTrial: Bool?
     /// The other voters that did not serve when this one did; `nil` for none.
     package var unhealthyPeers: [String]?
 
