@@ -112,7 +112,7 @@ def main():
     pod = '{"spec": {"template": {"spec": {"terminationGracePeriodSeconds": 0}}}}'
     run(f"kubectl delete namespace writer; kubectl create deployment judge --image kopslite/page:1; kubectl patch deployment judge -p '{pod}'", limit=200)
     faults = 0
-    with tempfile.NamedTemporaryFile() as log, subprocess.Popen([WRITER, 'run', log.name], stdin=subprocess.PIPE, stderr=subprocess.DEVNULL):
+    with tempfile.NamedTemporaryFile() as log, subprocess.Popen([WRITER, 'run', log.name], stdin=subprocess.PIPE, stderr=subprocess.DEVNULL) as writer:
         require_deployment()
         for harms in choose(seed):
             name = ' + '.join(harm.name for harm in harms)
@@ -124,6 +124,8 @@ def main():
                 print(f'FAULT: {name}: {error}', flush=True)
                 faults += 1
                 must(run('kopslite validate cluster --wait 4m', limit=300))
+        # A write that came after the listing would pass for lost.
+        writer.communicate()
         print(f'measured: {must(run(f"{WRITER} account {log.name}"))}')
     must(run('kopslite validate cluster --wait 4m', limit=300))
     sys.exit(f'{faults} faults' if faults else 0)
