@@ -39,7 +39,7 @@ final class AgentScene: MemberHost {
             if isAway.isThere.withLock(\.self) { throw StoreError.unavailable(url: "memory://", reason: "unplugged") }
             return store
         }
-        let found = VolumeNote(
+        var found = VolumeNote(
             clusterName: "a.example.com",
             etcdCluster: "main",
             id: "0123",
@@ -50,6 +50,7 @@ final class AgentScene: MemberHost {
             alone: members.count == 1,
             releases: release.map { ReleaseRange($0) }
         )
+        if members == ["a"] { found.voters = ["a": .init(incarnation: 1, address: "10.0.0.1")] }
         state = Mutex(State(volume: .mounted(note: found, hasData: true), process: process))
         var record = ClusterRecord(clusterName: "a.example.com", etcdCluster: "main", id: "0123", founder: "a")
         for (number, name) in members.enumerated() {
