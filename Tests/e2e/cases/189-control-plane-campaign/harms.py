@@ -6,7 +6,18 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from machines import ADDRESSES, MACHINES, SHARED, cut_power, inside, journal, must, reboot, run, wait
+from machines import (
+    ADDRESSES,
+    MACHINES,
+    SHARED,
+    cut_power,
+    inside,
+    journal,
+    must,
+    reboot,
+    run,
+    wait,
+)
 
 
 @dataclass
