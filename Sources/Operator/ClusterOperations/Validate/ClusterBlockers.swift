@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import ClusterState
 import Core
 import KubeAPI
-import NodeAPI
 
 /// Finds the webhooks, policies, quotas and aggregated APIs that block a cluster, whoever has installed them.
 ///

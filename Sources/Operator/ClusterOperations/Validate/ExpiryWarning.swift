@@ -2,7 +2,6 @@
 import ClusterAPI
 import ClusterState
 package import Foundation
-import NodeAPI
 import PKI
 import StateStore
 

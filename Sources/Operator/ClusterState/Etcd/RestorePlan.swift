@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import EtcdRecords
 import FoundationEssentials
-import NodeAPI
 
 /// The steps of a restore, shown to the operator before it starts.
 package struct RestorePlan {
