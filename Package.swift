@@ -131,7 +131,7 @@ let commands: [Target.Dependency] =
         "ClusterState", "Convergence", "Core", "Discovery", "EtcdManager", "EtcdRecords", "HTTP", "HostFiles",
         "KopsLite", "KopsTakeover", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "Nodeup",
         "ObjectStores", "Operations", "PKI", "Platform", "Processes", "Protokube", "SpecTasks", "StateStore", "Toolbox",
-        argumentParser, subprocess, system,
+        "Turns", argumentParser, subprocess, system,
     ] + machines + providers
 
 let headerTargets: [Target] = [
@@ -169,6 +169,7 @@ let sharedTargets: [Target] = [
     library("Shared/Convergence", ["Core", collections]),
     library("Shared/KubeAPI", ["Core", "HTTP", "NodeAPI", "Processes", system]),
     library("Shared/Eviction", ["Core", "KubeAPI"]),
+    library("Shared/Turns", ["Core", "HTTP", "KubeAPI", "NodeAPI"], resources: [.embedInCode("upgrade-nodeup.sh")]),
     library("Shared/EtcdRecords", ["Core", "NodeAPI", "Processes", "StateStore", crypto, system]),
 ]
 
@@ -198,6 +199,10 @@ let machineTargets: [Target] = [
         ]
     ),
     library("Machine/Assets", ["Core", "HTTP", "NodeAPI", "NodeBuilders"]),
+    library(
+        "Machine/Peers",
+        ["Core", "HTTP", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "Processes", "Turns", system]
+    ),
     library("Machine/Addons", ["Core", "HTTP", "KubeAPI", "NodeAPI", "PKI"]),
     library(
         "Machine/EtcdManager",
@@ -210,8 +215,8 @@ let machineTargets: [Target] = [
         "Nodeup",
         [
             "Assets", "Convergence", "Core", "Discovery", "HTTP", "HostFiles", "KnownPlatforms", "KubeAPI",
-            "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Platform",
-            "StateStore", argumentParser, system,
+            "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores", "PKI", "Peers", "Platform",
+            "StateStore", "Turns", argumentParser, system,
         ]
     ),
     program(
@@ -219,7 +224,7 @@ let machineTargets: [Target] = [
         [
             "Addons", "CLibYAML", "CMalloc", "Core", "Discovery", "EtcdManager", "EtcdRecords", "Eviction", "HTTP",
             "KnownPlatforms", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores",
-            "PKI", "Platform", "StateStore", argumentParser, log, system,
+            "PKI", "Peers", "Platform", "StateStore", "Turns", argumentParser, log, system,
         ]
     ),
 ]
@@ -258,7 +263,7 @@ let operatorTargets: [Target] = [
         [
             "Addons", "Assets", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence",
             "Core", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeBuilders", "NodeProtocols",
-            "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", system,
+            "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", system,
         ],
         resources: [
             .embedInCode("Machines/UserData/user-data.sh"), .embedInCode("Machines/UserData/install-nodeup.sh"),
@@ -312,8 +317,9 @@ let testTargets: [Target] = [
     ),
     library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"], path: "Tests/EtcdSimulation"),
     program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser], path: "Tests/SimulateEtcd"),
+    testLibrary("TurnTesting", ["Core", "KubeAPI", "NodeAPI", "Turns"]),
     testLibrary("TestSupport", ["NodeTesting", subprocess, system]),
-    testLibrary("CommandTesting", commands + ["NodeTesting", "TestSupport"]),
+    testLibrary("CommandTesting", commands + ["NodeTesting", "TestSupport", "TurnTesting"]),
     tests("ClusterAPI", ["Core", "NodeAPI", "Operations"], resources: [.copy("Golden")]),
     tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
     tests("PKI", [subprocess, system]),
@@ -337,9 +343,10 @@ let testTargets: [Target] = [
         "Nodeup",
         [
             "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS",
-            "NodeTasks", "PKI", "Platform", "StateStore", argumentParser, system,
+            "NodeTasks", "PKI", "Peers", "Platform", "StateStore", "TurnTesting", "Turns", argumentParser, system,
         ]
     ),
+    tests("Turns", ["Core", "KubeAPI", "NodeAPI", "TurnTesting"]),
     tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
     tests("Discovery", ["ClusterAPI", "StateStore", system]),
     tests("Addons", ["Core", "KubeAPI", "PKI"]),
@@ -359,13 +366,13 @@ let testTargets: [Target] = [
         exclude: (["GCE"] + ticketClouds).flatMap { ["\($0)/server", "\($0)/other-clients"] } + ["OpenStack/real"]
     ),
     tests("Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
-    tests("Operations", commands + ["CommandTesting"]),
+    tests("Operations", commands + ["CommandTesting", "TurnTesting"]),
     tests(
         "Protokube",
         [
             "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "EtcdRecords", "HTTP", "KubeAPI", "NodeAPI",
-            "NodeBuilders", "NodeOS", "ObjectStores", "Platform", "StateStore", argumentParser, asn1, crypto, log,
-            system, x509,
+            "NodeBuilders", "NodeOS", "ObjectStores", "Platform", "StateStore", "TurnTesting", "Turns", argumentParser,
+            asn1, crypto, log, system, x509,
         ]
     ),
     tests("KopsLite", commands + ["CommandTesting"], resources: [.copy("Golden")]),

@@ -47,7 +47,8 @@ struct FollowRun: Sendable {
         {
             status?.failure = nil
         }
-        let isReported = try await node.status(of: StatusPublisher.owed) == nil
+        let isAnnounced = await status?.failedGeneration == nil ? true : ChangeGate.isSettled(on: node)
+        let isReported = try await node.status(of: StatusPublisher.owed) == nil && isAnnounced
         guard Self.isDue(lookup, status: status, isReported: isReported, last: last, at: now()),
             try await !isTrying(lookup, last)
         else {
@@ -123,7 +124,7 @@ struct FollowRun: Sendable {
         if lookup.isFollowed, status?.phase == .failed, status?.failedGeneration != nil, isReported { return false }
         guard last.map({ $0.found == lookup.found }) ?? lookup.isFollowed else { return true }
         if status?.failure?.code == DisruptiveChange.code { return false }
-        if status?.failure?.code == CanaryAnnotation.code { return true }
+        if status?.failure?.code == TrialCode.waiting { return true }
         let since = max(last?.began ?? .distantPast, status?.updated ?? .distantPast)
         return now.timeIntervalSince(since) >= TimeInterval(RetryPause.limit.components.seconds)
     }

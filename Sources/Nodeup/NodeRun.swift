@@ -39,6 +39,9 @@ struct NodeRun {
             clock: ContinuousClock()
         )
         if let obstacle = outcome.obstacle { Console.error(ErrorReport(obstacle).text(usage: nil)) }
+        if try await NodeupUpgrade(node: node).due(for: outcome.inputs.config) != nil {
+            Console.error("nodeup: besides these tasks, it will replace itself with the generation's nodeup")
+        }
         let tasks = try NodeGraph.tasks(for: outcome.inputs)
         return try await InputsRun.list(tasks, of: boot, undoing: UndoRecord.read(on: node), on: node).plan(request)
     }
@@ -69,6 +72,7 @@ struct NodeRun {
                 let run = InputsRun(node: node, store: store, reporter: reporter, request: request, options: options)
                 let result = try await converge(boot, with: run)
                 if result.failure == nil || result.isRolledBack { try await NodeStage.noteConverged(on: node) }
+                await reporter.note(try await NodeupUpgrade(node: node).installed())
                 let phase: AgentPhase = result.failure == nil ? .converged : .failed
                 await reporter.end(
                     phase,
@@ -106,13 +110,24 @@ struct NodeRun {
         run.isFirstBoot = sealed == nil && loader.stage == .new && !isAttended && run.request.expected == nil
 
         let former = sealed?.boot == boot ? sealed : nil
-        let trial = trial(of: outcome.inputs, with: run)
+        let trial = SettingsTrial(of: outcome.inputs, after: former?.config, with: run)
         var fallback = try await Fallback.read(on: node)
         let offered = outcome.deferred ?? outcome.inputs.followed.number
         if let fallback, fallback.rollback?.generation == offered, !isAttended || outcome.obstacle != nil {
             return try await trial.rollBack(outcome.inputs, to: fallback)
         }
-        outcome = try await admit(outcome, after: former, by: trial.canary, from: loader)
+        var situation = ChangeGate.Situation(
+            stage: loader.stage,
+            isOnTrial: fallback.map { $0.rollback == nil } ?? false
+        )
+        let isUnconfirmed = try await trial.upgrade.isUnconfirmed()
+        // A new nodeup goes on in the turn of its predecessor.
+        situation.isUrged = isAttended || isUnconfirmed && former?.followed.number == offered
+        let hasReadStore = outcome.obstacle == nil || outcome.deferred != nil
+        if loader.stage != .new, outcome.obstacle == nil {
+            situation.needsNodeup = try await trial.upgrade.due(for: outcome.inputs.config) != nil
+        }
+        outcome = try await admit(outcome, after: former, situation, by: trial.gate, from: loader)
         if let obstacle = outcome.obstacle {
             Console.error(ErrorReport(obstacle).text(usage: nil))
             await run.reporter.warn(obstacle)
@@ -123,34 +138,54 @@ struct NodeRun {
         if isAttended, try await node.status(of: NodePaths.failedManifests) != nil {
             try await node.remove(NodePaths.failedManifests)
         }
-        if fallback == nil, let former, loader.stage != .new,
-            former.config.kubeletSettings != inputs.config.kubeletSettings
-        {
-            fallback = try await trial.fallback(to: former, stage: loader.stage)
+        if fallback == nil, let former, loader.stage != .new {
+            let isChange = former.config.trialSettings != inputs.config.trialSettings || situation.needsNodeup
+            if isUnconfirmed || isChange && outcome.obstacle == nil {
+                fallback = try await trial.fallback(to: former, stage: loader.stage)
+            }
         }
         var result: RunResult
         if let fallback, fallback.rollback == nil || outcome.obstacle == nil {
-            result = try await trial.run(inputs, keeping: fallback)
+            let areCurrent = isUnconfirmed ? hasReadStore : outcome.obstacle == nil && run.request.expected == nil
+            result = try await trial.run(inputs, keeping: fallback, areCurrent: areCurrent)
         } else {
             await run.reporter.note(fallback)
             result = RunResult(try await run.apply(inputs), of: inputs)
-            if result.failure == nil { try await check(&result, of: inputs, at: loader.stage, by: trial) }
+            if result.failure == nil {
+                try await check(&result, of: inputs, at: loader.stage, by: trial)
+                if outcome.obstacle?.code != TrialCode.waiting { result.warning = try await trial.gate.settle() }
+            }
         }
-        result.warning = outcome.obstacle ?? result.warning ?? inputs.facts.podResolver?.warning(in: inputs.config)
+        result.warning = outcome.obstacle ?? result.warning
+        if result.warning == nil, try await trial.upgrade.due(for: inputs.config) != nil {
+            result.warning = Failure(
+                .waiting,
+                code: TrialCode.waiting,
+                "\(boot.instance) has yet to upgrade its nodeup",
+                hint: "it does so by itself when it is its turn"
+            )
+        }
+        result.warning = result.warning ?? inputs.facts.podResolver?.warning(in: inputs.config)
         return result
     }
 
-    /// Keeps the former inputs while another machine tries the new ones, or if their proxy does not work.
+    /// Keeps the former inputs until it is this machine's turn, or if the new ones' proxy does not work.
     private func admit(
         _ outcome: InputLoader.Outcome,
         after former: NodeInputs?,
-        by canary: KubeletCanary,
+        _ situation: ChangeGate.Situation,
+        by gate: ChangeGate,
         from loader: InputLoader
     ) async throws -> InputLoader.Outcome {
         var outcome = outcome
         if let former, loader.stage != .new {
-            let wait = try await canary.admit(from: former.config, to: outcome.inputs.config, isUrged: isAttended)
-            if let wait { outcome = .init(inputs: former, obstacle: wait) }
+            switch try await gate.admit(outcome.inputs, after: former.config, situation) {
+            case .proceeds: break
+            case .waits(let reason): outcome = .init(inputs: former, obstacle: reason)
+            case .takesKeys(let reason):
+                let inputs = Fallback(to: former, earlierSymptoms: []).restored(in: outcome.inputs)
+                outcome = .init(inputs: inputs, obstacle: reason)
+            }
         }
         let refusal = await MachineProxy.change(
             from: EgressProxy.current,
@@ -189,32 +224,6 @@ struct NodeRun {
             result.health = diagnosis.report
             result.isUndecided = !diagnosis.pending.isEmpty
         }
-        // A machine that has lost the race for a trial withdraws its announcement.
-        if try await trial.canary.isOnTrial() { result.warning = try await trial.canary.pass(inputs.config) }
-    }
-
-    private func trial(of inputs: NodeInputs, with run: InputsRun) -> SettingsTrial {
-        var run = run
-        let node = run.node
-        let registry = LiveNodeRegistry(inputs: inputs, node: node, http: CurlClient())
-        return SettingsTrial(
-            node: node,
-            reporter: run.reporter,
-            canary: KubeletCanary(
-                boot: inputs.boot,
-                node: node,
-                registry: registry,
-                cloud: inputs.config.facts,
-                generation: inputs.followed.number
-            ),
-            clock: ContinuousClock(),
-            context: { ProbeContext(required: try NodeRequirements($0), node: node) },
-            apply: { inputs in
-                // The way back is in no plan.
-                defer { run.request.expected = nil }
-                return try await run.apply(inputs, isOnTrial: true)
-            }
-        )
     }
 
     private func boot(on node: LiveNode) async throws -> BootConfig {

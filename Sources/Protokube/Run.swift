@@ -12,6 +12,7 @@ import NodeOS
 import Platform
 import StateStore
 import SystemPackage
+import Turns
 
 /// Wires up protokube for a real machine: its steps, their dependencies and the reports.
 struct Run: Sendable {
@@ -75,6 +76,7 @@ struct Run: Sendable {
             let listener = PeerListenerStep(
                 address: boot.address,
                 exchanges: places.map(\.peers),
+                survey: controlPlaneTurn().survey,
                 job: BackgroundJob(on: listening),
                 isNeeded: {
                     // A port that the spec gives to etcd's metrics stays theirs.
@@ -119,6 +121,8 @@ struct Run: Sendable {
                 ]
             }
             var steps = stages.flatMap(\.self) + etcd.flatMap(\.upkeep)
+            // Workers wait for the turns, so nothing but the API server comes before them.
+            steps += [server.apiServer, turnStep(places, watches, reporter)]
             steps +=
                 server.later + cloud.machines
                 + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)
@@ -192,12 +196,7 @@ struct Run: Sendable {
         let programs = EtcdVersionCache(runner: runner)
         let now = Stopwatch(clock).elapsed
         let declared = DeclaredMembers(clusterState: clusterState, now: now)
-        let api = LocalAPIServer(nodeState: NodeState(node: node), http: http, timeouts: KubeLeases.timeouts)
-        let restartTurn = MemberRestartTurn(
-            leases: KubeLeases(name: MemberRestartTurn.leaseName, api: api, now: { Date() }),
-            identity: boot.instance,
-            clock: clock
-        )
+        let turn = MemberTurn(turn: controlPlaneTurn(), identity: boot.instance, address: boot.address, now: now)
         return names.map { name in
             EtcdPlace(
                 etcdCluster: name,
@@ -212,7 +211,7 @@ struct Run: Sendable {
                 programs: programs,
                 declared: declared,
                 recess: recess,
-                restartTurn: restartTurn,
+                turn: turn,
                 exits: EtcdExits(of: name, runner: runner)
             )
         }
@@ -231,6 +230,7 @@ struct Run: Sendable {
             peers: place.peers,
             exits: place.exits,
             trial: place.trial,
+            turn: place.turn?.defragmentation ?? DefragmentationTurn(),
             summarises: { await reporter.summarises($0, $1) }
         )
     }

@@ -13,6 +13,7 @@ import Testing
 
 @testable import ClusterState
 @testable import LocalProvider
+@testable import TurnTesting
 
 /// Simulated machines with their agents, and the Kubernetes on them; time passes in ticks.
 ///
@@ -39,6 +40,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     static let cluster = "demo.example.com"
     static let bootTicks = 3
     nonisolated let name = "local"
+    nonisolated let leases = FakeTurnAPI()
     private let repository: ClusterRepository
     private let now: Date
     private(set) var machines: [String: Machine] = [:]
@@ -59,6 +61,8 @@ actor Fleet: MachineControl, KubernetesAPI {
     private var followed: Int?
     private var system: TestSystem?
     private var volumes: [JSONValue] = []
+    /// What protokube's live check finds.
+    private var survey = JSONValue.null
 
     init(_ repository: ClusterRepository, now: Date) { (self.repository, self.now) = (repository, now) }
 
@@ -71,6 +75,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func pretend(system: TestSystem?) { self.system = system }
     func pretend(volumes: [JSONValue]) { self.volumes = volumes }
     func pretend(noAnswerFor path: String) { silentPath = path }
+    func pretend(survey: JSONValue) { self.survey = survey }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
 
@@ -132,6 +137,7 @@ actor Fleet: MachineControl, KubernetesAPI {
             (status.role, status.started, status.updated) = (machine.found.role, now, now)
             status.looksForGenerations = true
             status.featureLevel = FeatureLevel.current
+            if agent == "nodeup" { status.programDigest = config.ownNodeup?.sha256 }
             if isBroken { status.workingGenerations = [1] }
             let key = try ClusterLayout(clusterName: Self.cluster).status(of: agent, on: name)
             try await repository.store.write(try status.encoded(), to: key, when: .always)
@@ -233,6 +239,11 @@ actor Fleet: MachineControl, KubernetesAPI {
         if path == "/api/v1/persistentvolumes" { return ["items": .array(volumes)] }
         if path == "/version" { return ["gitVersion": "v1.20.2"] }
         if path == "/api/v1/nodes" { return ["items": .array(nodes.keys.sorted().map(node))] }
+        if path.contains("/kube-system/leases/") { return try leases.object(at: path) ?? .null }
+        if path.hasSuffix("/proxy/control-planes") { return survey }
+        if path.hasPrefix("/api/v1/nodes?labelSelector") {
+            return ["items": .array(nodes.keys.sorted().map(node).filter(\.isControlPlane))]
+        }
         if path.hasPrefix("/api/v1/nodes/") { return node(String(path.dropFirst(14))) }
         guard let name = path.split(separator: "nodeName%3D").dropFirst().first else { return ["items": []] }
         let own = pods.indices.filter { pods[$0] == String(name) }.map { index -> JSONValue in
@@ -248,8 +259,9 @@ actor Fleet: MachineControl, KubernetesAPI {
     private func node(_ name: String) -> JSONValue {
         guard let node = nodes[name] else { return .null }
         let isReady = machines[name].map { $0.isReady || $0.boot != node.boot } ?? true
+        let labels: JSONValue = name.hasPrefix("control-plane") ? ["node-role.kubernetes.io/control-plane": ""] : [:]
         return [
-            "metadata": ["name": .string(name), "annotations": .object(node.annotations)],
+            "metadata": ["name": .string(name), "labels": labels, "annotations": .object(node.annotations)],
             "spec": ["unschedulable": .bool(node.isCordoned)],
             "status": [
                 "conditions": [
@@ -263,6 +275,7 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     func merge(_ patch: JSONValue, into path: String) throws {
         try admit(isChange: true)
+        if path.contains("/leases/") { return try leases.patch(path, with: patch) }
         let name = String(path.dropFirst(14))
         if let value = patch["spec"]?["unschedulable"] { nodes[name]?.isCordoned = value == .bool(true) }
         for (key, value) in patch["metadata"]?["annotations"]?.object ?? [:] {
@@ -272,6 +285,7 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     func create(_ object: JSONValue, in path: String) throws {
         try admit(isChange: true)
+        if path.hasSuffix("/leases") { return try leases.post(object, to: path) }
         let index = try #require(object["metadata"]?["name"]?.string?.last?.wholeNumberValue)
         guard pods.count(where: { $0 != nil }) > minAvailable else {
             let message = "POST \(path): The disruption budget web needs \(minAvailable) healthy pods"

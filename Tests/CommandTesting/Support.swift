@@ -168,6 +168,8 @@ struct TestKube: KubernetesAPI {
         case "/api/v1/pods": return ["items": .array(pods)]
         case "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases": return ["items": .array(leases)]
         case _ where path.hasPrefix("/api/v1/pods?fieldSelector=spec.nodeName"): return ["items": []]
+        case _ where path.hasPrefix("/api/v1/nodes?labelSelector"): return ["items": []]
+        case _ where path.contains("/kube-system/leases/"): return .null
         case _
         where others[path] == nil && ["admissionregistration", "apiservices", "quotas"].contains(where: path.contains):
             return ["items": []]

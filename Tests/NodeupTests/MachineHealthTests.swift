@@ -55,7 +55,7 @@ struct MachineHealthTests {
         #expect(raised == ["NodeupFailed"])
     }
 
-    @Test(arguments: [DisruptiveChange.code, CanaryAnnotation.code, "store-unreadable"])
+    @Test(arguments: [DisruptiveChange.code, TrialCode.waiting, "store-unreadable"])
     mutating func whatARunHasConvergedWithIsNoFailure(code: String) {
         for (index, phase) in [AgentPhase.converged, .acquiring, .acquiring].enumerated() {
             health.note(.run(phase, AgentFailure(code: code, message: "")), at: Fixture.now + Double(index * 100))

@@ -7,6 +7,7 @@ import Synchronization
 import Testing
 
 @testable import Protokube
+@testable import TurnTesting
 
 /// How protokube moves the replicas of the cluster's DNS.
 @Suite struct DNSPlacementTests {

@@ -6,6 +6,8 @@ import HTTP
 import Synchronization
 import SystemPackage
 
+@testable import TurnTesting
+
 /// A minimal etcd and API server behind one HTTP client.
 final class FakeControlPlane: HTTPClient {
     private struct State {

@@ -10,6 +10,7 @@ import StateStore
 import SystemPackage
 
 @testable import Protokube
+@testable import TurnTesting
 
 /// A control-plane machine of a cluster whose state is in a memory store.
 struct Fixture: Sendable {
@@ -158,16 +159,4 @@ struct SilentObserver: StepObserver {
     func progress(_ activity: String) {}
     func partBegan(_ name: String) {}
     func partEnded(_ name: String) {}
-}
-
-extension JSONValue {
-    /// The document after a merge patch (RFC 7386).
-    func merged(with patch: JSONValue) -> JSONValue {
-        guard case .object(let changes) = patch else { return patch }
-        var members = object ?? [:]
-        for (name, value) in changes {
-            members[name] = value == .null ? nil : (members[name] ?? [:]).merged(with: value)
-        }
-        return .object(members)
-    }
 }

@@ -10,8 +10,10 @@ import NodeOS
 import NodeTesting
 import Synchronization
 import SystemPackage
+import Turns
 
 @testable import Protokube
+@testable import TurnTesting
 
 /// An API server whose readiness a test decides.
 final class ScriptedServer: ControlPlaneAPI {
@@ -20,7 +22,6 @@ final class ScriptedServer: ControlPlaneAPI {
     let mirror = SharedValue<JSONValue>()
     /// The controller manager's Lease.
     let lease = SharedValue<JSONValue>()
-    let registered = SharedValue<[String]>()
 
     func answer(_ failure: Failure?) { self.failure.withLock { $0 = failure } }
     func ready() throws { if let failure = failure.withLock({ $0 }) { throw failure } }
@@ -34,9 +35,7 @@ final class ScriptedServer: ControlPlaneAPI {
     }
     func hasNodes() -> Bool { false }
     func servers() -> Int { 1 + (others.value ?? 2) }
-    func nodes() -> [JSONValue] {
-        (registered.value ?? ["a", "b", "other"]).map { ["metadata": ["name": .string($0)]] }
-    }
+    func nodes() -> [JSONValue] { [] }
     func systemPod(_ name: String) -> JSONValue? { mirror.value }
     func change(node name: String, by patch: JSONValue) {}
 }
@@ -63,7 +62,7 @@ struct PodMachine {
     let pods: StaticPods
     let recovery: PodRecovery
 
-    init(_ name: String, _ leases: SharedLease, sandboxImage: String? = nil, machines: Int = 3) {
+    init(_ name: String, _ leases: FakeTurnAPI, sandboxImage: String? = nil, machines: Int = 3) {
         let stamp = SharedValue<Int>()
         pods = StaticPods(
             node: node,
@@ -96,7 +95,7 @@ struct PodMachine {
             api: server,
             pods: pods,
             restart: state,
-            turn: RestartTurn(leases: leases, identity: name, api: server, machines: { machines }),
+            turn: RestartTurn(turn: leases.turn, identity: name, api: server, machines: { machines }),
             recess: AddressSuspension(),
             recovery: recovery,
             runs: { [runs] in runs.value = $0 }
@@ -157,4 +156,11 @@ func failure(_ step: any Step) async -> Failure? {
     } catch {
         return Failure(error, during: step.name)
     }
+}
+
+extension FakeTurnAPI {
+    /// With the Nodes of the tests' control planes.
+    static func controlPlanes() -> FakeTurnAPI { FakeTurnAPI(controlPlanes: ["a", "b", "other"]) }
+
+    var turn: ControlPlaneTurn { ControlPlaneTurn(api: self) { Date(timeIntervalSince1970: 0) } }
 }

@@ -6,12 +6,14 @@ import NodeOS
 import NodeTesting
 import SystemPackage
 import Testing
+import Turns
 
 @testable import Protokube
+@testable import TurnTesting
 
 /// A control plane keeps the manifests that have worked, and goes back to them.
 @Suite struct PodRollbackTests {
-    private let leases = SharedLease()
+    private let leases = FakeTurnAPI.controlPlanes()
     private static let rolledBack = "control-plane-rolled-back"
 
     private static func manifest(_ flag: String, image: String = "v1.34.3", policy: String? = nil) -> JSONValue {
@@ -51,7 +53,7 @@ import Testing
         return await crash(machine)
     }
 
-    @Test(arguments: [1, 3]) func aFatalFlagIsTakenBackAndNamed(machines: Int) async {
+    @Test(arguments: [1, 3]) func aFatalFlagIsTakenBackAndNamed(machines: Int) async throws {
         let machine = await working("a", machines: machines)
         #expect(await fail(machine)?.message.contains("Error: unknown flag; the machine has gone back") == true)
         #expect(await machine.flag == "old")
@@ -59,10 +61,11 @@ import Testing
         await machine.run()
         #expect(await code(machine.restart) == Self.rolledBack)
         #expect(await machine.flag == "old")
-        #expect(!machine.restart.recess.isUnderWay && leases.holder == (machines > 1 ? "a" : nil))
+        #expect(!machine.restart.recess.isUnderWay && leases.holder ?? "" == "", "other purposes may have the turn")
+        #expect(try await leases.turn.state().failures.map(\.machine) == (machines > 1 ? ["a"] : []))
         await machine.declare(Self.manifest("old"), as: "kube-apiserver")
         #expect(await code(machine.restart) == nil)
-        #expect(leases.holder ?? "" == "")
+        #expect(try await leases.turn.state().failures.isEmpty)
     }
 
     @Test(arguments: ["v1.34.3", "v1.35.0"]) func aMachineBootsWithWhatHasWorked(image: String) async throws {
@@ -80,7 +83,7 @@ import Testing
         _ = await fail(first)
         await second.declare(Self.manifest("fatal"), as: "kube-apiserver")
         #expect(await code(second.restart) == "api-server-turn")
-        second.server.registered.value = ["b"]
+        leases.remove("a")
         #expect(await code(second.restart) == "control-plane-change-blocked")
         await second.declare(Self.manifest("corrected"), as: "kube-apiserver")
         #expect(await code(second.restart) == "api-server-restarts")
@@ -173,7 +176,7 @@ import Testing
         let pod = "kube-controller-manager"
         let machine = PodMachine("a", leases)
         let step = machine.controllers(
-            RestartTurn(subject: .controllers, leases: leases, identity: "a", api: machine.server) { 3 }
+            RestartTurn(subject: .controllers, turn: leases.turn, identity: "a", api: machine.server) { 3 }
         )
         func lead(_ holder: String, for seconds: Int) {
             let spec: JSONValue = [
@@ -199,7 +202,7 @@ import Testing
             lead("a_2", for: 14)
         }
         #expect(await code(step) == (failsAsLeader ? Self.rolledBack : nil))
-        #expect(leases.holder == (failsAsLeader ? "a" : ""))
+        #expect(try await leases.turn.state().isUnfinished(.controllers, on: "a") == failsAsLeader)
         #expect(await machine.handed(pod)?["spec"]?["flag"]?.string == (failsAsLeader ? "old" : "new"))
     }
 
@@ -207,14 +210,14 @@ import Testing
         let pod = "kube-controller-manager"
         let machine = PodMachine("a", leases)
         let step = machine.controllers(
-            RestartTurn(subject: .controllers, leases: leases, identity: "a", api: machine.server) { 3 }
+            RestartTurn(subject: .controllers, turn: leases.turn, identity: "a", api: machine.server) { 3 }
         )
         await machine.declare("new", pod)
         try await machine.pods.start(pod + ".json")
         await machine.run(pod)
         #expect(await code(step) == nil)
         let change = try await machine.recovery.change(of: [pod + ".json"])
-        _ = try leases.write(MachineLease(holder: "gone", note: "trying \(change)"))
+        _ = try await leases.turn.take(for: .controllers, on: "gone", at: "", change: change)
         var codes: Set<String?> = []
         for _ in 0..<13 {
             machine.server.lease.value = ["spec": ["holderIdentity": "b_1"]]

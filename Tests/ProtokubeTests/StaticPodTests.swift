@@ -10,8 +10,10 @@ import NodeTesting
 import Synchronization
 import SystemPackage
 import Testing
+import Turns
 
 @testable import Protokube
+@testable import TurnTesting
 
 /// When kubelet has which static pod, and in which order API servers restart.
 @Suite struct StaticPodTests {
@@ -23,7 +25,7 @@ import Testing
     @Test(arguments: [false, true]) func theControllersStartOnceWhenTheAPIServerFirstAnswers(
         overlaps: Bool
     ) async throws {
-        let machine = Machine("a", SharedLease())
+        let machine = Machine("a", FakeTurnAPI.controlPlanes())
         var step = machine.step
         step.overlaps = { overlaps }
         for name in ["kube-apiserver", "kube-scheduler"] { await machine.declare("one", name) }
@@ -44,7 +46,7 @@ import Testing
         ("example.com/pause:3@sha256:ab", "example.com/pause@sha256:ab"),
     ])
     func aSandboxImageThatDoesNotComeIsNamed(name: String, reference: String) async {
-        let machine = Machine("a", SharedLease(), sandboxImage: name)
+        let machine = Machine("a", FakeTurnAPI.controlPlanes(), sandboxImage: name)
         await machine.declare("old")
         await machine.node.change { $0.images["containerd"] = ["registry.k8s.io/pause:3.9"] }
         machine.server.answer(Self.down)
@@ -57,7 +59,7 @@ import Testing
     }
 
     @Test func oneAPIServerAfterTheOtherStartsAnew() async throws {
-        let leases = SharedLease()
+        let leases = FakeTurnAPI.controlPlanes()
         let (first, second) = (Machine("a", leases), Machine("b", leases))
         for machine in [first, second] {
             await machine.declare("old")
@@ -70,7 +72,7 @@ import Testing
         #expect(await code(first.restart) == "api-server-restarts")
         #expect(await first.flag == "new")
         let waiting = await #expect(throws: Failure.self) { try await second.restart.converge(SilentObserver()) }
-        #expect(waiting?.message == "the API server of b restarts once that of a is ready again")
+        #expect(waiting?.message.contains("a has had the turn for a restart of its API server") == true)
 
         first.server.answer(Self.down)
         #expect(await code(first.step) == "api-server-not-ready")
@@ -88,7 +90,7 @@ import Testing
     }
 
     @Test func theAddressLeavesForEveryRestartAndMayThenComeBack() async {
-        let machine = Machine("a", SharedLease())
+        let machine = Machine("a", FakeTurnAPI.controlPlanes())
         await machine.declare("old")
         #expect(await code(machine.step) == nil)
         for flag in ["second", "third"] {
@@ -105,9 +107,9 @@ import Testing
 
     /// As in an upgrade, which changes kubelet and the manifests together.
     @Test func noPodIsReplacedWhileKubeletStarts() async throws {
-        let (leases, pod) = (SharedLease(), "kube-scheduler")
+        let (leases, pod) = (FakeTurnAPI.controlPlanes(), "kube-scheduler")
         let machine = Machine("a", leases)
-        let turn = RestartTurn(subject: .controllers, leases: SharedLease(), identity: "a", api: machine.server) { 1 }
+        let turn = RestartTurn(subject: .controllers, turn: leases.turn, identity: "a", api: machine.server) { 1 }
         let controllers = machine.controllers(turn)
         machine.uptime.value = .seconds(2)
         for name in ["kube-apiserver", pod] { await machine.declare("old", name) }
@@ -127,7 +129,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func anAPIServerThatKeepsItsOldManifestKeepsTheTurn(stops: Bool) async throws {
-        let leases = SharedLease()
+        let leases = FakeTurnAPI.controlPlanes()
         let machine = Machine("a", leases)
         await machine.declare("old")
         _ = await code(machine.step)
@@ -143,8 +145,8 @@ import Testing
     }
 
     @Test func aMachineThatIsGoneHoldsNobodyUp() async throws {
-        let leases = SharedLease()
-        _ = try leases.write(MachineLease(holder: "gone"))
+        let leases = FakeTurnAPI.controlPlanes()
+        _ = try await leases.turn.take(for: .apiServer, on: "gone", at: "", change: "another")
         let machine = Machine("a", leases)
         await machine.declare("old")
         _ = await code(machine.step)
@@ -155,7 +157,7 @@ import Testing
 
     /// So that the API stays available while a cluster grows.
     @Test func theOnlyAPIServerWaitsForAnotherButNotForEver() async throws {
-        let machine = Machine("a", SharedLease())
+        let machine = Machine("a", FakeTurnAPI.controlPlanes())
         await machine.declare("old")
         _ = await code(machine.step)
         await machine.declare("new")
@@ -168,8 +170,8 @@ import Testing
     }
 
     @Test func anAPIServerThatDoesNotRunIsMendedAtOnce() async throws {
-        let leases = SharedLease()
-        _ = try leases.write(MachineLease(holder: "other"))
+        let leases = FakeTurnAPI.controlPlanes()
+        _ = try await leases.turn.take(for: .apiServer, on: "other", at: "", change: "another")
         let machine = Machine("a", leases)
         await machine.declare("wrong")
         _ = await code(machine.step)
@@ -183,7 +185,7 @@ import Testing
     }
 
     @Test func anAPIServerIsOfAGenerationOnceItRunsAsThatSays() async throws {
-        let machine = Machine("a", SharedLease())
+        let machine = Machine("a", FakeTurnAPI.controlPlanes())
         await machine.declare("old")
         let status = AgentStatus(
             agent: "nodeup",
@@ -211,10 +213,10 @@ import Testing
     }
 
     @Test func aSchedulerThatDoesNotStartKeepsTheOthersAsTheyAre() async throws {
-        let (leases, pod) = (SharedLease(), "kube-scheduler")
+        let (leases, pod) = (FakeTurnAPI.controlPlanes(), "kube-scheduler")
         let machines = [Machine("a", leases), Machine("b", leases)]
         let steps = zip(machines, ["a", "b"]).map { machine, name in
-            let turn = RestartTurn(subject: .controllers, leases: leases, identity: name, api: machine.server) { 2 }
+            let turn = RestartTurn(subject: .controllers, turn: leases.turn, identity: name, api: machine.server) { 2 }
             return machine.controllers(turn)
         }
         func start(_ machine: Machine) async throws {
@@ -247,7 +249,7 @@ import Testing
 
     /// kubelet then takes it for another pod, without the back-off of earlier failures.
     @Test func whatIsHandedOverAgainIsAnotherPod() async throws {
-        let machine = Machine("a", SharedLease())
+        let machine = Machine("a", FakeTurnAPI.controlPlanes())
         await machine.declare("same", "kube-scheduler")
         let step = ManifestsStep(pods: machine.pods)
         try await step.converge(SilentObserver())
@@ -263,7 +265,7 @@ import Testing
     }
 
     @Test func onlyWhatCannotRunIsTakenBack() async throws {
-        let machine = Machine("a", SharedLease())
+        let machine = Machine("a", FakeTurnAPI.controlPlanes())
         for name in ["kube-apiserver", "kube-scheduler"] {
             await machine.declare("x", name)
             try await machine.pods.hand(name + ".json")

@@ -14,8 +14,8 @@ struct DeleteInstanceCommand: ContextCommand {
         abstract: "Drain and delete a machine; without --yes, only show what would be deleted.",
         discussion: """
             If the machine is part of the cluster's spec, the next update cluster --yes creates it again, or its \
-            group launches a successor. If it no longer exists, its reports and its Node are cleaned up. A machine \
-            whose etcd members are needed for a quorum is not deleted. A bare-metal machine only leaves the cluster: \
+            group launches a successor. If it no longer exists, its reports and its Node are cleaned up. A control plane \
+            waits for its turn, and is not deleted while the others cannot do without it. A bare-metal machine only leaves the cluster: \
             clean it up with nodeup reset.
             """
     )
@@ -51,8 +51,7 @@ struct DeleteInstanceCommand: ContextCommand {
         var deletion = try await checked(among: launched)
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
         if deletion.isThere {
-            let isControlPlane = launched.contains { $0.name == machine && $0.role == .controlPlane }
-            try await checkWorkloads(of: cluster, isControlPlane: isControlPlane, in: repository, context)
+            try await checkVolumes(of: cluster, in: repository, context)
         }
         guard yes else {
             context.console.line(
@@ -66,7 +65,9 @@ struct DeleteInstanceCommand: ContextCommand {
             return context.console.line("Must specify --yes to delete instance")
         }
         if let found = launched.first(where: { $0.name == machine }) {
+            try await takeTurn(for: found, of: cluster, in: repository, context)
             try await draining.drain(found, of: cluster, in: repository, context)
+            try await takeTurn(for: found, of: cluster, in: repository, context)
             // etcd may have lost another member meanwhile.
             if found.role == .controlPlane {
                 deletion = try await checked(among: cloud.inventory(of: cluster).machines)
@@ -82,10 +83,25 @@ struct DeleteInstanceCommand: ContextCommand {
         }
     }
 
-    /// Refuses to lose volumes, or a control plane while another one reboots.
-    private func checkWorkloads(
+    private func takeTurn(
+        for machine: CloudInventory.Machine,
         of cluster: String,
-        isControlPlane: Bool,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws {
+        guard !draining.cloudonly else { return }
+        try await DeletionTurn.take(
+            for: machine,
+            of: cluster,
+            in: repository,
+            context.world,
+            note: context.console.note
+        )
+    }
+
+    /// Refuses to lose volumes.
+    private func checkVolumes(
+        of cluster: String,
         in repository: ClusterRepository,
         _ context: CommandContext
     ) async throws {
@@ -104,19 +120,6 @@ struct DeleteInstanceCommand: ContextCommand {
             context.world
         )
         if yes { try loss.refuse() }
-        // etcd's reports do not show yet that a member is about to go down.
-        if yes, isControlPlane, !draining.cloudonly, resolved.maintenance?.reboots != nil {
-            let list = try? await context.world.kubeAPI(of: resolved, in: repository).get("/api/v1/nodes")
-            guard let nodes = list?["items"]?.array else {
-                throw CommandFailure(
-                    "the API does not say whether another machine reboots",
-                    remedy: "try again, or add --cloudonly"
-                )
-            }
-            if let reason = RebootCordon.objection(to: machine, among: nodes) {
-                throw CommandFailure(reason, remedy: "wait until it is back, or add --cloudonly")
-            }
-        }
         for line in loss.warnings { context.console.note("warning: \(line)") }
     }
 }

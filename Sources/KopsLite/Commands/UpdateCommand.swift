@@ -113,7 +113,9 @@ struct UpdateClusterCommand: ContextCommand {
     private func refuseChangesInPlace(by request: UpdateRequest, _ context: CommandContext) async throws {
         let update = try ClusterUpdate(request, in: context.world)
         let machines = try await update.rollout(after: update.plan()).groups.flatMap(\.machines)
-        guard let machine = machines.first(where: { $0.cost > .nothing && $0.cost < .drain }) else { return }
+        guard let machine = machines.first(where: { $0.cost > .nothing && $0.cost < .drain && !$0.isOfAgents }) else {
+            return
+        }
         throw CommandFailure(
             "running machines such as \(machine.name) would apply this change without waiting for the template",
             remedy: "add --yes to allow that"

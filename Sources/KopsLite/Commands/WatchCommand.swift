@@ -43,7 +43,7 @@ struct WatchClusterCommand: ContextCommand {
         )
         let cloud = try? context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
         var screen = WatchScreen(console: context.console)
-        let elapsed = context.world.stopwatch()
+        var elapsed = context.world.stopwatch()
         while true {
             let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
             // Machines report an untrusted head themselves.
@@ -62,7 +62,9 @@ struct WatchClusterCommand: ContextCommand {
                 shortages: shortages,
                 now: context.world.now
             )
-            screen.show(view)
+            let change = FollowProgress(cluster: cluster, head: head ?? 0, board: board).change
+            screen.show(view, summary: change.summary)
+            if untilConverged, change.isMoving(at: context.world.now) { elapsed = context.world.stopwatch() }
             if once || (untilConverged && view.isConverged && head != nil) { return }
             let left = timeout.map { $0.duration - elapsed() } ?? .seconds(1)
             guard left > .zero else { throw timedOut(view, of: cluster.name) }

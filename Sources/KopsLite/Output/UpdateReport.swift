@@ -13,6 +13,7 @@ struct UpdateReport {
     /// Says what the changes cost the machines, if that is more than a reload.
     private func printCosts(of plan: UpdatePlan) async throws -> Bool {
         let rollout = try await update.rollout(after: plan)
+        for line in rollout.warnings { console.note("warning: \(line)") }
         guard rollout.groups.contains(where: { $0.cost >= .restart }) else { return false }
         console.line("What it costs the machines:")
         for step in rollout.steps { console.line("  \(step)") }

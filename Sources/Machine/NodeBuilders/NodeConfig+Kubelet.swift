@@ -2,6 +2,7 @@
 import Core
 import FoundationEssentials
 package import NodeAPI
+import StateStore
 
 extension NodeConfig {
     /// A short digest of what can keep kubelet from working: its program and flags, what pods start with,
@@ -24,7 +25,22 @@ extension NodeConfig {
         return String(parts.sorted().joined(separator: "\0").utf8.sha256.prefix(16))
     }
 
-    /// The same configuration with another one's settings for kubelet and the runtime.
+    /// A short digest of all that restarts kubelet, the runtime or an agent, which machines therefore try in turns.
+    package var trialSettings: String {
+        let labels = KubeletLabels(nodeLabels).own.sorted(by: <).map { "\($0)=\($1)" }
+        let proxy = egressProxy?.variables.map { "\($0.name)=\($0.value)" }
+        let login = secretDigests?[SecretStore.fileName(RegistryLogin.secret)]
+        let parts: [[String?]] = [
+            [kubeletSettings, certificateAuthorities[KeysetName.kubernetes], kubeletSigner, login],
+            [network.dnsAddress, network.dnsDomain, network.apiHost, "\(network.apiPort)"],
+            [assets["protokube"]?.sha256, ownNodeup?.sha256],
+            labels, taints, proxy ?? [], cloudRegistries ?? [],
+        ]
+        let text = parts.map { $0.map { $0 ?? "" }.joined(separator: "\0") }.joined(separator: "\n")
+        return String(text.utf8.sha256.prefix(16))
+    }
+
+    /// The same configuration with another one's settings for kubelet and the runtime, and with its agents.
     ///
     /// Keys, authorities and the control plane stay as they are, since they must never go back on one machine alone.
     package func withKubeletSettings(of other: NodeConfig) -> NodeConfig {
@@ -34,7 +50,12 @@ extension NodeConfig {
         config.containerd = other.containerd
         config.sysctls = other.sysctls
         config.tasks = other.tasks
-        for name in ["kubelet", "pause", "cni-plugins", "containerd", "runc"] {
+        config.nodeLabels = other.nodeLabels
+        config.taints = other.taints
+        config.cloudRegistries = other.cloudRegistries
+        config.egressProxy = other.egressProxy
+        config.nodeup = other.nodeup
+        for name in ["kubelet", "pause", "cni-plugins", "containerd", "runc", "protokube"] {
             config.assets[name] = other.assets[name]
         }
         if role == .node { config.kubernetesVersion = other.kubernetesVersion }
@@ -73,13 +94,10 @@ extension NodeConfig {
     }
 }
 
-/// The annotation with which a node tells others that it tries new kubelet settings, and whether they work.
-package enum CanaryAnnotation {
-    package static let name = "kopslite.io/kubelet-settings"
-    /// Names the settings that a node must not apply before its turn in a rolling update.
-    package static let hold = "kopslite.io/kubelet-settings-held"
-    /// The failure code of a machine that waits for such a node, or for its turn.
-    package static let code = "waits-for-canary"
-    /// The failure code of a machine whose kubelet does not work with them.
-    package static let failureCode = "kubelet-unhealthy"
+/// The codes with which a machine reports on a trial.
+package enum TrialCode {
+    /// It waits for its turn, or for its own verdict.
+    package static let waiting = "waits-for-canary"
+    /// Its kubelet does not work.
+    package static let kubeletFailure = "kubelet-unhealthy"
 }

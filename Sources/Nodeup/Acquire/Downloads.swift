@@ -6,6 +6,7 @@ import NodeBuilders
 import NodeOS
 import StateStore
 import SystemPackage
+import Turns
 
 /// Fills the machine's cache of assets.
 struct Downloads {
@@ -22,7 +23,7 @@ struct Downloads {
         besides baked: [String: String],
         on node: any NodeReader
     ) async throws -> [String: Asset] {
-        var assets = config.assets
+        var assets = config.withoutSuccessor.assets
         for (name, asset) in assets where baked[name] == asset.sha256 {
             if try await node.status(of: path(of: asset)) != nil { assets[name] = nil }
         }

@@ -4,6 +4,7 @@ import FoundationEssentials
 import NodeAPI
 import NodeBuilders
 import NodeOS
+import Peers
 import StateStore
 import SystemPackage
 
@@ -16,6 +17,10 @@ struct Fallback: Codable, Sendable {
         var generation: Int
         /// The digest of its settings.
         var settings: String
+        /// The digest that also covers its keys and agents; `nil` from older releases.
+        var change: String?
+        /// Whether it has other agents, which a revert would keep; `nil` means no.
+        var changesAgents: Bool?
         var cause: AgentFailure
         /// Whether the way back has been gone to its end.
         var isFinished = false
@@ -30,6 +35,8 @@ struct Fallback: Codable, Sendable {
     private let lock: AssetLock?
     /// The subjects of the symptoms that the machine had before the change, which is not to blame for them.
     let earlierSymptoms: [String]
+    /// The links of a control plane that worked before the change.
+    var links: [ControlPlaneProbe.Link]?
     var rollback: Rollback?
 
     init(to inputs: NodeInputs, earlierSymptoms: [String]) {
@@ -80,12 +87,15 @@ struct Fallback: Codable, Sendable {
             }
             ?? "the machine has gone back to the settings of generation \(generation)"
         let retry = MachineAdvice(for: boot.clusterName, config.facts).running("nodeup apply", on: boot.instance)
+        let agents =
+            rollback.changesAgents == true
+            ? "if the new agents are the cause, update the cluster with a release that works; otherwise " : ""
         return Failure(
             .permanent,
             code: rollback.cause.code,
             "with generation \(rollback.generation), \(rollback.cause.message); \(outcome)",
             hint:
-                "correct the spec, or run kopslite revert \(generation) --name \(boot.clusterName) --yes; to try again: \(retry)"
+                "\(agents)correct the spec, or run kopslite revert \(generation) --name \(boot.clusterName) --yes; to try again: \(retry)"
         )
     }
 }

@@ -34,7 +34,7 @@ struct KubeletHealth: Sendable {
         let error = await ServiceLog.lastError(of: Self.unit, with: SubprocessRunner())
         throw Failure(
             .transient,
-            code: CanaryAnnotation.failureCode,
+            code: TrialCode.kubeletFailure,
             "kubelet on \(boot.instance) "
                 + (starts.count < Self.starts ? "does not pass its health check" : "exits as soon as it starts")
                 + (error.map { ": \($0)" } ?? ""),

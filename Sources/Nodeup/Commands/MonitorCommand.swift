@@ -21,7 +21,7 @@ struct MonitorCommand: AsyncParsableCommand {
         var monitor = MachineMonitor(
             node: node,
             log: { Console.error("nodeup: \($0)") },
-            client: { try await LiveNodeRegistry(inputs: $0, node: node, http: http).client() }
+            client: { try await $0.apiClient(on: node, http: http) }
         )
         var watch = HealthWatch(
             node: node,

@@ -35,7 +35,7 @@ struct NetworkCommand: AsyncParsableCommand {
             Console.print($0)
         }
         // libcurl would keep using its HTTP/2 connection to an API server that has vanished, so each list has a client.
-        await run.run { try await LiveNodeRegistry(inputs: inputs, node: node, http: CurlClient()).client() }
+        await run.run { try await inputs.apiClient(on: node, http: CurlClient()) }
     }
 
     /// Keeps kube-proxy's hosts file until the machine's inputs change in a way that the pod network has to follow.

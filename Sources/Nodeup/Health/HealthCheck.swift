@@ -9,13 +9,14 @@ struct HealthCheck {
     /// What is asked of the API server.
     enum Scope { case machine, lease, node }
 
-    /// How long a run waits for a verdict.
-    private static let patience = Duration.seconds(120)
-
     var context: ProbeContext
     let scope: Scope
     /// The subjects that do not count.
     var ignored: [String] = []
+    /// How long a run waits for a verdict.
+    var timeout = Duration.seconds(120)
+    /// Adds to the symptoms of each look.
+    var amend: ([Symptom]) async -> [Symptom] = { $0 }
     private var services = ServiceProbe()
     private var lastUnits: [RunningUnit] = []
     /// When each present symptom was first seen, by its subject.
@@ -32,7 +33,7 @@ struct HealthCheck {
     }
 
     mutating func look() async -> Diagnosis {
-        var diagnosis = Diagnosis(symptoms: await symptoms().filter { !ignored.contains($0.subject) })
+        var diagnosis = Diagnosis(symptoms: await amend(symptoms()).filter { !ignored.contains($0.subject) })
         let now = context.uptime()
         let earlier = exchange(&onsets, with: [:])
         for symptom in diagnosis.symptoms {
@@ -57,7 +58,7 @@ struct HealthCheck {
         while true {
             let diagnosis = await look()
             let hasFailed = diagnosis.faults.contains(where: \.concernsSettings)
-            if hasFailed || isFinal(diagnosis) || context.uptime() - start >= Self.patience { return diagnosis }
+            if hasFailed || isFinal(diagnosis) || context.uptime() - start >= timeout { return diagnosis }
             await Self.repair(
                 diagnosis.symptoms.filter { seen.contains($0.subject) && tried.insert($0.subject).inserted },
                 on: node

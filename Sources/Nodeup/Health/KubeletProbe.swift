@@ -27,7 +27,7 @@ struct KubeletProbe {
         guard (try? await context.http.send(KubeletHealth.probe))?.status == 200 else {
             let failure = Failure(
                 .transient,
-                code: CanaryAnnotation.failureCode,
+                code: TrialCode.kubeletFailure,
                 "kubelet does not pass its health check",
                 hint: "run \(restart)"
             )

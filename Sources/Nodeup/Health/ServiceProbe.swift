@@ -62,7 +62,7 @@ struct ServiceProbe {
             hasFailed ? .fault(after: .zero) : .starting,
             of: unit.state == "inactive" ? "stop of \(unit.name)" : unit.name,
             await Self.failure(of: unit, readsLog: hasFailed, in: context),
-            concernsSettings: isCore
+            concernsSettings: isCore || NodeupService.agents.contains(unit.name)
         )
     }
 
@@ -86,6 +86,6 @@ struct ServiceProbe {
             let removal = "rm -f " + NodePaths.managerCheckpoints.joined(separator: " ")
             hint = "if its pods have CPUs of their own, drain the node; then run \(context.command(removal))"
         }
-        return Failure(.transient, code: CanaryAnnotation.failureCode, "kubelet does not stay up" + cause, hint: hint)
+        return Failure(.transient, code: TrialCode.kubeletFailure, "kubelet does not stay up" + cause, hint: hint)
     }
 }

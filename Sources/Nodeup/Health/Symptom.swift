@@ -22,7 +22,7 @@ struct Symptom: Sendable {
     /// What it is about, by which a later look recognises it.
     let subject: String
     let failure: Failure
-    /// Whether the settings of kubelet or of the runtime can cause it.
+    /// Whether the settings or the agents of a trial can cause it.
     var concernsSettings = false
     /// Restores what is nodeup's own, without harm to any pod.
     var repair: Repair?

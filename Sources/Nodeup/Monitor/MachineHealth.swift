@@ -34,7 +34,7 @@ struct MachineHealth: Sendable {
     mutating func note(_ status: AgentStatus, at now: Date) {
         faults = status.faults
         // Waiting for the machine that tries a change first is part of every rollout.
-        let failure = status.failure.flatMap { $0.code == CanaryAnnotation.code ? nil : $0 }
+        let failure = status.failure.flatMap { $0.code == TrialCode.waiting ? nil : $0 }
         let isHeld = failure?.code == DisruptiveChange.code
         if status.phase == .converged || status.phase == .failed {
             let kind: Problem.Kind = status.phase == .failed ? .failure : isHeld ? .drain : .warning

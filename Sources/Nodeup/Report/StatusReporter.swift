@@ -88,6 +88,11 @@ actor StatusReporter: ConvergeObserver {
         if status.failedGeneration != nil { status.generation = fallback?.generation }
     }
 
+    func note(_ program: NodeupUpgrade.Program?) {
+        status.programDigest = program?.sha256
+        status.isPackaged = program?.isPackaged == true ? true : nil
+    }
+
     /// The last verdict on the machine.
     var health: HealthReport? { status.health }
 
@@ -171,7 +176,7 @@ actor StatusReporter: ConvergeObserver {
         guard let bytes = try? await node.read(Self.journal), let last = try? AgentStatus(parsing: bytes) else {
             return
         }
-        if let code = last.failure?.code, code == DisruptiveChange.code || code == CanaryAnnotation.code {
+        if let code = last.failure?.code, code == DisruptiveChange.code || code == TrialCode.waiting {
             hold = last.failure
         } else if last.failure?.code != PodResolver.code {
             // That one is advice; during a run, `validate` would take it for a failure.
@@ -182,6 +187,8 @@ actor StatusReporter: ConvergeObserver {
         status.failedGeneration = last.failedGeneration
         status.workingGenerations = last.workingGenerations
         status.health = last.health
+        status.programDigest = last.programDigest
+        status.isPackaged = last.isPackaged
     }
 
     /// A task that is being retried takes precedence over those that run.

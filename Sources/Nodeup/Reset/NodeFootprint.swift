@@ -42,7 +42,7 @@ enum NodeFootprint {
         ].map { FilePath("/var/lib/kopslite").appending($0 as String) } + [
             "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip", UndoRecord.path, UndoRecord.copies,
             Fallback.path, NodePaths.spareCertificate, PendingReboot.ordered, PendingReboot.triedKernel,
-            ServedLog.directory,
+            ServedLog.directory, ChangeGate.path, NodeupUpgrade.state,
         ]
 
     static let controlPlaneFiles: [FilePath] =

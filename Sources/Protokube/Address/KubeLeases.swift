@@ -84,7 +84,7 @@ struct KubeLeases: MachineLeases {
             written =
                 lease.version == nil
                 ? try await client.create(object, in: Self.collection) : try await client.replace(object, at: path)
-        } catch let error as KubeError where error.message.contains("database space exceeded") {
+        } catch let error as KubeError where error.isEtcdFull {
             throw WritesRefused()
         }
         let result = Self.lease(written)

@@ -7,7 +7,9 @@ struct AddressReleasingEtcd: EtcdSupervisor {
     let etcd: any EtcdSupervisor
     let recess: AddressSuspension
     /// `nil` if there is no other control plane to wait for.
-    let turn: MemberRestartTurn?
+    let turn: MemberTurn?
+    /// Whether the member serves; one that does not restarts without a turn.
+    var serves: @Sendable () async -> Bool = { true }
 
     func process() async throws -> MemberObservation.Process { try await etcd.process() }
     func checkStart() async throws { try await etcd.checkStart() }
@@ -17,9 +19,11 @@ struct AddressReleasingEtcd: EtcdSupervisor {
         guard case .running(isCurrent: false) = try await etcd.process() else {
             return try await etcd.ensureRunning(start)
         }
-        func restart() async throws { try await recess.during { try await etcd.ensureRunning(start) } }
-        guard let turn else { return try await restart() }
-        try await turn.during(restart)
+        try await recess.during { try await etcd.ensureRunning(start) }
+    }
+
+    func admitRestart() async throws {
+        if let turn, await serves() { try await turn.takeForRestart() }
     }
 
     func stop() async throws {

@@ -8,14 +8,14 @@ import NodeBuilders
 import NodeOS
 import StateStore
 import SystemPackage
+import Turns
 
 /// Asks the other control planes what their volumes say, and answers them.
 ///
 /// - Shape: `GET /CLUSTER/etcd/NAME/answers/NONCE.json` over plain HTTP. The ``PeerAnswer`` carries the code that an
 ///   object at that place of the store would have, so it can be neither forged nor replayed. It holds no secret.
 struct PeerExchange: MemberPeers {
-    /// kops' etcd-manager uses the same port between control planes.
-    static let port: UInt16 = 3996
+    static let port = ControlPlaneSurvey.port
     private static let timeouts = Timeouts(connect: .seconds(2), total: .seconds(5), stall: .seconds(5))
 
     let etcdCluster: String

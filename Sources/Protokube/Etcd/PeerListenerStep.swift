@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import NodeOS
+import StateStore
+import Turns
 
-/// Answers the other control planes, whose members may have to start without the store.
+/// Answers the other control planes, whose members may have to start without the store, and whoever asks for a live check.
 struct PeerListenerStep: Step {
     let address: String
     let exchanges: [PeerExchange]
+    var survey: @Sendable () async throws -> ControlPlaneSurvey? = { nil }
     let job: BackgroundJob<Void>
     /// Whether there are other members; a machine without any opens no port.
     let isNeeded: @Sendable () async throws -> Bool
@@ -30,8 +33,9 @@ struct PeerListenerStep: Step {
                 cause: error
             )
         }
-        job.begin { [exchanges] in
+        job.begin { [exchanges, survey] in
             try await listener.run { path in
+                if path == ControlPlaneSurvey.path { return try? await survey().map { try encodeForStore($0) } }
                 for exchange in exchanges {
                     // To the machine that asks, this one is then silent.
                     if let answer = try? await exchange.answer(to: path) { return answer }

@@ -11,6 +11,7 @@ import NodeOS
 import Platform
 import StateStore
 import SystemPackage
+import Turns
 
 /// The cluster of this control plane.
 struct LiveMaintenanceSite: MaintenanceSite {
@@ -19,6 +20,7 @@ struct LiveMaintenanceSite: MaintenanceSite {
     let api: LocalAPIServer
     /// By etcd cluster.
     let members: [String: EtcdMemberRunner]
+    let turn: ControlPlaneTurn
     let cloud: (any InstanceReplacing)?
     let runner: any CommandRunner
     let log: Logger
@@ -79,14 +81,12 @@ struct LiveMaintenanceSite: MaintenanceSite {
                 return (count, "the member \(member) of etcd \(name) does not serve")
             }
         }
-        for subject in RestartTurn.Subject.allCases where count > 1 {
-            if let holder = try await lease(subject.leaseName).read()?.holder,
-                try await nodes().contains(where: { $0.objectName == holder })
-            {
-                return (count, "\(holder) restarts its \(subject.rawValue)")
-            }
-        }
         return (count, try await api.servers() < count ? "not every API server serves" : nil)
+    }
+
+    func takeTurn(for node: JSONValue) async throws -> String? {
+        let address = node["status"]?["addresses"]?.array?.first { $0["type"] == "InternalIP" }?["address"]?.string
+        return try await turn.take(for: .reboot, on: node.objectName, at: address ?? "")?.description
     }
 
     func drain(_ node: String, _ cordon: RebootCordon) async throws -> String? {
@@ -102,6 +102,7 @@ struct LiveMaintenanceSite: MaintenanceSite {
 
     func release(_ node: String, _ cordon: RebootCordon) async throws {
         try await order(nil, on: node, cordon)
+        try await turn.giveBack(.reboot, on: node)
         try await api.client().uncordon(node, after: cordon.description)
     }
 

@@ -19,6 +19,8 @@ protocol MaintenanceSite: Sendable {
     /// The number of declared control planes, and why not all of their etcd members and API servers serve.
     func controlPlanes() async throws -> (count: Int, shortfall: String?)
 
+    /// Takes the control planes' turn for a reboot, which ``release(_:_:)`` gives back; returns why it cannot be had.
+    func takeTurn(for node: JSONValue) async throws -> String?
     /// Cordons a node and asks its pods to leave; returns why it is not empty yet.
     func drain(_ node: String, _ cordon: RebootCordon) async throws -> String?
     func orderReboot(of node: String, _ cordon: RebootCordon) async throws

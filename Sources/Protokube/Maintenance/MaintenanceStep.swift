@@ -56,6 +56,7 @@ extension Run {
             clusterState: ClusterState(boot: boot, witness: witness, open: { try open(boot.store) }),
             api: LocalAPIServer(nodeState: nodeState, http: http, nodes: watches.nodes),
             members: members,
+            turn: controlPlaneTurn(),
             cloud: boot.services.repair,
             runner: runner,
             log: log

@@ -92,6 +92,10 @@ struct Reboots {
         }
         // A rolling update sets its marker and then looks for this cordon, so one of the two sees the other.
         guard RebootCordon(of: node) == cordon else { return }
+        if node.isControlPlane, let obstacle = try await site.takeTurn(for: node) {
+            if now.timeIntervalSince(turn.since) >= Self.patience { try await giveUp(turn, obstacle) }
+            return
+        }
         try await pass.change {
             $0.turn = .init(machine: turn.machine, phase: .rebooting(boot: cordon.boot), since: now)
         }
@@ -123,7 +127,8 @@ struct Reboots {
         }
         // Whoever has decided on it may have ended long ago.
         if !hasRebooted, node.annotation(NodeAnnotation.reboot) != cordon.boot, try await objection() == nil {
-            try await site.orderReboot(of: turn.machine, cordon)
+            let obstacle = node.isControlPlane ? try await site.takeTurn(for: node) : nil
+            if obstacle == nil { try await site.orderReboot(of: turn.machine, cordon) }
         }
         guard isOverdue else { return nil }
         let state = node.isWorking ? "still asks for a reboot" : "has not come back"
@@ -176,11 +181,5 @@ struct Reboots {
                 isWarning: true
             )
         )
-    }
-}
-
-extension JSONValue {
-    fileprivate var isControlPlane: Bool {
-        ["control-plane", "master"].contains { self["metadata"]?["labels"]?["node-role.kubernetes.io/\($0)"] != nil }
     }
 }

@@ -120,6 +120,8 @@ actor Reporter: PipelineReport {
     /// Notes the addresses that gossip has brought to this machine.
     func hears(_ addresses: [String: String]) { status.gossiped = addresses }
 
+    func sees(_ turn: TurnReport?) { status.turn = turn }
+
     func begin(_ steps: [any Step]) {
         status.tasksTotal = steps.count
         // Ready as soon as it reports: the status says how far the control plane is, and `systemctl start` should not

@@ -2,6 +2,7 @@
 import Core
 import KubeAPI
 import NodeBuilders
+import Turns
 
 /// All that protokube watches on its own API server.
 struct ClusterWatches: Sendable {
@@ -12,14 +13,19 @@ struct ClusterWatches: Sendable {
     let routes: RoutePublisher
 
     private static let conditions: FieldMask = ["type": .all, "status": .all]
-    private static let annotations = FieldMask(members: [
-        NodeMarking.annotation: .all, InstancesStep.idAnnotation: .all, NodeAnnotation.eventCordon: .all,
-        NodeAnnotation.updateCordon: .all, NodeAnnotation.reboot: .all,
-    ])
+    private static let annotations = FieldMask(
+        members: Dictionary(
+            uniqueKeysWithValues: ([NodeMarking.annotation, InstancesStep.idAnnotation, NodeAnnotation.reboot]
+                + TrialNode.annotations).map { ($0, .all) }
+        )
+    )
     private static let nodeFields: FieldMask = [
         "metadata": ["creationTimestamp": .all, "labels": .all, "annotations": annotations],
         "spec": ["podCIDR": .all, "providerID": .all, "taints": .all, "unschedulable": .all],
-        "status": ["addresses": .all, "conditions": conditions, "nodeInfo": ["bootID": .all]],
+        "status": [
+            "addresses": .all, "conditions": TrialNode.conditions, "daemonEndpoints": .all,
+            "nodeInfo": ["bootID": .all],
+        ],
     ]
 
     init(client: @escaping @Sendable () async throws -> KubeClient) {

@@ -25,7 +25,7 @@ struct EtcdPlace: EtcdSite {
     let declared: DeclaredMembers
     /// Moves the API servers' address to another machine while this member is stopped.
     var recess = AddressSuspension()
-    var restartTurn: MemberRestartTurn?
+    var turn: MemberTurn?
     var exits: EtcdExits?
     let trial = SharedValue<EtcdSettingsTrial.Memory>()
 
@@ -112,7 +112,12 @@ struct EtcdPlace: EtcdSite {
             serves: { await serves() },
             exits: { await exits?.errors(within: $0) ?? [] }
         )
-        return AddressReleasingEtcd(etcd: supervisor, recess: recess, turn: etcd.members.count > 1 ? restartTurn : nil)
+        return AddressReleasingEtcd(
+            etcd: supervisor,
+            recess: recess,
+            turn: etcd.members.count > 1 ? turn : nil,
+            serves: { await serves() }
+        )
     }
 
     func service(

@@ -9,6 +9,7 @@ import NodeAPI
 struct EtcdSpaceStep: Step {
     let site: any EtcdSite
     let member: EtcdMemberRunner
+    let turn: DefragmentationTurn
     /// Defragmenting a member takes a while, and the pipeline has to keep checking etcd.
     let pass: BackgroundJob<Void>
     let history = SpaceHistory()
@@ -22,7 +23,7 @@ struct EtcdSpaceStep: Step {
     func converge(_ observer: any StepObserver) async throws {
         if let view = await member.lastView {
             pass.begin { [self] in
-                try await site.keepSpace(view, history, pauses: { [member] in member.paused.value = $0 })
+                try await site.keepSpace(view, history, turn: turn, pauses: { [member] in member.paused.value = $0 })
             }
             do {
                 _ = try pass.last

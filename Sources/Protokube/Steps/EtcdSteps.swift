@@ -31,6 +31,7 @@ struct EtcdSteps {
         peers: (any MemberPeers)? = nil,
         exits: EtcdExits? = nil,
         trial: SharedValue<EtcdSettingsTrial.Memory> = SharedValue(),
+        turn: DefragmentationTurn = DefragmentationTurn(),
         summarises: @escaping @Sendable (String, BackupSummary?) async -> Void
     ) {
         runner = EtcdMemberRunner(
@@ -50,7 +51,7 @@ struct EtcdSteps {
             ),
         ]
         upkeep = [
-            EtcdSpaceStep(site: site, member: runner, pass: BackgroundJob(on: backgroundQueue)),
+            EtcdSpaceStep(site: site, member: runner, turn: turn, pass: BackgroundJob(on: backgroundQueue)),
             EtcdProgramStep(site: site),
             EtcdBackupStep(
                 site: site,

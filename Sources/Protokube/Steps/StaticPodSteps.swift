@@ -13,7 +13,9 @@ struct StaticPodSteps {
     /// Withdraws them, and runs before anything that waits for etcd.
     let idle: any Step
     let early: any Step
-    /// Start them once etcd serves, and restart them.
+    /// Starts the API server once etcd serves.
+    let apiServer: any Step
+    /// Start the other pods, and restart all.
     let later: [any Step]
 
     /// A busy API server takes seconds, but the pipeline has to keep looking after etcd.
@@ -29,8 +31,9 @@ struct StaticPodSteps {
         func turn(_ subject: RestartTurn.Subject) -> RestartTurn {
             RestartTurn(
                 subject: subject,
-                leases: KubeLeases(name: subject.leaseName, api: api, now: { Date() }),
+                turn: run.controlPlaneTurn(),
                 identity: run.boot.instance,
+                address: run.boot.address,
                 api: api,
                 machines: { try await nodeState.controlPlaneCount() }
             )
@@ -69,19 +72,19 @@ struct StaticPodSteps {
             now: elapsed
         )
         early = EarlyAPIServerStep(nodeState: nodeState, pods: pods)
+        apiServer = APIServerStep(
+            api: api,
+            pods: pods,
+            restart: restart,
+            sandboxImage: sandboxImage,
+            recovery: recovery,
+            etcdServes: etcdServes,
+            mendingInterval: .seconds(2),
+            overlaps: {
+                try await KubernetesRelease(nodeState.inputs().config.kubernetesVersion).startsPodsWithoutAPI
+            }
+        )
         later = [
-            APIServerStep(
-                api: api,
-                pods: pods,
-                restart: restart,
-                sandboxImage: sandboxImage,
-                recovery: recovery,
-                etcdServes: etcdServes,
-                mendingInterval: .seconds(2),
-                overlaps: {
-                    try await KubernetesRelease(nodeState.inputs().config.kubernetesVersion).startsPodsWithoutAPI
-                }
-            ),
             APIServerRestartStep(
                 api: api,
                 pods: pods,

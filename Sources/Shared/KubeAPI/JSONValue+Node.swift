@@ -26,6 +26,10 @@ extension JSONValue {
 
     package var needsReboot: Bool { trueCondition(NodeConditionType.rebootRequired) != nil }
 
+    package var isControlPlane: Bool {
+        ["control-plane", "master"].contains { self["metadata"]?["labels"]?["node-role.kubernetes.io/\($0)"] != nil }
+    }
+
     package var isCordoned: Bool { self["spec"]?["unschedulable"] == .bool(true) }
 
     package func annotation(_ name: String) -> String? { self["metadata"]?["annotations"]?[name]?.string }

@@ -29,6 +29,9 @@ public struct KubeError: Error, Sendable, Equatable, CustomStringConvertible {
         return code >= 500 || [408, 410, 425, 429].contains(code)
     }
 
+    /// Whether the server takes no writes, because etcd has no space left.
+    package var isEtcdFull: Bool { message.contains("database space exceeded") }
+
     /// The message and the reason.
     public var description: String { "\(message) (\(code == 0 ? "" : "\(code) ")\(reason))" }
 }

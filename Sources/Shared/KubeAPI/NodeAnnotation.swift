@@ -35,12 +35,5 @@ package struct RebootCordon: Equatable, CustomStringConvertible {
         self.init(boot: String(words[1]), turn: turn)
     }
 
-    /// Why a machine has to wait for another one.
-    package static func objection(to machine: String, among nodes: some Sequence<JSONValue>) -> String? {
-        nodes.first { $0.objectName != machine && Self(of: $0) != nil }.map {
-            "\($0.objectName) has its turn for an unattended reboot"
-        }
-    }
-
     package var description: String { "reboot \(boot) \(turn)" }
 }

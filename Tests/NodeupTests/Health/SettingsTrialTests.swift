@@ -6,45 +6,57 @@ import NodeBuilders
 import NodeOS
 import NodeTasks
 import NodeTesting
+import Peers
 import StateStore
 import SystemPackage
 import TestSupport
 import Testing
+import Turns
 
 @testable import Nodeup
+@testable import TurnTesting
 
 /// What a machine does with new settings of kubelet.
 struct SettingsTrialTests {
-    private actor Recorder: NodeRegistry {
-        private(set) var annotation = ""
+    private actor Recorder: CommandRunner {
         private(set) var applied: [NodeConfig] = []
+        /// The exit status of the script that upgrades nodeup.
+        private var status: Int32 = 0
 
         func note(_ config: NodeConfig) { applied.append(config) }
-        func nodes() -> [JSONValue] { [] }
-        func nodes(labelled name: String, _ value: String) -> [JSONValue] { [] }
-        func own() -> JSONValue? { .none }
-        func annotate(_ name: String, _ value: String) { annotation = value }
-        func label(_ name: String, _ value: String) {}
+        func refuseUpgrade() { status = 1 }
+        func result(of command: Command) -> CommandResult {
+            CommandResult(code: status, errors: Array("no plan\n".utf8))
+        }
     }
 
+    private static let previous: FilePath = "/usr/local/bin/.nodeup.previous"
+
+    private let api: FakeTurnAPI
     private let machine: RunningMachine
     private let recorder = Recorder()
     private var new: NodeInputs
 
     init() async throws {
         machine = try await RunningMachine()
+        api = FakeTurnAPI(workers: [machine.inputs.boot.instance])
         new = machine.inputs
         new.followed = .init(number: 7, manifest: "", trust: [])
         new.config.flags["kubelet"] = ["max-pods": "50"]
         new.config.certificateAuthorities["kubernetes-ca"] = "rotated"
     }
 
+    private var said: Trial? { api.trial(of: new.boot.instance) }
+    private var gate: ChangeGate { ChangeGate(new.boot, on: machine.node, api: api, clock: machine.clock) }
+
     /// `effect` is told whether the new settings are being applied.
     private func trial(_ effect: @escaping (Bool) async -> Void) -> SettingsTrial {
         SettingsTrial(
             node: machine.node,
             reporter: StatusReporter(boot: new.boot, node: machine.node, now: { Fixture.now }, publish: { _ in }),
-            canary: KubeletCanary(boot: new.boot, node: machine.node, registry: recorder, generation: 7),
+            gate: gate,
+            reachability: Reachability(gate: gate),
+            upgrade: NodeupUpgrade(node: machine.node, runner: recorder),
             clock: machine.clock,
             context: { try machine.context($0) },
             apply: { inputs in
@@ -65,18 +77,22 @@ struct SettingsTrialTests {
     @Test func settingsThatWorkAreAnnounced() async throws {
         let result = try await run { _ in await machine.restart("kubelet.service") }
         #expect(result.health == HealthReport(.passed) && result.error(isAttended: true) == nil)
-        #expect(await recorder.annotation == "working \(new.config.kubeletSettings)")
+        #expect(said?.phase == .passed && said?.change == new.config.trialSettings)
         #expect(try await Fallback.read(on: machine.node) == nil)
     }
 
-    @Test(.tier(.integration), arguments: ["kubelet.service", "containerd.service"], [1, 5, 20])
+    @Test(
+        .tier(.integration),
+        arguments: ["kubelet.service", "containerd.service", "nodeup-monitor.service"],
+        [1, 5, 20]
+    )
     func aServiceThatExitsIsRolledBack(unit: String, lifetime: Int) async throws {
         let result = try await run { await machine.restart(unit, lifetime: $0 ? lifetime : nil) }
         #expect(result.isRolledBack && result.health?.verdict == .passed)
         #expect(result.failure?.message.contains("does not stay up: Error: its own words;") == true)
         #expect(result.failure?.hint?.contains("kopslite revert 4 ") == true)
         #expect(result.error(isAttended: true) != nil && result.error(isAttended: false) == nil)
-        #expect(await recorder.annotation.hasSuffix("failed 7"))
+        #expect(said?.phase == .failed && said?.generation == 7)
         #expect(machine.clock.sleeps.reduce(.zero, +) < .seconds(120))
         let last = await recorder.applied.last
         #expect(last?.kubeletSettings == machine.inputs.config.kubeletSettings)
@@ -91,12 +107,97 @@ struct SettingsTrialTests {
         #expect(result.isRolledBack && result.failure?.code == "lease-not-renewed")
     }
 
-    @Test func withoutTheAPIServerNothingPassesAndNothingIsRolledBack() async throws {
-        let result = try await run { _ in await machine.set(api: .down) }
+    @Test func withoutTheAPIServerBeforehandNothingPassesAndNothingIsRolledBack() async throws {
+        await machine.set(api: .down)
+        let result = try await run { _ in }
         #expect(result.health?.verdict == .unknown && result.warning?.code == "waits-for-canary")
         #expect(result.error(isAttended: true)?.code == "lease-unknown")
-        #expect(await recorder.annotation == "")
+        #expect(said == nil)
         #expect(await recorder.applied.count == 1)
+    }
+
+    @Test(.tier(.integration)) func anOutageMakesAMachineGoBackButCondemnsNothing() async throws {
+        for _ in 0..<2 {
+            await machine.set(api: .up)
+            let result = try await run { _ in await machine.set(api: .down) }
+            #expect(result.failure == nil && result.warning?.message.contains("will try again") == true)
+            #expect(await recorder.applied.last?.kubeletSettings == machine.inputs.config.kubeletSettings)
+        }
+        #expect(said == nil)
+        #expect(try await Fallback.read(on: machine.node) == nil)
+    }
+
+    @Test(.tier(.integration)) func aChangeThatCutsOffTheAPITwiceIsCondemned() async throws {
+        for isSecond in [false, true] {
+            let result = try await run { await machine.set(api: $0 ? .down : .up) }
+            #expect(result.isRolledBack == isSecond && (said?.phase == .failed) == isSecond)
+            #expect(result.failure?.code == (isSecond ? "cut-off" : nil))
+        }
+    }
+
+    @Test(.tier(.integration), arguments: [true, false])
+    func aWorkerGoesBackIfNoControlPlaneReachesItAnyMore(wasReached: Bool) async throws {
+        let gate = gate
+        let request = gate.trial(.waiting, of: new)
+        _ = try await gate.admission.ask(for: request)
+        _ = try await WaveKeeper(turn: gate.admission.turn) { wasReached ? Set($0) : [] }.pass { api.allNodes }
+        #expect(try await gate.admission.ask(for: request) == nil)
+        try await gate.admission.noteApplied(request)
+        _ = try await WaveKeeper(turn: gate.admission.turn) { _ in [] }.pass { api.allNodes }
+        let result = try await run { _ in }
+        #expect(result.isRolledBack == wasReached && said?.phase == (wasReached ? .failed : .passed))
+    }
+
+    @Test func aControlPlaneMissesOnlyTheLinksThatItHad() async throws {
+        let (inbound, outbound) = (
+            ControlPlaneProbe.Link(to: .etcd("main"), isInbound: true),
+            ControlPlaneProbe.Link(to: .apiServer, isInbound: false)
+        )
+        var inputs = new
+        inputs.config.role = .controlPlane
+        var fallback = Fallback(to: inputs, earlierSymptoms: [])
+        fallback.links = [inbound]
+        let reachability = Reachability(gate: gate) { _ in [inbound: false, outbound: false] }
+        let symptoms = await reachability.amend([], of: inputs, since: fallback)
+        #expect(symptoms.map(\.failure.message) == ["no other control plane reaches etcd main on this machine"])
+    }
+
+    private mutating func declareNodeup() async {
+        await machine.node.change { $0.put("old", at: "/usr/local/bin/nodeup") }
+        new.config.nodeup = ["amd64": Asset(sha256: "new".utf8.sha256, sources: [])]
+    }
+
+    @Test mutating func onlyTheNewNodeupEndsTheTrialOfItsUpgrade() async throws {
+        await declareNodeup()
+        #expect(try await run { _ in }.warning?.message.hasSuffix("goes on with its new nodeup") == true)
+        #expect(said == nil)
+        await machine.node.change { files in
+            files.put("new", at: "/usr/local/bin/nodeup")
+            files.put("old", at: Self.previous)
+        }
+        #expect(try await run { _ in }.warning == nil)
+        #expect(said?.phase == .passed)
+        #expect(try await machine.node.status(of: Self.previous) == nil)
+    }
+
+    @Test(arguments: [true, false]) mutating func aNodeupThatFailsStopsTheGeneration(isAtOnce: Bool) async throws {
+        await declareNodeup()
+        if isAtOnce {
+            await recorder.refuseUpgrade()
+        } else {
+            await machine.node.change { $0.put("new".utf8.sha256 + "\n", at: NodeupUpgrade.state.appending("failed")) }
+        }
+        let result = try await run { _ in }
+        #expect(result.isRolledBack && result.failure?.code == "nodeup-upgrade-failed" && said?.phase == .failed)
+        #expect(result.failure?.hint?.hasPrefix("if the new agents are the cause") == true)
+    }
+
+    @Test mutating func aPackagesNodeupStays() async throws {
+        await machine.node.change { $0.put("old", at: "/usr/bin/nodeup") }
+        new.config.nodeup = ["amd64": Asset(sha256: "new".utf8.sha256, sources: [])]
+        await recorder.refuseUpgrade()
+        #expect(try await run { _ in }.warning == nil)
+        #expect(said?.phase == .passed)
     }
 
     @Test func aChangeIsNotBlamedForAnEarlierFault() async throws {
@@ -104,7 +205,7 @@ struct SettingsTrialTests {
         machine.clock.advance(by: .seconds(60))
         let result = try await run { _ in }
         #expect(result.health?.verdict == .failed && result.failure == nil)
-        #expect(await recorder.annotation == "")
+        #expect(said == nil)
     }
 
     @Test func ifTheWayBackFailsTooBothErrorsStayAndNothingMoreIsTried() async throws {

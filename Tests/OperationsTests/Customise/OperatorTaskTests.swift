@@ -122,37 +122,6 @@ struct OperatorTaskTests {
         try await scene.bench.succeed(UpgradeScene.update)
         let after = try #require(await scene.published().nodes["nodes"])
 
-        let nodes = Nodes()
-        var objections: [String?] = []
-        for name in ["a", "b"] {
-            var boot = try SampleNode(.node, of: SampleSpecs.resolved("")).inputs.boot
-            boot.instance = name
-            let machine = FakeNode()
-            await machine.change { $0.putDirectory("/var/lib/kopslite") }
-            let canary = KubeletCanary(boot: boot, node: machine, registry: Registry(all: nodes, name: name))
-            objections.append(try await canary.admit(from: before, to: after, isUrged: false)?.message)
-        }
-        #expect(objections[0] == nil)
-        #expect(objections[1]?.hasSuffix("a tries them first") == true)
-    }
-
-    private actor Nodes {
-        private(set) var byName: [String: JSONValue] = [:]
-
-        func annotate(_ name: String, with annotations: [String: JSONValue]) {
-            byName[name] = ["metadata": ["name": .string(name), "annotations": .object(annotations)]]
-        }
-    }
-
-    /// An API server that has not seen any label yet.
-    private struct Registry: NodeRegistry {
-        let all: Nodes
-        let name: String
-
-        func nodes() async -> [JSONValue] { Array(await all.byName.values) }
-        func nodes(labelled name: String, _ value: String) -> [JSONValue] { [] }
-        func own() async -> JSONValue? { await all.byName[name] }
-        func annotate(_ key: String, _ value: String) async { await all.annotate(name, with: [key: .string(value)]) }
-        func label(_ key: String, _ value: String) {}
+        #expect(before.trialSettings != after.trialSettings)
     }
 }

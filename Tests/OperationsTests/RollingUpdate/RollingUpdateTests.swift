@@ -7,6 +7,7 @@ import Operations
 import StateStore
 import TestSupport
 import Testing
+import Turns
 
 @testable import ClusterOperations
 @testable import ClusterState
@@ -278,7 +279,7 @@ import Testing
         try await world.bench.edit("ig nodes", "  role:", "  kubelet: {maxPods: 50}\n  role:")
         world.answer = "n"
         try await world.succeed("\(Self.reconcile) --yes --interactive")
-        let held = await world.fleet.nodes.filter { $1.annotations.keys.contains(CanaryAnnotation.hold) }
+        let held = await world.fleet.nodes.filter { $1.annotations.keys.contains(TrialNode.holdAnnotation) }
         #expect(held.keys.sorted() == ["nodes-2", "nodes-3"])
         try await world.succeed("\(Self.roll) --abort --yes")
         try await world.expectTidy(workers: 3)

@@ -66,6 +66,8 @@ extension MaintainedCluster: MaintenanceSite, MachineLeases {
         return (all.count, troubles.contains(.memberDown) || !all.allSatisfy(\.isUp) ? "a member is down" : nil)
     }
 
+    func takeTurn(for node: JSONValue) -> String? { troubles.contains(.turnTaken) ? "another has the turn" : nil }
+
     func drain(_ node: String, _ cordon: RebootCordon) async throws -> String? {
         try await admit()
         if machines[node]?.cordon == nil { machines[node]?.cordon = cordon }
@@ -84,6 +86,7 @@ extension MaintainedCluster: MaintenanceSite, MachineLeases {
         require(others.allSatisfy { $0.isUp && $0.order != "\($0.boot)" }, "one machine is away at a time")
         require(others.allSatisfy { $0.unprovenFor == 0 }, "the last machine has been seen to work")
         require(machines[node]?.role == .node || !troubles.contains(.memberDown), "etcd keeps its quorum")
+        require(machines[node]?.role == .node || !troubles.contains(.turnTaken), "control planes share one turn")
         machines[node]?.order = cordon.boot
     }
 

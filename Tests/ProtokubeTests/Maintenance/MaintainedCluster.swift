@@ -37,6 +37,7 @@ final class MaintainedCluster: @unchecked Sendable {
 
     enum Trouble: CaseIterable {
         case windowClosed, budgetSpent, memberDown, rollingUpdate, restore, partialListing, apiDown, firstCutOff
+        case turnTaken
     }
 
     private struct Crash: Error {}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Clouds
 package import ClusterAPI
-package import Core
+import Core
 
 /// DigitalOcean, where an update launches the machines.
 package struct DigitalOceanProvider: TicketProvider {
@@ -41,8 +41,6 @@ package struct DigitalOceanProvider: TicketProvider {
         spec.image = spec.image ?? Self.image
         spec.machineType = spec.machineType ?? "s-2vcpu-4gb"
     }
-
-    package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] { [:] }
 
     package func problems(in check: ClusterCheck) -> [SpecProblem] {
         let spec = check.full

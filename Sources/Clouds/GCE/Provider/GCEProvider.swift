@@ -2,7 +2,7 @@
 
 package import Clouds
 package import ClusterAPI
-import Core
+package import Core
 import GCEMachine
 import ObjectStores
 
@@ -60,6 +60,12 @@ package struct GCEProvider: CloudProvider {
     )
 
     package let options = [ProviderOption("gce-service-account", field: "spec.cloudConfig.gceServiceAccount")]
+
+    package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] {
+        spec.cloudSettings.part("cloudConfig")?.values.filter {
+            ["gceServiceAccount", "gceUseStartupScript"].contains($0.key)
+        } ?? [:]
+    }
 
     package let registries = ["*.pkg.dev", "gcr.io", "*.gcr.io"]
     package let timeServers = ["169.254.169.254"]

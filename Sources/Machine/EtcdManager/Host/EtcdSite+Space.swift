@@ -13,12 +13,17 @@ extension EtcdSite {
         _ history: SpaceHistory,
         pauses: @escaping @Sendable (String?) -> Void
     ) async throws {
-        try await SpaceKeeper(
-            etcd: try await gateway(),
-            history: history,
-            growth: growth,
-            now: now,
-            pauses: pauses
-        ).pass(view)
+        try await keepSpace(view, history, turn: DefragmentationTurn(), pauses: pauses)
+    }
+
+    package func keepSpace(
+        _ view: MembershipView,
+        _ history: SpaceHistory,
+        turn: DefragmentationTurn,
+        pauses: @escaping @Sendable (String?) -> Void
+    ) async throws {
+        var keeper = SpaceKeeper(etcd: try await gateway(), history: history, growth: growth, now: now, pauses: pauses)
+        keeper.turn = turn
+        try await keeper.pass(view)
     }
 }

@@ -10,6 +10,8 @@ public protocol EtcdSupervisor: Sendable {
     func ensureRunning(_ start: EtcdStart) async throws
     /// Stops etcd and waits until it has exited; does nothing if it is not running.
     func stop() async throws
+    /// Throws if a running etcd may not be interrupted for a restart now.
+    func admitRestart() async throws
     /// Throws if no binary of the declared release can be started.
     func checkStart() async throws
     /// Throws if the installed etcd is not the declared release, even if etcd can still run.
@@ -17,6 +19,9 @@ public protocol EtcdSupervisor: Sendable {
 }
 
 extension EtcdSupervisor {
+    /// Does nothing: etcd's own record decides.
+    public func admitRestart() async throws {}
+
     /// Does nothing: whoever starts etcd knows its binary.
     public func checkStart() async throws {}
     /// Does nothing: whoever starts etcd knows its binary.
@@ -93,6 +98,7 @@ public struct MemberMachine: MemberHost {
     public func checkStart() async throws { try await supervisor.checkStart() }
     /// Makes sure that etcd runs as declared, after letting its volume grow.
     public func start(_ start: EtcdStart) async throws {
+        try await supervisor.admitRestart()
         if (try? await volume.needsRemount()) == true {
             let wasTried = pause.wasTried.withLock { wasTried in
                 defer { wasTried = true }

@@ -9,6 +9,7 @@ public struct SpaceKeeper: Sendable {
     private let growth: String
     private let now: @Sendable () -> Duration
     private let pauses: @Sendable (String?) -> Void
+    var turn = DefragmentationTurn()
 
     /// Creates a keeper.
     ///
@@ -75,11 +76,14 @@ public struct SpaceKeeper: Sendable {
         )
         switch step {
         case .defragment(let member):
-            guard let endpoint = view.reports[member]?.clientURL else { return false }
+            guard let report = view.reports[member] else { return false }
+            // A full etcd serves nobody, and could not note a turn either.
+            if !isFull, await !turn.take(report) { return false }
             history.paused(member, at: now())
             pauses(member)
             defer { pauses(nil) }
-            try await etcd.defragment(endpoint)
+            try await etcd.defragment(report.clientURL)
+            if !isFull { await turn.giveBack(report) }
         case .handOver(let leader, let heir):
             guard let endpoint = view.reports[leader]?.clientURL, let id = view.statuses[heir]?.memberID else {
                 return false

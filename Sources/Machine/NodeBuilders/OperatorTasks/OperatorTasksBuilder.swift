@@ -10,7 +10,7 @@ struct OperatorTasksBuilder: NodeBuilder {
         guard let declared = context.config.tasks else { return [] }
         let files = try (FileAssetsBuilder().tasks(for: context) + SecretsBuilder().tasks(for: context)).map(\.id)
         let packages = try PackagesBuilder().tasks(for: context).map(\.id) + [.service(context.runtimeService)]
-        return try declared.map { entry in
+        return try declared.filter { $0.field != OperatorTask.successorField }.map { entry in
             var entry = entry
             if entry.isVolumeMount, context.facts.isContainer, let unit = entry.task["service"]?["definition"]?.string {
                 // For a path below /dev, systemd would wait for udev, which does not run in a container.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package import Core
+import Core
 import NodeAPI
 
 /// How many machines of an instance group are updated at the same time.
@@ -43,31 +43,4 @@ extension RollingUpdateSpec: SpecObject {
         fields.field("maxSurge", &maxSurge)
         fields.field("maxUnavailable", &maxUnavailable)
     }
-}
-
-/// A number of machines, or a percentage of a group.
-public struct MachineCount: Sendable, Equatable, CustomStringConvertible {
-    package let value: Int
-    let isPercentage: Bool
-
-    /// Parses `3` or `25%`; `nil` for anything else.
-    public init?(_ text: String) {
-        isPercentage = text.hasSuffix("%")
-        guard let value = Int(isPercentage ? String(text.dropLast()) : text), (0...(isPercentage ? 100 : 1000)) ~= value
-        else { return nil }
-        self.value = value
-    }
-
-    /// The number for a group, which is at most the group's size.
-    public func of(_ size: Int, roundingUp: Bool) -> Int {
-        min(size, isPercentage ? (size * value + (roundingUp ? 99 : 0)) / 100 : value)
-    }
-
-    /// `3` or `25%`.
-    public var description: String { "\(value)\(isPercentage ? "%" : "")" }
-}
-
-extension MachineCount: SpecText {
-    package static var shape: String { "a number of machines, or a percentage such as 25%" }
-    package var encoded: JSONValue { isPercentage ? .string(description) : .int(value) }
 }

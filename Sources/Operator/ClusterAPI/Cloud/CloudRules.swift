@@ -64,9 +64,7 @@ extension CloudRules {
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] { [] }
     package func warnings(in check: ClusterCheck) -> [SpecProblem] { [] }
     package func problem(ofStore url: String) -> SpecProblem? { nil }
-    package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] {
-        spec.cloudSettings.part("cloudConfig")?.values ?? [:]
-    }
+    package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] { [:] }
     package func issuer(of cluster: Cluster) -> String? { nil }
     package func noticeQueue(of cluster: Cluster) -> String? { nil }
     package func terminationSettings(of cluster: Cluster) -> TerminationSettings { TerminationSettings() }

@@ -34,6 +34,8 @@ public struct ResolvedCluster: Sendable, Equatable {
     package var addonNeeds: [AddonNeeds] = []
     /// The architectures of each group, by its name, where more is known of them than the specs say.
     package var foundArchitectures: [String: [Architecture]] = [:]
+    /// By instance group, the digests under which earlier releases have launched machines, by today's for the same settings.
+    package var launchAliases: [String: [String: String]] = [:]
     /// `nil` unless the cluster is being taken over from kops.
     package var takeover: Takeover?
     /// `nil` unless the cluster has come from kops.

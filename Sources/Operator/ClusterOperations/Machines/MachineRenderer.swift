@@ -73,45 +73,10 @@ struct MachineRenderer {
     /// What a cloud's machines in a group cannot change once they are launched, other than their image and zone.
     func digest(of group: InstanceGroup) throws -> LaunchDigest {
         let spec = cluster.cluster.spec
-        var parts: [LaunchDigest.Part: [String: JSONValue]] = [
-            .additionalUserData: [:], .disk: [:], .machineType: [:],
-            .setting: ["isPrivate": .bool(spec.subnets(of: group).contains { $0.type == .private })],
-            .sshKey: ["key": .string(spec.cloudSettings.text("sshKeyName") ?? cluster.sshCredential?.line ?? "")],
-            .nodeup: ["sha256": .string(nodeup(of: group.metadata.name)?.sha256 ?? "")],
-            .readerKey: ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")],
-        ]
-        for (field, value) in cluster.rules.launchSettings(of: spec) { parts[.setting]?[field] = value }
-        if spec.hasIPv6(group) { parts[.setting]?["hasIPv6"] = .bool(true) }
-        for (field, value) in group.document["spec"]?.object ?? [:] {
-            if let part = LaunchDigest.Part(ofGroupField: field) { parts[part]?[field] = value }
-        }
-        return try parts.reduce(into: LaunchDigest()) { digest, part in
-            digest[part.key] = String(try JSONValue.object(part.value).encoded(pretty: false).sha256.prefix(8))
-        }
-    }
-}
-
-extension LaunchDigest.Part {
-    /// The part that a field of an instance group belongs to; `nil` if a change of the field needs no new machines.
-    init?(ofGroupField field: String) {
-        switch field {
-        // Running machines follow these.
-        case "containerd", "fileAssets", "kubelet", "nodeLabels", "packages", "sysctlParameters", "taints": return nil
-        // These concern only the group.
-        case "capacityRebalance", "cloudLabels", "compressUserData", "externalLoadBalancers", "instanceProtection",
-            "manager", "maxInstanceLifetime", "maxSize", "minSize", "role", "rollingUpdate", "suspendProcesses",
-            "warmPool":
-            return nil
-        // The cloud resolves these.
-        case "image", "subnets", "zones": return nil
-        case "additionalUserData": self = .additionalUserData
-        case "machineType", "mixedInstancesPolicy": self = .machineType
-        case "rootVolumeDeleteOnTermination", "rootVolumeEncryption", "rootVolumeEncryptionKey", "rootVolumeIops",
-            "rootVolumeOptimization", "rootVolumeSize", "rootVolumeThroughput", "rootVolumeType", "volumeMounts",
-            "volumes":
-            self = .disk
-        // Any other field needs new machines, so that none is overlooked.
-        default: self = .setting
-        }
+        var parts = LaunchSettings(of: group, in: cluster).parts
+        parts[.sshKey] = ["key": .string(spec.cloudSettings.text("sshKeyName") ?? cluster.sshCredential?.line ?? "")]
+        parts[.nodeup] = ["sha256": .string(nodeup(of: group.metadata.name)?.sha256 ?? "")]
+        parts[.readerKey] = ["id": .string(try keyring?.key(of: SecretReader(group.spec.role.role)).id ?? "")]
+        return try LaunchAliases.applying(cluster.launchAliases[group.metadata.name], to: LaunchDigest(hashing: parts))
     }
 }

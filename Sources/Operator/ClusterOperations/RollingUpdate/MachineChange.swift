@@ -5,16 +5,33 @@ import ClusterAPI
 import Core
 import NodeBuilders
 import StateStore
+import Turns
 
 /// What it takes to bring one machine up to date, and why.
 struct MachineChange: Sendable, Equatable {
     var cost = MachineCost.nothing
     var reason = ""
+    /// Whether nothing but its agents restarts.
+    var isOfAgents = false
 }
 
 extension MachineChange {
     /// The most expensive difference between two configurations.
     init(from old: NodeConfig, to new: NodeConfig) {
+        self.init(besidesAgentsFrom: old.withoutAgents, to: new.withoutAgents)
+        if old.assets["protokube"]?.sha256 != new.assets["protokube"]?.sha256 { add(agent: "protokube") }
+    }
+
+    /// Adds the upgrade of an agent, which is done in place.
+    mutating func add(agent: String) {
+        if cost < .restart {
+            self = MachineChange(cost: .restart, reason: "it gets a new \(agent)", isOfAgents: true)
+        } else if cost < .replace {
+            reason += isOfAgents ? " and \(agent)" : "; it gets a new \(agent)"
+        }
+    }
+
+    private init(besidesAgentsFrom old: NodeConfig, to new: NodeConfig) {
         switch DisruptiveChange(from: old, to: new) {
         case .replacement(let reason): self.init(cost: .replace, reason: reason)
         case .drain(let reason): self.init(cost: .drain, reason: reason)
@@ -95,5 +112,16 @@ extension MachineChange {
         let changed: [NodeFile] = after.filter { !before.contains($0) } + before.filter { !after.contains($0) }
         let file = changed.first { new.controlPlaneFiles.contains($0.path) || $0.path.contains(".service.d/") }
         return file.map { "\($0.path) changes" }
+    }
+}
+
+extension NodeConfig {
+    /// Without the agents, and without the size of the waves, which costs a machine nothing.
+    fileprivate var withoutAgents: NodeConfig {
+        var config = withoutSuccessor
+        config.assets["protokube"] = nil
+        config.nodeup = nil
+        config.maxUnavailable = nil
+        return config
     }
 }

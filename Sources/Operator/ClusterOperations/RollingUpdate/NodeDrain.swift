@@ -4,6 +4,7 @@ import Core
 import Eviction
 import KubeAPI
 import NodeBuilders
+import Turns
 
 /// Takes nodes out of service as `kubectl drain --ignore-daemonsets --delete-emptydir-data --force` does, and back.
 struct NodeDrain {
@@ -45,8 +46,8 @@ struct NodeDrain {
     func uncordon(_ name: String, isReplaced: Bool = false) async throws {
         guard let annotations = try await node(name)?["metadata"]?["annotations"]?.object else { return }
         let names =
-            [Self.annotation, NodeAnnotation.reboot]
-            + (isReplaced ? [RolloutPlanner.needsUpdate, CanaryAnnotation.name] : [])
+            [Self.annotation, NodeAnnotation.reboot, TrialNode.holdAnnotation]
+            + (isReplaced ? [RolloutPlanner.needsUpdate] + ReleasedHold.traces : [])
         let removed = annotations.filter { names.contains($0.key) }.mapValues { _ in JSONValue.null }
         guard !removed.isEmpty else { return }
         var patch: [String: JSONValue] = ["metadata": ["annotations": .object(removed)]]
@@ -56,9 +57,16 @@ struct NodeDrain {
 
     /// Names the kubelet settings that a node has to leave to a rolling update; `nil` for none.
     func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
-        guard let node, node["metadata"]?["annotations"]?[CanaryAnnotation.hold]?.string != settings else { return }
-        let marks = JSONValue.object([CanaryAnnotation.hold: settings.map(JSONValue.string) ?? .null])
-        try await api.merge(["metadata": ["annotations": marks]], into: Self.path(name))
+        guard let node else { return }
+        var marks = [TrialNode.holdAnnotation: settings.map(JSONValue.string) ?? .null]
+        if ReleasedHold.isOn(TrialNode(node)) {
+            // The rolling update takes the machine out of the waves, or leaves it to them.
+            guard settings != nil else { return }
+            marks[Trial.annotation] = .some(.null)
+        } else if node.annotation(TrialNode.holdAnnotation) == settings {
+            return
+        }
+        try await api.merge(["metadata": ["annotations": .object(marks)]], into: Self.path(name))
     }
 
     /// Tells a drained machine to end a boot.

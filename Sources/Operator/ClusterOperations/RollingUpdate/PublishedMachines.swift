@@ -41,6 +41,7 @@ struct PublishedMachines: Sendable {
         cluster.foundArchitectures = try RolloutTarget.configs(of: cluster, in: objects).mapValues(
             \.publishedArchitectures
         )
+        cluster.launchAliases = try await LaunchAliases.of(generation, for: cluster, in: repository)
         // A launch also brings the firewalls up to date, which must not lose what the add-ons need.
         cluster.addonNeeds = AddonResolver(cluster: cluster, earlier: published.addons, world: world).unchanged.needs
         (self.cloud, self.repository, self.world, lock) = (cloud, repository, world, published.lock)

@@ -41,7 +41,7 @@ extension Rollout {
         }
         let arrival = successor(of: machine, named: named)
         // A drain may have taken minutes.
-        return surging ? [leave, arrival] + emptied : emptied + [watch.untilQuorum(without: name), leave, arrival]
+        return surging ? [leave, arrival] + emptied : emptied + [watch.untilTurn(of: machine), leave, arrival]
     }
 
     /// Comes before any machine leaves the group, which would take its successor from the warm pool.

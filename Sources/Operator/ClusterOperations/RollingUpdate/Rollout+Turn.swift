@@ -136,6 +136,7 @@ extension Rollout {
     }
 
     private func end(_ machine: RolloutPlan.Machine, isDeleted: Bool = false) async throws {
+        try await watch.giveBackTurn(of: machine)
         if machine.successor == nil { try await uncordon(machine.name) }
         guard lease.record.turns[machine.name] != nil else { return }
         try await observer.didUpdate(machine)
@@ -150,11 +151,12 @@ extension Rollout {
         if machine.cost == .replace {
             // A drain may have taken minutes.
             return [
-                watch.untilQuorum(without: machine.name), .action { [self] in try await replace(machine.name) }, ready,
+                watch.untilTurn(of: machine), .action { [self] in try await replace(machine.name) }, ready,
             ]
         }
         guard machine.updateCost == .drain || update.options.isCloudOnly else { return [ready] }
-        return [.action { [self] in await apply(on: machine) }, ready]
+        let turn = machine.updateCost == .drain && !update.options.isCloudOnly ? [watch.untilTurn(of: machine)] : []
+        return turn + [.action { [self] in await apply(on: machine) }, ready]
     }
 
     /// The steps for a drained machine that needs a reboot, which comes after any other change.
@@ -181,7 +183,7 @@ extension Rollout {
             return "\(name) has not rebooted yet"
         }
         return (machine.updateCost == .nothing ? [] : inPlace(machine)) + [
-            watch.untilQuorum(without: name), cycle, watch.untilReady([name]),
+            watch.untilTurn(of: machine), cycle, watch.untilReady([name]),
         ]
     }
 

@@ -59,7 +59,10 @@ final class Rollout {
             record.isForced = record.isForced || update.options.isForced
             record.forced = Set(record.forced + machines.filter(\.isForced).map(\.name)).sorted()
         }
-        try await hold(machines) { $0.updateCost == .restart }
+        // A machine that will be drained need not restart anything before that.
+        try await hold(machines) {
+            $0.updateCost == .restart || $0.updateCost > .restart && $0.generation != watch.generation
+        }
     }
 
     /// Leaves in the record only what concerns groups outside of the plan.
@@ -74,7 +77,7 @@ final class Rollout {
 
     /// Keeps some of the machines from restarting kubelet by themselves, and lets the others go.
     ///
-    /// A cluster whose API is down can still be repaired; its machines then only wait for a canary.
+    /// A cluster whose API is down can still be repaired; its machines then only wait for their waves.
     private func hold(_ machines: [RolloutPlan.Machine], where isHeld: (RolloutPlan.Machine) -> Bool) async throws {
         _ = try await watch.asking { drain in
             let nodes = try await drain.nodes()

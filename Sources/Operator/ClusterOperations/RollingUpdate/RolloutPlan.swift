@@ -39,6 +39,10 @@ public struct RolloutPlan: Sendable {
         var isProven = true
         /// Whether it is replaced only because somebody has asked for it.
         var isForced = false
+        /// Whether its cost is only that of new agents.
+        package internal(set) var isOfAgents = false
+        /// Whether an operator has to upgrade its nodeup.
+        var awaitsPackage = false
         /// What the generation alone costs, for a machine that is to be rebooted.
         var costBesidesReboot: MachineCost?
 

@@ -70,7 +70,7 @@ package struct RolloutPlanner {
         return RolloutPlan(
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state,
-            warnings: options.reboots ? unaware(among: groups) : []
+            warnings: (options.reboots ? unaware(among: groups) : []) + packaged(among: groups)
         )
     }
 
@@ -80,6 +80,11 @@ package struct RolloutPlanner {
         }
         return names.isEmpty
             ? [] : ["the nodeup of \(TrafficCheck.listing(names)) is too old to say whether a reboot is pending"]
+    }
+
+    private func packaged(among groups: [RolloutPlan.Group]) -> [String] {
+        let names = groups.flatMap(\.machines).filter(\.awaitsPackage).map(\.name)
+        return names.isEmpty ? [] : ["\(TrafficCheck.listing(names)): \(NodeupAge.packageAdvice)"]
     }
 
     /// What is out of service anyway comes first.
@@ -138,13 +143,14 @@ package struct RolloutPlanner {
     private func pace(_ group: inout RolloutPlan.Group, size: Int) {
         let (own, shared) = (group.spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
         let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? launcher.defaultSurge
-        let unavailable = (own?.maxUnavailable ?? shared?.maxUnavailable)?.of(size, roundingUp: false) ?? 0
+        let limit = own?.maxUnavailable ?? shared?.maxUnavailable
+        let unavailable = limit?.of(size, roundingUp: false) ?? 0
         let drained = group.machines.indices.filter { group.machines[$0].updateCost >= .drain }
         let eligible = drained.count { launcher.launchesSuccessors || group.machines[$0].twin != nil }
         if !options.isCloudOnly { group.surge = min(surge, eligible) }
         // Once a successor runs, there is no use in updating the old machine as well.
         if group.surge > 0 { for index in drained { group.machines[index].cost = .replace } }
-        group.width = max(1, group.surge + unavailable)
+        group.width = drained.isEmpty ? MachineCount.wave(of: size, limit: limit) : max(1, group.surge + unavailable)
         // A machine that reboots has no successor beside it.
         if group.machines.contains(where: \.reboots) {
             group.width = max(1, unavailable)
@@ -168,8 +174,11 @@ package struct RolloutPlanner {
         let report = board.report(of: "nodeup", on: name)
         var machine = reported(found)
         (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
-        let digest = target.digest(of: place, launchedFrom: found.launchDigest)
+        var digest = target.digest(of: place, launchedFrom: found.launchDigest)
+        let nodeup = NodeupAge(of: report, for: target.configs[found.instanceGroup], in: target.generation)
+        if nodeup != .fixed { digest[.nodeup] = nil }
         var change = MachineChange(launchedFrom: found.launchDigest, instead: digest) ?? change(of: found, report)
+        if nodeup == .older { change.add(agent: "nodeup") }
         let isOfKops = target.cluster.isLaunchedByKops(name)
         if isOfKops { change = MachineChange(cost: .replace, reason: "kops has launched it") }
         if !launcher.entersMachines, change.cost < .replace, let reason = replacing(found, for: change) {
@@ -185,6 +194,9 @@ package struct RolloutPlanner {
             change.cost = .drain
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
+        machine.isOfAgents = change.isOfAgents
+        machine.awaitsPackage = nodeup == .packaged && change.cost < .replace
+        if machine.awaitsPackage, machine.reason.isEmpty { machine.reason = NodeupAge.packageAdvice }
         let isReady = (nodes.map { $0[name]?.isWorking == true } ?? true) && report?.faults.first == nil
         machine.isHealthy = found.state == "running" && (isOfKops || report?.phase == .converged) && isReady
         machine.isProven = machine.isHealthy && report?.health?.verdict != .unknown && report?.isHeld != true
@@ -192,7 +204,7 @@ package struct RolloutPlanner {
             .allSatisfy { $0?.phase == .converged && $0?.generation == target.generation }
         machine.needsUpdate =
             change.cost > .nothing || record?.turns[name] != nil || !isCurrent
-            || report?.failure?.code == CanaryAnnotation.code
+            || report?.failure?.code == TrialCode.waiting
             || report?.faults.first != nil
             || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
         return machine

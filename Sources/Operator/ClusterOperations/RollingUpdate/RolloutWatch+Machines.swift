@@ -8,6 +8,7 @@ import EtcdRecords
 import KubeAPI
 import NodeBuilders
 import StateStore
+import Turns
 
 /// When a machine may be touched, and when it is done.
 extension RolloutWatch {
@@ -23,7 +24,9 @@ extension RolloutWatch {
             let nodes = try await drain.nodes()
             // Nothing more is lost with a machine that is out of service, and updating it may be the cure.
             guard let node = nodes[machine.name], node.isReady, !NodeDrain.isCordonedForUpdate(node) else { return nil }
-            if let reason = RebootCordon.objection(to: machine.name, among: nodes.values) { return reason }
+            if let other = nodes.first(where: { $0.key != machine.name && RebootCordon(of: $0.value) != nil }) {
+                return Obstacle.rebooting(other.key).description
+            }
             if let group = vacantControlPlane() {
                 let failure = try await update.published.groups().launchFailures[group]
                 return "instance group \(group) has no machine" + (failure.map { "; \($0)" } ?? "")
@@ -64,7 +67,7 @@ extension RolloutWatch {
     }
 
     /// Waits until etcd would keep its quorum without a machine, and the store has all the keys that are on its disk.
-    func untilQuorum(without machine: String) -> RolloutStep {
+    private func untilQuorum(without machine: String) -> RolloutStep {
         guard isControlPlane(machine) else { return .sequence([]) }
         let quorum = wait("\(machine) could not be taken out of service", within: limit) { [self] in
             try await etcdClusters().lazy.compactMap { $0.objection(toLosing: machine) }.first?.lines
@@ -75,11 +78,29 @@ extension RolloutWatch {
         ])
     }
 
+    /// The same, and then for the control planes' turn; the machine has to be disturbed at once afterwards.
+    func untilTurn(of machine: RolloutPlan.Machine) -> RolloutStep {
+        guard machine.role == .controlPlane else { return .sequence([]) }
+        let turn = wait("\(machine.name) did not get its turn", within: limit) { [self] drain in
+            try await OperatorTurn(of: cluster, through: drain.api, in: update.repository, update.world)?
+                .take(for: .rollingUpdate, on: machine.name, at: machine.address)?.description
+        }
+        return .sequence([untilQuorum(without: machine.name), turn])
+    }
+
+    func giveBackTurn(of machine: RolloutPlan.Machine) async throws {
+        guard machine.role == .controlPlane, machine.cost >= .drain else { return }
+        try await kubernetes("giving back the turn of \(machine.name)") { [self] drain in
+            try await OperatorTurn(of: cluster, through: drain.api, in: update.repository, update.world)?
+                .giveBack(.rollingUpdate, on: machine.name)
+        }
+    }
+
     /// Waits until machines run the generation and serve; if prompted, they are told to look for it.
     func untilReady(_ machines: [String], prompting: Bool = false) -> RolloutStep {
         let elapsed = update.world.stopwatch()
         var (left, nextPrompt) = (machines, Duration.zero)
-        return wait("the rolling update did not go on", within: limit) { [self] in
+        let check: () async throws -> String? = { [self] in
             if prompting, elapsed() >= nextPrompt {
                 // One that cannot be reached finds the generation by its timer.
                 for machine in left { _ = await execute(Self.follow, on: machine) }
@@ -89,6 +110,16 @@ extension RolloutWatch {
             for machine in left { reasons[machine] = try await obstacle(of: machine) }
             left.removeAll { reasons[$0] == nil }
             return left.first.flatMap { reasons[$0] }
+        }
+        // They may go in waves, so the time counts anew whenever one is done.
+        var count = machines.count
+        var step = wait("the rolling update did not go on", within: limit, check)
+        return RolloutStep { [self] in
+            if left.count < count {
+                count = left.count
+                step = wait("the rolling update did not go on", within: limit, check)
+            }
+            return try await step.advance()
         }
     }
 

@@ -170,7 +170,7 @@ final class RolloutWatch {
         else { return }
         // A new machine would get the same kubelet settings.
         guard
-            !doomed.contains(report.instance) || report.failure?.code == CanaryAnnotation.failureCode
+            !doomed.contains(report.instance) || report.failure?.code == TrialCode.kubeletFailure
                 || report.failedGeneration != nil
         else { return }
         let failure =

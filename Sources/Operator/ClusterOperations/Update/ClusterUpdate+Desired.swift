@@ -13,7 +13,8 @@ extension ClusterUpdate {
         _ declared: [String: [UInt8]],
         _ lock: AssetLock,
         _ secrets: ClusterSecrets?,
-        over inForce: CurrentConfiguration?
+        over inForce: CurrentConfiguration?,
+        beside board: StatusBoard
     ) async throws -> (objects: [String: [UInt8]], cloud: DesiredCloud) {
         var keys = try await publishedKeys(secrets)
         if secrets != nil {
@@ -32,6 +33,8 @@ extension ClusterUpdate {
         )
         (renderer.addons, renderer.usesGossip) = (addons.published, usesGossip)
         renderer.held = request.held
+        renderer.successorGroups = ReleasedNodeups(cluster: cluster, board: board, inForce: inForce)
+            .groups(gettingAgentsOf: lock, at: now)
         renderer.hasNodeDefaults = inForce?.nodes.values.contains { $0.hasNodeDefaults == true } ?? true
         let zone = ClusterZone(of: cluster.name, by: inForce, in: repository, world)
         renderer.names = try await ClusterZone(declaredFor: cluster, after: zone, in: repository, world)?.names
@@ -53,7 +56,7 @@ extension ClusterUpdate {
         let secrets = try await provisioner.secrets(keyring)
         let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
         let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
-        return try await desired(declared, plan.lock, secrets, over: inForce)
+        return try await desired(declared, plan.lock, secrets, over: inForce, beside: plan.board)
     }
 
     func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {

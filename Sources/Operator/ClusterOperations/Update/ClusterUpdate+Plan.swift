@@ -40,7 +40,8 @@ extension ClusterUpdate {
             survey.launched = found.inventory.machines
             survey.images = try await (cloud as? any ImageInspecting)?.imageArchitectures(of: cluster) ?? [:]
         }
-        let update = knowing(survey.surveyed.foundArchitectures)
+        let aliases = try await LaunchAliases.of(stored.standing.generation, for: cluster, in: repository)
+        let update = knowing(survey.surveyed.foundArchitectures, aliases)
         let checked = try await update.checkSources(beside: stored)
         let location = await found?.location()
         let addons = try await resolveAddons(over: stored.standing, account: location?.account, beside: found)
@@ -57,7 +58,7 @@ extension ClusterUpdate {
         let launched = found?.inventory.machines ?? []
         let declared =
             request.past?.declared ?? request.edit?.declared ?? request.held.applied(to: checked.specs ?? [:])
-        var desired = try await desired(declared, checked.lock, stored.secrets, over: inForce)
+        var desired = try await desired(declared, checked.lock, stored.secrets, over: inForce, beside: stored.board)
         var changes = try await storeChanges(publishing: desired.objects, checked, beside: stored)
 
         let removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
@@ -90,6 +91,7 @@ extension ClusterUpdate {
             missing: stored.missing,
             lock: checked.lock,
             architectures: cluster.foundArchitectures,
+            launchAliases: cluster.launchAliases,
             standing: stored.standing,
             board: stored.board,
             view: repository,

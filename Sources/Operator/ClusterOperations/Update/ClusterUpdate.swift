@@ -54,8 +54,11 @@ public struct ClusterUpdate: Sendable {
     /// Makes the changes of a plan, reports each one, and returns the number of the generation that has them.
     @discardableResult
     public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
-        let generation = try await preferring(plan.launched).including(plan.addons).knowing(plan.architectures)
-            .carryOut(plan, progress: progress)
+        let generation = try await preferring(plan.launched).including(plan.addons).knowing(
+            plan.architectures,
+            plan.launchAliases
+        )
+        .carryOut(plan, progress: progress)
         if plan.changes.contains(.endOfTakeover) { try await repository.finishTakeover(of: cluster.name) }
         return generation
     }
@@ -81,9 +84,10 @@ public struct ClusterUpdate: Sendable {
         return update
     }
 
-    /// This update with the architectures of each instance group.
-    func knowing(_ architectures: [String: [Architecture]]) -> ClusterUpdate {
+    /// This update with the architectures and the launch aliases of each instance group.
+    func knowing(_ architectures: [String: [Architecture]], _ aliases: [String: [String: String]]) -> ClusterUpdate {
         var update = self
+        update.request.cluster.launchAliases = aliases
         update.request.cluster.foundArchitectures = architectures
         return update
     }
@@ -114,6 +118,7 @@ public struct ClusterUpdate: Sendable {
         let zone =
             plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind }
             ? await checked.abandonedZone(by: desired.objects) : nil
+        await holdReleasedWorkers(for: desired.objects, plan, progress: progress)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
         if published != nil { try await request.held.renewDrafts(in: store) }
@@ -137,6 +142,25 @@ public struct ClusterUpdate: Sendable {
         cloud.launch = try await cluster.launcher.launch(of: cloud.machines, from: renderer, in: context)
         try await applyCloud(cloud, from: renderer, plan, published, progress: progress)
         return head
+    }
+
+    /// An update never depends on the API; without the holds, these workers follow their own release's rule.
+    private func holdReleasedWorkers(
+        for objects: [String: [UInt8]],
+        _ plan: UpdatePlan,
+        progress: (String) -> Void
+    ) async {
+        guard plan.board.reports.contains(where: { !$0.understands(.turns) }) else { return }
+        let inForce = await CurrentConfiguration(of: cluster.name, in: plan.view)
+        do {
+            try await ReleasedNodeups(cluster: cluster, board: plan.board, inForce: inForce)
+                .hold(for: objects, of: plan.standing.place.number + 1, through: kubeAPI, at: now)
+        } catch {
+            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            progress(
+                "warning: workers with an older nodeup will follow the first of their group all at once: \(reason)"
+            )
+        }
     }
 
     package var cluster: ResolvedCluster { request.cluster }

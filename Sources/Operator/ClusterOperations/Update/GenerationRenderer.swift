@@ -7,6 +7,7 @@ import Core
 import Foundation
 import NodeBuilders
 import SpecTasks
+import Turns
 
 /// Turns a cluster's completed specs into the objects of a generation.
 struct GenerationRenderer {
@@ -25,14 +26,18 @@ struct GenerationRenderer {
     /// Where control planes keep the cluster's names.
     var names: PublishedNames?
     var held = HeldGroups()
+    /// The instance groups in which a released nodeup has to install its successor.
+    var successorGroups: Set<String> = []
 
     /// The objects by name: `nodes/<instance group>.json`, `addons/<name>.json`, `assets.lock.json` and `spec/…`.
     func objects() throws -> [String: [UInt8]] {
         var objects = try declared.merging(addons.objects()) { spec, _ in spec }
         var builtIn: [Addon] = []
         objects[AssetLock.objectName] = try encoded(lock)
+        if !cluster.launchAliases.isEmpty { objects[LaunchAliases.objectName] = try encoded(cluster.launchAliases) }
         for group in cluster.groups {
-            let config = held.applied(to: try config(of: group))
+            var config = held.applied(to: try config(of: group))
+            if successorGroups.contains(config.instanceGroup) { config = config.withSuccessor }
             objects["nodes/\(group.metadata.name).json"] = try encoded(config)
             if config.role == .controlPlane {
                 builtIn = try Catalogue.standard.builtInAddons(of: cluster, controlPlane: config)
@@ -74,6 +79,15 @@ struct GenerationRenderer {
         )
         config.arm64Assets = try lock.assets(of: group, in: cluster, on: .arm64)
         if config.arm64Assets != nil { config.architectures = cluster.architectures(of: group) }
+        for architecture in cluster.architectures(of: group) {
+            guard let nodeup = lock.entry(named: AssetInventory.agent, on: architecture)?.asset else { continue }
+            config.nodeup = (config.nodeup ?? [:]).merging([architecture.rawValue: nodeup]) { $1 }
+        }
+        if role == .node {
+            config.maxUnavailable =
+                (group.spec.rollingUpdate?.maxUnavailable ?? spec.rollingUpdate?.maxUnavailable)?
+                .description
+        }
         config.facts = cluster.facts
         let files = cluster.files(for: group)
         if !files.isEmpty { config.files = files }

@@ -51,6 +51,12 @@ struct HeldGroups: Sendable {
         config.secretDigests = new.secretDigests
         config.network = new.network
         config.usesGossip = new.usesGossip
+        // Workers with a newer nodeup would wait in vain for a released protokube to give them their turns.
+        if config.nodeup == nil {
+            config.nodeup = new.nodeup
+            config.assets["protokube"] = new.assets["protokube"]
+            config.arm64Assets?["protokube"] = new.arm64Assets?["protokube"]
+        }
         let old = config.controlPlane
         config.controlPlane = new.controlPlane
         config.controlPlane?.resources = old?.resources

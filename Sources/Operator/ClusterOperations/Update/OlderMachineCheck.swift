@@ -4,6 +4,7 @@ import ClusterState
 import Core
 import Foundation
 import NodeBuilders
+import Turns
 
 /// Refuses settings that the nodeup of a running machine is too old to know, and so would ignore without a word.
 struct OlderMachineCheck {
@@ -46,8 +47,8 @@ struct OlderMachineCheck {
         }
         for (group, machines) in Dictionary(grouping: older, by: \.group).sorted(by: { $0.key < $1.key }) {
             guard let old = inForce?.nodes[group], let bytes = objects["nodes/\(group).json"] else { continue }
-            let before = settings(old)
-            let after = settings(try JSONDecoder().decode(NodeConfig.self, from: Data(bytes)))
+            let before = settings(old.withoutSuccessor)
+            let after = settings(try JSONDecoder().decode(NodeConfig.self, from: Data(bytes)).withoutSuccessor)
             guard let setting = after.filter({ before[$0] != $1 }).keys.min() else { continue }
             try MachineReplacement(of: machines.map(\.name), in: cluster.name)?
                 .refuse(

@@ -20,6 +20,7 @@ public struct UpdatePlan {
     let lock: AssetLock
     /// The architectures that they are for, by instance group.
     let architectures: [String: [Architecture]]
+    let launchAliases: [String: [String: String]]
     /// What the next generation replaces; if somebody else has replaced it since, nothing is published.
     let standing: GenerationHealth
     /// The machines' reports when the plan was made.

@@ -84,7 +84,7 @@ extension ClusterValidation {
 
 extension AgentStatus {
     /// Whether it waits for an operator or for the machine that tries a change first, which is no failure.
-    var isHeld: Bool { [DisruptiveChange.code, CanaryAnnotation.code].contains(failure?.code) }
+    var isHeld: Bool { [DisruptiveChange.code, TrialCode.waiting].contains(failure?.code) }
 
     /// Whether a change has been rolled back, or etcd has raised an alarm and rejects writes.
     fileprivate var isBlocked: Bool { failure?.rejectsChange == true || failure?.code.hasPrefix("etcd-alarm-") == true }

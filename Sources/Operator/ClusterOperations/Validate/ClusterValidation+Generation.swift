@@ -9,10 +9,16 @@ extension ClusterValidation {
     private static let patience: TimeInterval = 180
 
     /// Machines that should have applied the current generation by now, or that need an operator to do so.
-    func generationProblems() -> [ValidationReport.Problem] { problems(of: laggards.filter(isLate)) }
+    func generationProblems() -> [ValidationReport.Problem] {
+        let isOverdue = isOverdue
+        return problems(of: laggards.filter { isLate($0, isOverdue: isOverdue) })
+    }
 
     /// Machines that still have time to apply the current generation.
-    func generationWarnings() -> [ValidationReport.Problem] { problems(of: laggards.filter { !isLate($0) }) }
+    func generationWarnings() -> [ValidationReport.Problem] {
+        let isOverdue = isOverdue
+        return problems(of: laggards.filter { !isLate($0, isOverdue: isOverdue) })
+    }
 
     /// The fields that the current generation has changed, while it may be the cause of a problem.
     func suspectedChange() -> [ValidationReport.Problem] {
@@ -54,22 +60,27 @@ extension ClusterValidation {
     /// The machines that report an older generation.
     var laggards: [FollowProgress.Row] { progress?.outdated ?? [] }
 
-    private var progress: FollowProgress? {
-        observation.generation.map {
-            FollowProgress(cluster: cluster, head: $0.number, board: observation.board)
-        }
+    /// Where a change stands, while machines take turns.
+    func changeWarnings() -> [ValidationReport.Problem] {
+        guard let change = progress?.change, change.hasTurns, let summary = change.summary else { return [] }
+        return [.init(kind: "Change", name: cluster.name, message: summary)]
     }
 
     private var isOverdue: Bool {
-        guard let generation = observation.generation else { return false }
+        guard let generation = observation.generation, progress?.change.isMoving(at: observation.taken) != true else {
+            return false
+        }
         return observation.taken.timeIntervalSince(generation.since) > Self.patience
     }
 
     /// Whoever waits for the cluster also waits for its machines.
-    private func isLate(_ row: FollowProgress.Row) -> Bool { row.obstacle != nil || isOverdue || isAwaited }
+    private func isLate(_ row: FollowProgress.Row, isOverdue: Bool) -> Bool {
+        row.obstacle != nil || isOverdue || isAwaited
+    }
 
     private func problems(of rows: [FollowProgress.Row]) -> [ValidationReport.Problem] {
         let progress = progress
+        let isOverdue = isOverdue
         return rows.map { row in
             .init(
                 kind: "Machine",

@@ -17,6 +17,7 @@ struct ClusterValidation {
     /// Whether machines must have applied the current generation already, because somebody waits for that.
     let isAwaited: Bool
     let nodes: [ObservedNode]
+    let progress: FollowProgress?
     private let roll: MachineRoster
 
     init(cluster: ResolvedCluster, observation: ClusterObservation, isAwaited: Bool = false) {
@@ -27,6 +28,8 @@ struct ClusterValidation {
         roll = MachineRoster(cluster: cluster, observation: observation)
         self.observation = observation.limited(to: roll.existing)
         nodes = self.observation.observedNodes
+        let board = self.observation.board
+        progress = observation.generation.map { FollowProgress(cluster: cluster, head: $0.number, board: board) }
     }
 
     func report() -> ValidationReport {
@@ -43,7 +46,7 @@ struct ClusterValidation {
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
         var warnings =
             agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings() + takeoverWarnings()
-        warnings += healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
+        warnings += changeWarnings() + healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
         warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings +=

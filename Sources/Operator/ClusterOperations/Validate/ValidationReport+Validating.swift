@@ -7,7 +7,7 @@ extension ValidationReport {
     /// Checks a cluster's machines, nodes, agents and system pods.
     ///
     /// With `wait`, checks again until the cluster is valid and has applied the last update, only an operator can
-    /// help, or the time is up; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
+    /// help, or the time is up, which counts only once machines no longer take turns; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
     /// all generations and backups. The cluster has to be valid `count` times in a row, `interval` apart, and up to
     /// `maxUnreadyNodes` workers that are not ready are only a warning.
     public static func validating(
@@ -22,14 +22,19 @@ extension ValidationReport {
         note: (String) -> Void = { _ in }
     ) async throws -> ValidationReport {
         let elapsed = world.stopwatch()
+        var start = Duration.zero
+        var summary: String?
         let limit = wait ?? .zero
         var (progress, successes) = (WaitProgress(), 0)
         while true {
             let observation = try await ClusterObservation.take(of: cluster, repository: repository, world: world)
-            var report = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil).report()
+            let validation = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil)
+            var report = validation.report()
+            let change = validation.progress?.change
+            if change?.isMoving(at: observation.taken) == true { start = elapsed() }
             report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)
             report.warnings += try await rolloutWarnings(of: cluster.name, in: repository)
-            let left = limit - elapsed()
+            let left = limit - (elapsed() - start)
             successes = report.isValid ? successes + 1 : 0
             if report.isValid, successes < count {
                 note("valid \(successes) of \(count) times")
@@ -50,6 +55,10 @@ extension ValidationReport {
                     world
                 )
                 return report
+            }
+            if change?.hasTurns == true, let line = change?.summary, line != summary {
+                note(line)
+                summary = line
             }
             for line in progress.lines(about: report.problems, at: elapsed()) { note(line) }
             try await world.clock.sleep(for: min(interval, left))

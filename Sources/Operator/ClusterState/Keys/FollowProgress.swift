@@ -25,6 +25,7 @@ package struct FollowProgress: Sendable {
     private let advice: MachineAdvice
     package let head: Int
     package let rows: [Row]
+    package let change: ChangeProgress
 
     /// Compares the machines' reports with the current generation.
     ///
@@ -39,7 +40,7 @@ package struct FollowProgress: Sendable {
             let api =
                 machine.role == .controlPlane ? board.report(of: "protokube", on: machine.name)?.generation ?? 0 : head
             let isConverged = report.map { $0.phase == .converged && ($0.generation ?? 0) >= head } ?? false
-            let wait = report?.failure?.code == CanaryAnnotation.code ? report?.failure : nil
+            let wait = report?.failure?.code == TrialCode.waiting ? report?.failure : nil
             let rollback = report?.failedGeneration == head && report?.phase == .failed ? report?.failure : nil
             return Row(
                 machine: machine.name,
@@ -53,6 +54,7 @@ package struct FollowProgress: Sendable {
                 wait: wait
             )
         }
+        change = ChangeProgress(of: head, rows: rows, board: board)
     }
 
     /// Reads the current generation and the reports; `nil` if nothing was published yet.
@@ -183,11 +185,12 @@ extension FollowProgress {
         _ world: any World,
         note: (String) -> Void
     ) async throws -> Int? {
-        let elapsed = world.stopwatch()
+        var elapsed = world.stopwatch()
         var said = ""
         while let progress = try await FollowProgress(of: cluster, in: repository) {
             let waiting = progress.rows.filter { !$0.hasFollowed }
             guard !waiting.isEmpty else { return progress.head }
+            if progress.change.isMoving(at: world.now) { elapsed = world.stopwatch() }
             let left = limit - elapsed()
             let hindered = waiting.first { $0.obstacle != nil }
             guard hindered == nil, left > .zero else {

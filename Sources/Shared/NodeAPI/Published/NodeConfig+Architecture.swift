@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import Core
 
 extension NodeConfig {
     /// The architectures for which it has files; the first is the one that a cloud launches.
@@ -11,8 +12,12 @@ extension NodeConfig {
         var config = self
         if architecture == .arm64 { config.assets = arm64Assets ?? [:] } else { config.containerd?.removeArm64() }
         (config.architectures, config.arm64Assets) = (nil, nil)
+        config.nodeup = nodeup?.filter { $0.key == (architecture ?? .amd64).rawValue }
         return config
     }
+
+    /// The nodeup of a configuration that has been narrowed to one architecture.
+    package var ownNodeup: Asset? { nodeup?.values.first }
 
     /// The configuration of the group's new machines.
     package var ofNewMachines: NodeConfig { narrowed(to: architectures?.first) }

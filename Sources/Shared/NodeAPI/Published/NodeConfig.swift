@@ -104,6 +104,10 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     package var updatePolicy: UpdatePolicy?
     /// Whether the cluster has begun with graceful shutdown, a managed clock and security updates; `nil` means no.
     package var hasNodeDefaults: Bool?
+    /// The nodeup that the machines should run, by architecture; `nil` in generations of older releases.
+    package var nodeup: [String: Asset]?
+    /// The group's limit for restarts in place, as a ``MachineCount``; `nil` if it has none.
+    package var maxUnavailable: String?
     /// The configuration of the control plane; `nil` on workers.
     public var controlPlane: ControlPlaneConfig?
 

@@ -18,6 +18,9 @@ package struct OperatorTask: Codable, Sendable, Equatable {
     /// Whether a machine that runs has to be replaced when it comes, goes or changes; `nil` means no.
     package var needsNewMachine: Bool?
 
+    /// The ``field`` of the tasks by which a released nodeup installs its successor; later ones pass over them.
+    package static let successorField = "the upgrade of nodeup"
+
     package init(name: String, field: String, task: JSONValue, stage: Stage) {
         self.name = name
         self.field = field

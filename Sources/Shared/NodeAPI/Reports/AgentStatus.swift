@@ -43,6 +43,12 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var hasMetrics: Bool?
     /// The highest ``FeatureLevel`` of the agent, which may be one that this release does not know.
     package var featureLevel: Int?
+    /// The SHA-256 of the installed nodeup; `nil` from protokube and from older releases.
+    package var programDigest: String?
+    /// Whether a package has installed nodeup, which then does not replace itself; `nil` means no.
+    package var isPackaged: Bool?
+    /// The control planes' turn, as protokube has last read it; `nil` if nobody has it.
+    package var turn: TurnReport?
     /// Whether the machine works; `nil` if its nodeup does not check that.
     package var health: HealthReport?
     /// Whether a control plane lacks nothing but the snapshot of a takeover; `nil` means no.

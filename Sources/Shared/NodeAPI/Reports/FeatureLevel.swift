@@ -16,6 +16,8 @@ package enum FeatureLevel: Int, CaseIterable, Sendable {
     case etcdVariables
     /// It reports pending reboots, and reboots and repairs machines.
     case maintenance
+    /// It shares the control planes' turn and the workers' waves, and nodeup upgrades itself.
+    case turns
 
     /// The number that the agents of this release report.
     package static let current = allCases.count

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import HTTP
+import KubeAPI
+import NodeAPI
+import NodeBuilders
+import NodeOS
+
+extension NodeInputs {
+    /// The API server, accessed with kubelet's certificate.
+    func apiClient(on node: any NodeReader, http: any HTTPClient) async throws -> KubeClient {
+        KubeClient(
+            endpoint: "https://\(config.network.apiHost):\(config.network.apiPort)",
+            identity: try await nodeIdentity(on: node),
+            http: http
+        )
+    }
+
+    /// Reads kubelet's certificate, which has to be done each time, since it is renewed.
+    func nodeIdentity(on node: any NodeReader) async throws -> TLSIdentity {
+        var pem = ""
+        for path in NodePaths.nodeIdentity(of: config.role) {
+            guard try await node.status(of: path) != nil else {
+                throw Failure(.waiting, code: "kubelet-certificate-awaited", "kubelet has no certificate yet")
+            }
+            pem += String(decoding: try await node.read(path), as: UTF8.self) + "\n"
+        }
+        return TLSIdentity(
+            authorities: config.certificateAuthorities[KeysetName.kubernetes] ?? "",
+            certificate: pem,
+            privateKey: pem
+        )
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Turns
+
+/// How a machine's nodeup compares with that of a generation.
+enum NodeupAge {
+    case current
+    /// It will be upgraded in place.
+    case older
+    /// It is older, and only an operator can upgrade it.
+    case packaged
+    /// It changes only with its machine, which has not reported or has a nodeup that takes no tasks.
+    case fixed
+
+    static let packageAdvice =
+        "its nodeup is older; where a package owns it, run apt-get install --only-upgrade kopslite-nodeup"
+        + " && systemctl restart nodeup nodeup-monitor"
+
+    init(of report: AgentStatus?, for config: NodeConfig?, in generation: Int) {
+        guard let report, let config, report.understands(.tasks) else {
+            self = .fixed
+            return
+        }
+        if report.understands(.turns) {
+            let wanted = config.narrowed(to: report.architecture).ownNodeup?.sha256
+            let isOlder = wanted != nil && report.programDigest != nil && report.programDigest != wanted
+            self = !isOlder ? .current : report.isPackaged == true ? .packaged : .older
+        } else if config.hasSuccessor {
+            // A released nodeup does not say who owns it, but only a package's outlasts its successor's task.
+            let hasRunTask = report.generation == generation && report.phase == .converged && report.failure == nil
+            self = hasRunTask ? .packaged : .older
+        } else {
+            self = .fixed
+        }
+    }
+}

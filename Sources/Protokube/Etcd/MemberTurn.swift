@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import EtcdManager
+import KubeAPI
+import Turns
+
+/// The control planes' turn, as etcd's members take it for restarts and defragmentations.
+///
+/// etcd's own record guards its quorum, and a restart may be what mends the API. So a turn that cannot even be asked
+/// for delays a member only briefly.
+struct MemberTurn: Sendable {
+    /// How long a Lease that cannot be written delays a member while the API serves.
+    private static let timeout = Duration.seconds(60)
+
+    let turn: ControlPlaneTurn
+    let identity: String
+    let address: String
+    let now: @Sendable () -> Duration
+    let failingSince = SharedValue<Duration>()
+
+    /// Takes the turn for a restart; ``TurnStep`` gives it back once the API server has its member again.
+    ///
+    /// - Throws: ``Failure`` `etcd-turn` (waiting).
+    func takeForRestart() async throws {
+        guard let reason = await obstacle(to: .etcd, on: identity, at: address) else { return }
+        throw Failure(
+            .waiting,
+            code: "etcd-turn",
+            "\(identity) has not restarted etcd yet, because \(reason)",
+            hint: "it goes on by itself once that is over"
+        )
+    }
+
+    var defragmentation: DefragmentationTurn {
+        var defragmentation = DefragmentationTurn()
+        defragmentation.take = { await obstacle(to: .defragmentation, on: $0.machine, at: $0.address) == nil }
+        // If this fails, the turn expires.
+        defragmentation.giveBack = { try? await turn.giveBack(.defragmentation, on: $0.machine) }
+        return defragmentation
+    }
+
+    private func obstacle(to purpose: Turn.Purpose, on machine: String, at address: String) async -> String? {
+        do {
+            let obstacle = try await turn.take(for: purpose, on: machine, at: address)
+            failingSince.value = nil
+            return obstacle?.description
+        } catch {
+            // A full etcd gets its larger quota from this very restart.
+            if (error as? KubeError)?.isEtcdFull == true { return nil }
+            guard await turn.api.answers(about: machine) else { return nil }
+            let since = failingSince.value ?? now()
+            let isOver = now() - since >= Self.timeout
+            failingSince.value = isOver ? nil : since
+            return isOver ? nil : "its turn cannot be taken: \(error)"
+        }
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+package import FoundationEssentials
+
+/// What a machine says about the last change that restarts its kubelet, its runtime or its agents.
+///
+/// - Shape: JSON in the annotation `kopslite.io/trial` of its Node.
+package struct Trial: Codable, Sendable, Equatable {
+    package enum Phase: String, Codable, Sendable {
+        case waiting, trying
+        /// It has applied the change, so a control plane can try to reach it.
+        case checking
+        case passed
+        /// It does not work with the change, whether or not it has gone back.
+        case failed
+        case withdrawn
+    }
+
+    package static let annotation = "kopslite.io/trial"
+
+    package var phase: Phase
+    /// The digest of the settings and agents.
+    package let change: String
+    /// The narrower digest by which rolling updates and released agents know the change.
+    package let kubeletSettings: String
+    package let generation: Int
+    /// When the phase has begun.
+    package var since: Date
+    /// The limit of the machine's group; `nil` if it has none.
+    package var maxUnavailable: String?
+    /// Whether the machine has a released nodeup, for which others speak; `nil` means no.
+    package var isReleased: Bool?
+
+    package init(_ phase: Phase, of change: String, kubeletSettings: String, generation: Int, since: Date) {
+        self.phase = phase
+        self.change = change
+        self.kubeletSettings = kubeletSettings
+        self.generation = generation
+        self.since = since
+    }
+
+    var hasBegun: Bool { phase == .trying || phase == .checking }
+
+    /// Other groups have other digests for the same change, so a trial also speaks for its whole generation.
+    func concerns(_ request: Trial) -> Bool { change == request.change || generation >= request.generation }
+
+    package func entering(_ phase: Phase, at now: Date) -> Trial {
+        var trial = self
+        trial.phase = phase
+        trial.since = now
+        return trial
+    }
+
+    /// The value of the annotation.
+    package var encoded: JSONValue { get throws { .string(try AnnotationCoding.text(of: self)) } }
+}
+
+/// JSON in an annotation, with dates that people can read.
+enum AnnotationCoding {
+    static func text(of value: some Encodable) throws -> String {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        encoder.dateEncodingStrategy = .iso8601
+        return String(decoding: try encoder.encode(value), as: UTF8.self)
+    }
+
+    static func value<Value: Decodable>(in text: String) throws -> Value {
+        let decoder = JSONDecoder()
+        decoder.dateDecodingStrategy = .iso8601
+        return try decoder.decodeBounded(Value.self, from: Array(text.utf8))
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+package import NodeAPI
+
+/// nodeup's part in turns and waves: it asks before a trial, and tells how that has ended.
+package struct TrialAdmission: Sendable {
+    package let machine: String
+    private let address: String
+    private let role: InstanceRole
+    package let turn: ControlPlaneTurn
+
+    package init(of machine: String, at address: String, role: InstanceRole, turn: ControlPlaneTurn) {
+        self.machine = machine
+        self.address = address
+        self.role = role
+        self.turn = turn
+    }
+
+    /// Returns why the machine has to wait; after `nil`, its Node says that it is on trial.
+    package func ask(for request: Trial) async throws -> Obstacle? {
+        guard let own = try await turn.api.node(machine) else { return nil }
+        let said = own.trial?.isReleased == true ? nil : own.trial
+        if own.hold == request.kubeletSettings, !ReleasedHold.isOn(own) {
+            if said?.phase == .waiting { try await tell(.withdrawn, request) }
+            return .rollingUpdate
+        }
+        let isAsked =
+            said?.phase == .waiting && said?.change == request.change && said?.generation == request.generation
+        let hasBegun = own.isOnTrial(at: turn.now()) && said?.change == request.change
+        // This also ends its own failure, for which another failed machine might wait.
+        if !isAsked, !hasBegun { try await tell(.waiting, request, liftingHold: ReleasedHold.isOn(own)) }
+        let obstacle: Obstacle?
+        if role == .controlPlane {
+            obstacle = try await turn.take(for: .settings, on: machine, at: address, trial: request)
+        } else if isAsked || hasBegun {
+            let state = try await turn.state()
+            let isGranted = state.grants[machine]?.change == request.change
+            obstacle = isGranted ? nil : state.obstacles[own.group].map(Obstacle.reported) ?? .unanswered
+        } else {
+            obstacle = .unanswered
+        }
+        if let obstacle {
+            if hasBegun { try await tell(.waiting, request) }
+            return obstacle
+        }
+        // A control plane may be withdrawing a worker's request just now.
+        return try await announce(.trying, request, ifAt: role == .node ? own.version : nil) ? nil : .contended
+    }
+
+    /// Tells the others of a trial that waits for nobody, and takes the turn if that is free.
+    package func force(_ request: Trial) async throws {
+        try await announce(.trying, request, liftingHold: turn.api.node(machine)?.trial?.isReleased == true)
+        if role == .controlPlane { _ = try await turn.take(for: .settings, on: machine, at: address) }
+    }
+
+    /// Whether a change is known to have failed on another machine.
+    package func hasFailedElsewhere(_ request: Trial) async throws -> Bool {
+        try await turn.api.nodes(at: "/api/v1/nodes").map(TrialNode.init).contains {
+            $0.name != machine && $0.has(.failed, request)
+        }
+    }
+
+    /// Has the control planes try to reach a worker that has applied a change.
+    package func noteApplied(_ request: Trial) async throws {
+        if role == .node { try await announce(.checking, request) }
+    }
+
+    package func finish(_ trial: Trial) async throws { try await tell(trial.phase, trial) }
+
+    /// Says that the machine is not on trial, and only then gives the turn back.
+    private func tell(_ phase: Trial.Phase, _ request: Trial, liftingHold: Bool = false) async throws {
+        guard role == .controlPlane else {
+            try await announce(phase, request, liftingHold: liftingHold)
+            return
+        }
+        // The machine may still have the turn for another purpose, which released agents must go on seeing.
+        let marksTurn = try await turn.hasReleasedAgents() && phase != .failed
+        try await announce(phase, request, marking: marksTurn ? .turn : nil, liftingHold: liftingHold)
+        try await turn.giveBack(.settings, on: machine)
+        if marksTurn, try await turn.state().report?.machine != machine {
+            try await turn.released.withdraw(of: machine)
+        }
+    }
+
+    @discardableResult
+    private func announce(
+        _ phase: Trial.Phase,
+        _ request: Trial,
+        marking other: ReleasedMark? = nil,
+        liftingHold: Bool = false,
+        ifAt version: String? = nil
+    ) async throws -> Bool {
+        let trial = request.entering(phase, at: turn.now())
+        let mark = other ?? ReleasedMark(trial)
+        var annotations = [Trial.annotation: try trial.encoded, ReleasedMark.annotation: mark?.encoded ?? .null]
+        if liftingHold { annotations[TrialNode.holdAnnotation] = .some(.null) }
+        return try await turn.api.annotate(machine, with: annotations, labels: mark?.labels ?? [:], ifAt: version)
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+import FoundationEssentials
+package import KubeAPI
+import NodeAPI
+
+/// A Node, as far as turns and waves depend on it.
+package struct TrialNode: Sendable {
+    /// Where a machine takes connections.
+    package struct Endpoint: Sendable, Hashable {
+        package let address: String
+        package let port: Int
+
+        package init(address: String, port: Int) {
+            self.address = address
+            self.port = port
+        }
+    }
+
+    /// Names the kubelet settings that a machine must not apply before its turn in a rolling update.
+    package static let holdAnnotation = "kopslite.io/kubelet-settings-held"
+    package static let annotations = [
+        Trial.annotation, holdAnnotation, ReleasedMark.annotation, NodeAnnotation.eventCordon,
+        NodeAnnotation.updateCordon,
+    ]
+    package static let conditions: FieldMask = ["type": .all, "status": .all, "lastTransitionTime": .all]
+    static let fields: FieldMask = [
+        "metadata": [
+            "labels": .all,
+            "annotations": FieldMask(members: Dictionary(uniqueKeysWithValues: annotations.map { ($0, .all) })),
+        ],
+        "status": ["conditions": conditions, "nodeInfo": ["bootID": .all]],
+    ]
+
+    /// How long a machine may be down before nobody waits for it, in seconds.
+    private static let downTimeout: TimeInterval = 300
+    /// How long a trial may take, as long as a run of nodeup may.
+    private static let trialTimeout: TimeInterval = 900
+
+    package let name: String
+    let version: String?
+    let group: String
+    package let isControlPlane: Bool
+    package let isReady: Bool
+    /// Whether it is not ready, has a fault, or is cordoned for a drain of ours.
+    let isOutOfService: Bool
+    /// Since when it is not ready; `nil` if it is, or does not say.
+    let downSince: Date?
+    /// Whether it is cordoned for an unattended reboot that has yet to happen.
+    let awaitsReboot: Bool
+    let hold: String?
+    let kubelet: Endpoint?
+    let mark: ReleasedMark?
+    package let trial: Trial?
+
+    package init(_ node: JSONValue) {
+        name = node.objectName
+        version = node["metadata"]?["resourceVersion"]?.string
+        group = node["metadata"]?["labels"]?["kops.k8s.io/instancegroup"]?.string ?? ""
+        isControlPlane = node.isControlPlane
+        isReady = node.isReady
+        isOutOfService =
+            !node.isWorking
+            || [NodeAnnotation.eventCordon, NodeAnnotation.updateCordon].contains { node.annotation($0) != nil }
+        let transition = isReady ? nil : node.readyCondition?["lastTransitionTime"]?.string
+        downSince = transition.flatMap { try? Date($0, strategy: .iso8601) }
+        awaitsReboot = RebootCordon(of: node).map { $0.boot == node.bootID } ?? false
+        hold = node.annotation(Self.holdAnnotation)
+        let address = node["status"]?["addresses"]?.array?.first { $0["type"] == "InternalIP" }?["address"]?.string
+        if let address, case .int(let port)? = node.member(at: "status.daemonEndpoints.kubeletEndpoint.Port") {
+            kubelet = Endpoint(address: address, port: port)
+        } else {
+            kubelet = nil
+        }
+        mark = node.annotation(ReleasedMark.annotation).flatMap(ReleasedMark.init)
+        // A machine writes this itself, so whatever it holds must not stop the others.
+        let own: Trial? = node.annotation(Trial.annotation).flatMap { try? AnnotationCoding.value(in: $0) }
+        trial = own == nil || own?.isReleased == true ? mark?.trial(after: own) ?? own : own
+    }
+
+    /// Whether the machine has gone down so recently that it may just be restarting.
+    func isBrieflyDown(at now: Date) -> Bool { downSince.map { now.timeIntervalSince($0) < Self.downTimeout } ?? false }
+
+    /// Whether it has begun a trial whose deadline has not passed.
+    func isOnTrial(at now: Date) -> Bool {
+        guard let trial, trial.hasBegun, isReady || isBrieflyDown(at: now) else { return false }
+        if trial.isReleased == true { return isOnReleasedTrial(at: now) }
+        return now.timeIntervalSince(trial.since) < Self.trialTimeout
+    }
+
+    /// Whether it has gone down after it had begun with a change.
+    func hasDied(with request: Trial) -> Bool {
+        guard let trial, let downSince, trial.concerns(request) else { return false }
+        return trial.hasBegun || trial.phase == .passed && downSince >= trial.since
+    }
+
+    func has(_ phase: Trial.Phase, _ request: Trial) -> Bool {
+        trial?.phase == phase && trial?.concerns(request) == true
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import FoundationEssentials
+import KubeAPI
+import NodeAPI
+import Testing
+import Turns
+
+@testable import TurnTesting
+
+struct WaveTests {
+    private let api = FakeTurnAPI(controlPlanes: ["c"], workers: ["w1", "w2", "w3"])
+    private let start = Date(timeIntervalSince1970: 1_000_000)
+
+    private func turn(after seconds: TimeInterval = 0) -> ControlPlaneTurn {
+        ControlPlaneTurn(api: api) { [start] in start + seconds }
+    }
+
+    private func request(_ change: String = "x", of generation: Int = 2) -> Trial {
+        Trial(.waiting, of: change, kubeletSettings: "k" + change, generation: generation, since: start)
+    }
+
+    private func admission(_ name: String, after seconds: TimeInterval = 0) -> TrialAdmission {
+        TrialAdmission(of: name, at: name, role: name == "c" ? .controlPlane : .node, turn: turn(after: seconds))
+    }
+
+    @discardableResult
+    private func pass(after seconds: TimeInterval = 0, reaching: Bool = true) async throws -> TurnState {
+        try await WaveKeeper(turn: turn(after: seconds)) { reaching ? Set($0) : [] }.pass { api.allNodes }
+    }
+
+    private func ask(_ name: String, _ request: Trial, after seconds: TimeInterval = 0) async throws -> Obstacle? {
+        _ = try await admission(name, after: seconds).ask(for: request)
+        try await pass(after: seconds)
+        return try await admission(name, after: seconds).ask(for: request)
+    }
+
+    @Test func nothingIsWrittenAtRestAndNoWorkerListsNodes() async throws {
+        try await pass()
+        #expect(api.holder == nil)
+        #expect(try await ask("w1", request()) == nil)
+        #expect(try await ask("w2", request()) == .reported("w1 tries the change first"))
+        #expect(api.lists == 0)
+    }
+
+    @Test func aFailureHoldsUpItsGenerationAndItsSettingsButNoCorrection() async throws {
+        #expect(try await ask("w1", request()) == nil)
+        try await admission("w1").finish(request().entering(.failed, at: start))
+        #expect(try await ask("c", request("y")) == .failed(on: "w1"))
+        #expect(try await ask("w2", request(of: 3)) == .reported("the change has failed on w1"))
+        #expect(try await ask("w2", request("y", of: 3)) == nil)
+    }
+
+    @Test func aWorkerThatNeverBeginsLosesItsPlace() async throws {
+        _ = try await admission("w1").ask(for: request())
+        try await pass()
+        #expect(try await ask("w2", request(), after: 179) != nil)
+        try await pass(after: 180)
+        #expect(try await ask("w2", request(), after: 183) == nil)
+        #expect(try await ask("w1", request(), after: 186) != nil)
+    }
+
+    @Test func aRollingUpdateHoldsOnlyTheSettingsThatItNames() async throws {
+        _ = try await admission("w1").ask(for: request())
+        try await api.annotate("w1", with: [TrialNode.holdAnnotation: "kx"])
+        #expect(try await ask("w1", request()) == .rollingUpdate)
+        #expect(try await pass().grants.isEmpty)
+        #expect(try await ask("w1", request("y", of: 3)) == nil)
+    }
+
+    @Test(arguments: [true, false]) func aGrantSaysWhetherKubeletIsStillReached(isReached: Bool) async throws {
+        #expect(try await ask("w1", request()) == nil)
+        #expect(try await pass().grants["w1"]?.isReached == nil)
+        try await admission("w1").noteApplied(request())
+        let grant = try await pass(reaching: isReached).grants["w1"]
+        #expect(grant?.wasReached == true && grant?.isReached == isReached)
+    }
+
+    @Test(arguments: ["", "{", #"{"phase": "waiting"}"#, "trying x failed y z"])
+    func whateverOneNodeSaysStopsNoOther(text: String) async throws {
+        try await api.annotate(
+            "w3",
+            with: [Trial.annotation: .string(text), "kopslite.io/kubelet-settings": .string(text)]
+        )
+        #expect(try await ask("w1", request()) == nil)
+    }
+
+    @Test(arguments: [(3, nil, 1), (25, nil, 2), (500, nil, 50), (10, "0", 1), (10, "35%", 3), (3, "7", 3)])
+    func theSizeOfAWave(size: Int, limit: String?, wave: Int) {
+        #expect(MachineCount.wave(of: size, limit: limit.flatMap(MachineCount.init)) == wave)
+    }
+}
