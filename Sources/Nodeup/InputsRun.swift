@@ -42,6 +42,13 @@ struct InputsRun {
         }
     }
 
+    /// Fills the cache for some inputs, without sealing them.
+    func download(_ inputs: NodeInputs) async throws {
+        await reporter.enter(.downloading, "\(inputs.config.assets.count) assets", inputs: inputs)
+        let assets = try await Downloads.needed(by: inputs.config, besides: baked, on: node)
+        try await Downloads(http: CurlClient()).fetch(assets, for: inputs, from: store, to: node)
+    }
+
     func apply(_ inputs: NodeInputs, isOnTrial: Bool = false) async throws -> ConvergeReport {
         var current = inputs
         // A change that is being rolled back may have installed it since the facts were read.

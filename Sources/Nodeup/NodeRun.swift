@@ -141,9 +141,12 @@ struct NodeRun {
         if fallback == nil, let former, loader.stage != .new {
             let isChange = former.config.trialSettings != inputs.config.trialSettings || situation.needsNodeup
             if isUnconfirmed || isChange && outcome.obstacle == nil {
+                // A trial that has begun goes on without another turn, so it must not begin with a failed download.
+                try await run.download(inputs)
                 fallback = try await trial.fallback(to: former, stage: loader.stage)
             }
         }
+        if fallback?.rollback != nil, outcome.obstacle == nil { try await run.download(inputs) }
         var result: RunResult
         if let fallback, fallback.rollback == nil || outcome.obstacle == nil {
             let areCurrent = isUnconfirmed ? hasReadStore : outcome.obstacle == nil && run.request.expected == nil
@@ -183,7 +186,14 @@ struct NodeRun {
             case .proceeds: break
             case .waits(let reason): outcome = .init(inputs: former, obstacle: reason)
             case .takesKeys(let reason):
-                let inputs = Fallback(to: former, earlierSymptoms: []).restored(in: outcome.inputs)
+                var inputs = Fallback(to: former, earlierSymptoms: []).restored(in: outcome.inputs)
+                // A new protokube may be the remedy, if this one is down or no other control plane could serve.
+                if let etcd = former.config.controlPlane?.etcdClusters.first,
+                    try await gate.node.unit(named: NodeupService.protokube).active != "active"
+                        || etcd.members.count < 3
+                {
+                    inputs.config.assets["protokube"] = outcome.inputs.config.assets["protokube"]
+                }
                 outcome = .init(inputs: inputs, obstacle: reason)
             }
         }

@@ -196,7 +196,7 @@ struct Run: Sendable {
         let programs = EtcdVersionCache(runner: runner)
         let now = Stopwatch(clock).elapsed
         let declared = DeclaredMembers(clusterState: clusterState, now: now)
-        let turn = MemberTurn(turn: controlPlaneTurn(), identity: boot.instance, address: boot.address, now: now)
+        let turn = controlPlaneTurn()
         return names.map { name in
             EtcdPlace(
                 etcdCluster: name,
@@ -211,7 +211,13 @@ struct Run: Sendable {
                 programs: programs,
                 declared: declared,
                 recess: recess,
-                turn: turn,
+                turn: MemberTurn(
+                    etcdCluster: name,
+                    turn: turn,
+                    identity: boot.instance,
+                    address: boot.address,
+                    now: now
+                ),
                 exits: EtcdExits(of: name, runner: runner)
             )
         }

@@ -122,8 +122,7 @@ struct ChangeGateTests {
         #expect(try await decision(a, old, after: new) == "proceeds")
     }
 
-    @Test(arguments: [("a", "takes keys"), ("c", "proceeds")])
-    func aLongOutageKeepsNoRemedyFromAMachine(name: String, outcome: String) async throws {
+    @Test(arguments: ["a", "c"]) func aLongOutageKeepsNoKeysFromAMachine(name: String) async throws {
         let gate = await machine(name)
         var new = new
         new.config.role = name == "c" ? .controlPlane : .node
@@ -134,7 +133,7 @@ struct ChangeGateTests {
             #expect(try await decision(gate, new, after: former, .init(stage: stage)).contains("does not say"))
             clock.advance(by: .seconds(120))
         }
-        #expect(try await decision(gate, new, after: former) == outcome)
+        #expect(try await decision(gate, new, after: former) == "takes keys")
     }
 }
 

@@ -21,7 +21,13 @@ struct MemberTurnTests {
     private let clock = SimulatedClock()
 
     private func turn(of machine: String) -> MemberTurn {
-        MemberTurn(turn: api.turn, identity: machine, address: machine, now: Stopwatch(clock).elapsed)
+        MemberTurn(
+            etcdCluster: "main",
+            turn: api.turn,
+            identity: machine,
+            address: machine,
+            now: Stopwatch(clock).elapsed
+        )
     }
 
     private func member(on machine: String, serves: Bool = true) -> AddressReleasingEtcd {
@@ -57,6 +63,18 @@ struct MemberTurnTests {
         #expect(try await restarts(member(on: "a")))
         #expect(try await restarts(member(on: "b", serves: false)))
         #expect(api.holder == "a")
+    }
+
+    @Test(arguments: [true, false]) func aMemberThatHasYetToJoinHoldsUpNoRestart(hasJoined: Bool) async throws {
+        let whole: Set<ControlPlaneSurvey.Service> = [.etcd("main"), .apiServer]
+        let machines: [ControlPlaneSurvey.Machine] = ["a", "b", "c", "d"].map {
+            .init(member: $0, address: $0, serving: $0 != "d" ? whole : hasJoined ? [.etcd("main")] : [])
+        }
+        var turn = api.turn
+        turn.survey = { ControlPlaneSurvey(services: whole.sorted(), machines: machines) }
+        let member = MemberTurn(etcdCluster: "main", turn: turn, identity: "a", address: "a") { .zero }
+        let etcd = AddressReleasingEtcd(etcd: Member(), recess: AddressSuspension(), turn: member)
+        #expect(try await restarts(etcd) != hasJoined)
     }
 
     @Test func withoutAnyAPIServerOnlyEtcdsRecordDecides() async throws {

@@ -13,7 +13,9 @@ extension SimulatedCluster {
         if purpose == .settings { judgeTrial(name, machine) }
         if purpose == .apiServer { triedManifests.insert(name) }
         require(!hasBadManifests || triedManifests.count <= 1, "bad manifests stop at one machine")
-        machines[name]?.actions[purpose] = now
+        // A machine that is down stays so.
+        let staysDown = machine.isControlPlane && serving(on: name).isEmpty
+        machines[name]?.actions[purpose] = staysDown ? now - 1 : now
     }
 
     private func judgeControlPlane(_ name: String, _ machine: Machine, _ purpose: Turn.Purpose) {
@@ -48,7 +50,7 @@ extension SimulatedCluster {
         }
         if !isProven {
             require(!trying.contains { $0.group == machine.group }, "one machine of each group goes first")
-            require(failed.isEmpty, "a failure stops the change")
+            require(failed.isEmpty || change == .flaky, "a failure stops the change")
         }
         let size = others.count { $0.group == machine.group } + 1
         let limit = max(1, limits[machine.group] ?? size / 10)

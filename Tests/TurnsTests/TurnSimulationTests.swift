@@ -72,7 +72,7 @@ import Turns
     @Test(arguments: Seeded.seeds(300, sample: 10)) func noLimitIsExceededAndEveryChangeEnds(seed: UInt64) async throws
     {
         let violations = try await life(seed: seed).violations
-        #expect(violations == [], "TEST_SEED=\(seed)")
+        #expect(violations.first == nil, "TEST_SEED=\(seed)")
     }
 
     @Test(.tier(.etcd), arguments: TurnRule.allCases) func itFailsWithoutAnyOneRule(rule: TurnRule) async throws {

@@ -60,11 +60,37 @@ struct WaveTests {
         #expect(try await ask("w1", request(), after: 186) != nil)
     }
 
+    @Test func twoTrialsThatNeverEndStopTheChange() async throws {
+        #expect(try await ask("w1", request()) == nil)
+        #expect(try await ask("w2", request(), after: 900) == nil)
+        #expect(try await ask("w3", request(), after: 1800) == .reported("w1, w2 have not got through the change"))
+    }
+
+    @Test func aLaterFailureHoldsUpOnlyItsGroup() async throws {
+        for (name, phase) in [("w1", Trial.Phase.passed), ("w2", .failed)] {
+            #expect(try await ask(name, request()) == nil)
+            try await admission(name).finish(request().entering(phase, at: start))
+        }
+        #expect(try await ask("w3", request()) == .reported("the change has failed on w2"))
+        #expect(try await ask("c", request("y")) == nil)
+    }
+
+    @Test func aDrainOfOursCountsAgainstTheLimit() async throws {
+        let taint: JSONValue = [
+            "key": "node.kubernetes.io/unschedulable", "timeAdded": .string(start.formatted(.iso8601)),
+        ]
+        try await api.annotate("w3", with: [NodeAnnotation.updateCordon: "true"])
+        try api.patch("/api/v1/nodes/w3", with: ["spec": ["taints": [taint]]])
+        #expect(try await ask("w1", request()) == .reported("its group may have 1 out of service, and has w3"))
+        #expect(try await ask("w1", request(), after: 900) == nil)
+    }
+
     @Test func aRollingUpdateHoldsOnlyTheSettingsThatItNames() async throws {
         _ = try await admission("w1").ask(for: request())
         try await api.annotate("w1", with: [TrialNode.holdAnnotation: "kx"])
         #expect(try await ask("w1", request()) == .rollingUpdate)
         #expect(try await pass().grants.isEmpty)
+        #expect(try await admission("w1").ask(for: request(), changesKubelet: false) == .unanswered)
         #expect(try await ask("w1", request("y", of: 3)) == nil)
     }
 

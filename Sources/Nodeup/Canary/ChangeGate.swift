@@ -39,6 +39,8 @@ struct ChangeGate: Sendable {
         var unansweredSince: Date?
         /// The change with which the machine has once lost the API, and got it back without.
         var suspect: String?
+        /// The failure of the present trial, which later generations with the same settings do not renew.
+        var failure: Trial?
     }
 
     static let path: FilePath = "/var/lib/kopslite/trial.json"
@@ -68,6 +70,7 @@ struct ChangeGate: Sendable {
         }
         try await note { note in
             note.unansweredSince = nil
+            note.failure = nil
             let isNew = ![old.kubeletSettings, note.former].contains(request.kubeletSettings)
             if isNew, !situation.isOnTrial { note.former = old.kubeletSettings }
         }
@@ -89,7 +92,9 @@ struct ChangeGate: Sendable {
     @discardableResult
     func finish(_ trial: Trial) async throws -> Failure? {
         try await note { note in
-            note.owed = trial
+            let isKnown = trial.phase == .failed && note.failure?.change == trial.change
+            note.owed = isKnown ? note.failure : trial
+            note.failure = trial.phase == .failed ? note.owed : nil
             note.suspect = nil
         }
         return try await settle()
@@ -139,7 +144,7 @@ struct ChangeGate: Sendable {
         let isDue = DisruptiveChange(from: old, to: new.config) != nil
         let obstacle: Obstacle
         do {
-            guard let found = try await ask(for: request) else { return nil }
+            guard let found = try await ask(for: request, after: old) else { return nil }
             if isDue, try await !admission.hasFailedElsewhere(request) {
                 await force(new)
                 return nil
@@ -158,23 +163,24 @@ struct ChangeGate: Sendable {
     }
 
     /// A control plane answers a worker's request within seconds.
-    private func ask(for request: Trial) async throws -> Obstacle? {
+    private func ask(for request: Trial, after old: NodeConfig) async throws -> Obstacle? {
+        let changesKubelet = request.kubeletSettings != old.kubeletSettings
         for _ in 0..<10 {
-            let obstacle = try await admission.ask(for: request)
+            let obstacle = try await admission.ask(for: request, changesKubelet: changesKubelet)
             guard obstacle == .unanswered || obstacle == .contended else { return obstacle }
             try await clock.sleep(for: .seconds(1))
         }
-        return try await admission.ask(for: request)
+        return try await admission.ask(for: request, changesKubelet: changesKubelet)
     }
 
-    private func holdWithoutAPI(_ error: any Error, role: InstanceRole, at stage: NodeStage) async throws -> Decision? {
+    private func holdWithoutAPI(_ error: any Error, role: InstanceRole, at stage: NodeStage) async throws -> Decision {
         let failure = unapplied(because: "the API server does not say whether it is its turn: \(error)")
         let now = admission.turn.now()
         let since = stage == .serving ? await read().unansweredSince ?? now : now
         try await note { $0.unansweredSince = since }
         guard now.timeIntervalSince(since) >= Self.outage else { return .waits(failure) }
-        // A control plane that reaches no API server, not even its own, is down already.
-        if role == .controlPlane, await !reachesAPI() { return nil }
+        // A control plane's other settings may be the remedy even if the API only refuses writes.
+        if role == .node, await reachesAPI() { return .waits(failure) }
         return .takesKeys(failure)
     }
 

@@ -37,6 +37,8 @@ struct Fallback: Codable, Sendable {
     let earlierSymptoms: [String]
     /// The links of a control plane that worked before the change.
     var links: [ControlPlaneProbe.Link]?
+    /// When the protokube had started that worked before the change; `nil` if none did.
+    var protokubeStart: Date?
     var rollback: Rollback?
 
     init(to inputs: NodeInputs, earlierSymptoms: [String]) {

@@ -59,7 +59,7 @@ struct NodeupUpgrade {
         let command = Command("sh", [script.string, "start", program.sha256], timeout: .seconds(180))
         let result = try await runner.result(of: command)
         guard result.code != 0 else { return nil }
-        return failure(String(decoding: result.errors, as: UTF8.self).split(separator: "\n").last.map(String.init))
+        return failure(result.lastErrors)
     }
 
     func confirm() async throws { try await node.remove(Self.previous) }
@@ -84,11 +84,11 @@ struct NodeupUpgrade {
         }
     }
 
-    private func failure(_ reason: String?) -> Failure {
+    private func failure(_ reason: String) -> Failure {
         Failure(
             .permanent,
             code: "nodeup-upgrade-failed",
-            "nodeup is not upgraded: \(reason ?? "its script has failed")",
+            "nodeup is not upgraded: \(reason)",
             hint: "see journalctl -u nodeup -u nodeup-upgrade on the machine"
         )
     }

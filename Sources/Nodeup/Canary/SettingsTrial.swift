@@ -55,6 +55,7 @@ struct SettingsTrial {
         if diagnosis.faults.contains(where: \.concernsSettings) { subjects += Subject.all }
         var fallback = Fallback(to: sealed, earlierSymptoms: subjects)
         fallback.links = try await reachability.links(sealed).filter(\.value).map(\.key)
+        fallback.protokubeStart = await ProtokubeProbe.start(on: node)
         return fallback
     }
 
@@ -213,7 +214,12 @@ struct SettingsTrial {
         await reporter.enter(.converging, "checking that kubelet and the runtime stay up")
         var check = HealthCheck(context, scope: .node)
         check.ignored = [Subject.readiness, Subject.pressure].filter(fallback.earlierSymptoms.contains)
-        if checksConnections { check.amend = { await reachability.amend($0, of: inputs, since: fallback) } }
+        if checksConnections {
+            check.amend = { symptoms in
+                await reachability.amend(symptoms, of: inputs, since: fallback)
+                    + ProtokubeProbe.symptoms(of: inputs, since: fallback, on: node)
+            }
+        }
         if checksConnections, isNew(Subject.api) { check.timeout = Self.timeout }
         // Only a run that has changed something can have restarted the API server.
         let awaitsAPI = !report.failed && report.changedCount > 0

@@ -12,6 +12,7 @@ struct MemberTurn: Sendable {
     /// How long a Lease that cannot be written delays a member while the API serves.
     private static let timeout = Duration.seconds(60)
 
+    let etcdCluster: String
     let turn: ControlPlaneTurn
     let identity: String
     let address: String
@@ -40,6 +41,14 @@ struct MemberTurn: Sendable {
     }
 
     private func obstacle(to purpose: Turn.Purpose, on machine: String, at address: String) async -> String? {
+        // A member that is down is for etcd's record to judge, which cannot mend it before this restart has ended.
+        var turn = turn
+        turn.survey = { [survey = turn.survey, etcdCluster] in
+            try await survey().map { survey in
+                let machines = survey.machines.filter { $0.serving.contains(.etcd(etcdCluster)) }
+                return ControlPlaneSurvey(services: survey.services, machines: machines)
+            }
+        }
         do {
             let obstacle = try await turn.take(for: purpose, on: machine, at: address)
             failingSince.value = nil

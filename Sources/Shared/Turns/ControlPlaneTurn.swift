@@ -53,7 +53,7 @@ package struct ControlPlaneTurn: Sendable {
             if obstacle == nil { obstacle = try await released.objection(to: machine, among: nodes) }
             if obstacle == nil || purpose.removesMachine, let survey = try await survey() {
                 if let refusal = survey.objection(toLosing: address, for: purpose, rules: rules) { return refusal }
-                if purpose.removesMachine, survey.machine(at: address)?.serving.isEmpty == true { return nil }
+                if obstacle != nil, survey.machine(at: address)?.serving.isEmpty == true { return nil }
             }
             if let obstacle { return obstacle }
             lease.state.add(turn)

@@ -14,7 +14,7 @@ package enum Obstacle: Sendable, Equatable, CustomStringConvertible {
     case canary(String)
     case failed(on: String)
     case abandoned(by: String)
-    /// These machines have gone down with the change.
+    /// These machines have gone down with the change, or have never ended their trials.
     case deaths([String])
     case groupLimit(Int, unavailable: [String])
     case rollingUpdate
@@ -44,7 +44,7 @@ package enum Obstacle: Sendable, Equatable, CustomStringConvertible {
         case .canary(let machine): "\(machine) tries the change first"
         case .failed(let machine): "the change has failed on \(machine)"
         case .abandoned(let machine): "\(machine) was deleted before the change had worked on it"
-        case .deaths(let machines): "\(Self.listing(machines)) have gone down with the change"
+        case .deaths(let machines): "\(Self.listing(machines)) have not got through the change"
         case .groupLimit(let limit, let machines):
             "its group may have \(limit) out of service, and has \(Self.listing(machines))"
         case .rollingUpdate: "it waits for its turn in a rolling update"

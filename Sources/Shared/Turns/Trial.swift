@@ -21,7 +21,7 @@ package struct Trial: Codable, Sendable, Equatable {
     package var phase: Phase
     /// The digest of the settings and agents.
     package let change: String
-    /// The narrower digest by which rolling updates and released agents know the change.
+    /// The narrower digest by which released programs know the change.
     package let kubeletSettings: String
     package let generation: Int
     /// When the phase has begun.

@@ -17,15 +17,18 @@ package struct TrialAdmission: Sendable {
     }
 
     /// Returns why the machine has to wait; after `nil`, its Node says that it is on trial.
-    package func ask(for request: Trial) async throws -> Obstacle? {
+    ///
+    /// A released CLI holds a machine by its kubelet settings, which counts only with `changesKubelet`.
+    package func ask(for request: Trial, changesKubelet: Bool = true) async throws -> Obstacle? {
         guard let own = try await turn.api.node(machine) else { return nil }
         let said = own.trial?.isReleased == true ? nil : own.trial
-        if own.hold == request.kubeletSettings, !ReleasedHold.isOn(own) {
+        if own.hold == request.change || changesKubelet && own.hold == request.kubeletSettings, !ReleasedHold.isOn(own)
+        {
             if said?.phase == .waiting { try await tell(.withdrawn, request) }
             return .rollingUpdate
         }
         let isAsked =
-            said?.phase == .waiting && said?.change == request.change && said?.generation == request.generation
+            own.isWaiting && said?.change == request.change && said?.generation == request.generation
         let hasBegun = own.isOnTrial(at: turn.now()) && said?.change == request.change
         // This also ends its own failure, for which another failed machine might wait.
         if !isAsked, !hasBegun { try await tell(.waiting, request, liftingHold: ReleasedHold.isOn(own)) }

@@ -17,7 +17,7 @@ package struct TrialNode: Sendable {
         }
     }
 
-    /// Names the kubelet settings that a machine must not apply before its turn in a rolling update.
+    /// Names the change that a machine must not apply before its turn in a rolling update.
     package static let holdAnnotation = "kopslite.io/kubelet-settings-held"
     package static let annotations = [
         Trial.annotation, holdAnnotation, ReleasedMark.annotation, NodeAnnotation.eventCordon,
@@ -46,6 +46,8 @@ package struct TrialNode: Sendable {
     let isOutOfService: Bool
     /// Since when it is not ready; `nil` if it is, or does not say.
     let downSince: Date?
+    /// Since when it is cordoned for a drain of ours, as its taint says.
+    let cordonedSince: Date?
     /// Whether it is cordoned for an unattended reboot that has yet to happen.
     let awaitsReboot: Bool
     let hold: String?
@@ -59,9 +61,14 @@ package struct TrialNode: Sendable {
         group = node["metadata"]?["labels"]?["kops.k8s.io/instancegroup"]?.string ?? ""
         isControlPlane = node.isControlPlane
         isReady = node.isReady
-        isOutOfService =
-            !node.isWorking
-            || [NodeAnnotation.eventCordon, NodeAnnotation.updateCordon].contains { node.annotation($0) != nil }
+        let isCordoned = [NodeAnnotation.eventCordon, NodeAnnotation.updateCordon].contains {
+            node.annotation($0) != nil
+        }
+        isOutOfService = !node.isWorking || isCordoned
+        let taint = node["spec"]?["taints"]?.array?.first {
+            isCordoned && $0["key"] == "node.kubernetes.io/unschedulable"
+        }
+        cordonedSince = taint?["timeAdded"]?.string.flatMap { try? Date($0, strategy: .iso8601) }
         let transition = isReady ? nil : node.readyCondition?["lastTransitionTime"]?.string
         downSince = transition.flatMap { try? Date($0, strategy: .iso8601) }
         awaitsReboot = RebootCordon(of: node).map { $0.boot == node.bootID } ?? false
@@ -88,10 +95,19 @@ package struct TrialNode: Sendable {
         return now.timeIntervalSince(trial.since) < Self.trialTimeout
     }
 
-    /// Whether it has gone down after it had begun with a change.
-    func hasDied(with request: Trial) -> Bool {
-        guard let trial, let downSince, trial.concerns(request) else { return false }
+    /// Whether it waits, and has said so since it went down; an older request may be that of a dead machine.
+    var isWaiting: Bool { trial.map { $0.phase == .waiting && $0.since >= downSince ?? .distantPast } ?? false }
+
+    /// Whether it has gone down after it had begun with a change, or has never ended its trial.
+    func isLost(with request: Trial, at now: Date) -> Bool {
+        guard let trial, trial.concerns(request) else { return false }
+        guard let downSince else { return trial.hasBegun && trial.isReleased != true && !isOnTrial(at: now) }
         return trial.hasBegun || trial.phase == .passed && downSince >= trial.since
+    }
+
+    /// Whether a drain of ours has begun so recently that it may still be under way.
+    func isDraining(at now: Date) -> Bool {
+        cordonedSince.map { now.timeIntervalSince($0) < Self.trialTimeout } ?? false
     }
 
     func has(_ phase: Trial.Phase, _ request: Trial) -> Bool {

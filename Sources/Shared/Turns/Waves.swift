@@ -30,7 +30,7 @@ struct Waves {
         // Machines that differ in none of this get the same answer.
         var refused: Set<[String]> = []
         for node in nodes.sorted(by: { $0.name < $1.name }) where !node.isControlPlane {
-            guard let request = node.trial, request.phase == .waiting, state.grants[node.name] == nil,
+            guard let request = node.trial, node.isWaiting, state.grants[node.name] == nil,
                 state.grants.count < Self.mostGrants
             else { continue }
             let kind = [node.group, request.change, "\(request.generation) \(node.isReady) \(node.isOutOfService)"]
@@ -49,38 +49,42 @@ struct Waves {
         let others = nodes.filter { $0.name != node.name }
         let witnesses = others.filter { $0.has(.passed, request) && ($0.isReady || !node.isReady) }
         if !node.isControlPlane, witnesses.contains(where: { $0.group == node.group }) { return nil }
-        if let failed = others.first(where: { $0.has(.failed, request) }), rules.contains(.failureStops) {
-            return .failed(on: failed.name)
-        }
-        let dead = others.filter { $0.hasDied(with: request) && (witnesses.isEmpty || $0.group == node.group) }
+        // A failure in a group that has passed only counts against that group's limit.
+        let proven = Set(witnesses.filter { !$0.isControlPlane }.map(\.group))
+        let failed = others.first { $0.has(.failed, request) && !proven.contains($0.group) }
+        if let failed, rules.contains(.failureStops) { return .failed(on: failed.name) }
+        let dead = others.filter { $0.isLost(with: request, at: now) && (witnesses.isEmpty || $0.group == node.group) }
         if dead.count > 1, rules.contains(.twoDeathsStop) { return .deaths(dead.map(\.name)) }
         let canary = others.first { other in
             // A released nodeup would wait for any other trial anyway, and let its grant run out.
             let isFirst =
                 (witnesses.isEmpty || request.isReleased == true) && rules.contains(.firstInCluster)
                 || other.group == node.group && rules.contains(.firstInGroup)
-            return isFirst && (isBusy(other) || other.hasDied(with: request) && other.isBrieflyDown(at: now))
+            return isFirst && (isBusy(other) || other.isLost(with: request, at: now) && other.isBrieflyDown(at: now))
         }
         return canary.map { .canary($0.name) }
     }
 
     /// Why a worker's group cannot spare it.
     private func limit(for request: Trial, of node: TrialNode) -> Obstacle? {
-        guard node.isReady, rules.contains(.groupLimit) else { return nil }
+        guard rules.contains(.groupLimit) else { return nil }
         let group = nodes.filter { $0.group == node.group }
         let limit = MachineCount.wave(of: group.count, limit: request.maxUnavailable.flatMap(MachineCount.init))
         let others = group.filter { $0.name != node.name }
         let failed = others.filter { $0.has(.failed, request) && rules.contains(.failuresCount) }
-        let dead = others.filter { $0.hasDied(with: request) }
+        let dead = others.filter { $0.isLost(with: request, at: now) }
         let busy = others.filter(isBusy)
         let down = others.filter { $0.isOutOfService && rules.contains(.failuresCount) }
         let unavailable = Set((failed + busy + down).map(\.name))
-        guard unavailable.count >= limit else { return nil }
+        if failed.count >= limit, let first = failed.first { return .failed(on: first.name) }
+        // A machine that is not ready takes nothing more from its group.
+        guard node.isReady, unavailable.count >= limit else { return nil }
         // Machines that were lost long ago, and by other causes, leave room for one at a time.
         let blamed = failed + (dead.count > 1 && rules.contains(.twoDeathsStop) ? dead : [])
-        let isStalled = busy.isEmpty && blamed.count < limit && !down.contains { $0.isBrieflyDown(at: now) }
+        let isStalled =
+            busy.isEmpty && blamed.count < limit
+            && !down.contains { $0.isBrieflyDown(at: now) || $0.isDraining(at: now) }
         if isStalled, rules.contains(.deadline) { return nil }
-        if failed.count >= limit, let first = failed.first { return .failed(on: first.name) }
         return .groupLimit(limit, unavailable: Array(unavailable))
     }
 

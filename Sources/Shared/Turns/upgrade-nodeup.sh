@@ -1,6 +1,7 @@
 #!/bin/sh
 # Replaces nodeup, and puts the former one back unless the new one confirms within ten minutes that it works.
 #   upgrade-nodeup start DIGEST...   checks the one of these that nodeup has downloaded, and starts the guard
+#   upgrade-nodeup task DIGEST...    does the same as the task of a released nodeup, whose run the guard then ends
 #   upgrade-nodeup guard             does the rest, as a unit that also runs after a reboot
 set -eu
 program=/usr/local/bin/nodeup
@@ -40,7 +41,8 @@ start() {
     timeout 100 "$candidate.part" plan --output json > "$state/plan" 2> "$state/errors" || status=$?
     if [ "$(digest_of "$candidate.part")" != "$wanted" ] || [ $status -gt 2 ] || ! grep -q '"digest"' "$state/plan"; then
         rm -f "$candidate.part" "$state/plan"
-        refuse "the new nodeup makes no plan, and exits with $status: $(tail -n 3 "$state/errors" | tr '\n' ' ')"
+        errors=$(tail -n 3 "$state/errors" | tr '\n' ' ')
+        refuse "the new nodeup makes no plan, and exits with $status${errors:+: $errors}"
     fi
     rm -f "$state/plan" "$state/errors"
     cat "$0" > "$state/guard.part"
@@ -57,8 +59,18 @@ WantedBy=multi-user.target
 UNIT
     systemctl enable --quiet $unit
     sync "$candidate.part" "$state/guard" "/etc/systemd/system/$unit" /etc/systemd/system/multi-user.target.wants
+    if [ "$mode" = task ]; then touch "$state/interrupt"; fi
     mv "$candidate.part" "$candidate"
     systemctl restart --no-block $unit
+}
+
+# A released nodeup would tell the other machines that the change works, so its successor has to end the trial.
+task() {
+    start "$@"
+    for _ in $(seq 30); do
+        [ -e "$candidate" ] || break
+        sleep 1
+    done
 }
 
 restart_nodeup() {
@@ -69,6 +81,10 @@ restart_nodeup() {
 guard() {
     mkdir -p "${lock%/*}"
     if [ -e "$candidate" ]; then
+        if [ -e "$state/interrupt" ]; then
+            rm "$state/interrupt"
+            systemctl stop nodeup.service || true
+        fi
         # The run that has asked for this has to end first.
         (
             flock 9
@@ -96,8 +112,10 @@ guard() {
     rm -f "/etc/systemd/system/$unit" "$state/guard"
 }
 
-case ${1:-} in
+mode=${1:-}
+case $mode in
     start) shift && start "$@" ;;
+    task) shift && task "$@" ;;
     guard) guard ;;
-    *) refuse "usage: upgrade-nodeup start DIGEST... | guard" ;;
+    *) refuse "usage: upgrade-nodeup start DIGEST... | task DIGEST... | guard" ;;
 esac

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Convergence
 import Core
+import FoundationEssentials
 import NodeBuilders
 import NodeOS
 import NodeTasks
@@ -160,6 +161,25 @@ struct SettingsTrialTests {
         let reachability = Reachability(gate: gate) { _ in [inbound: false, outbound: false] }
         let symptoms = await reachability.amend([], of: inputs, since: fallback)
         #expect(symptoms.map(\.failure.message) == ["no other control plane reaches etcd main on this machine"])
+    }
+
+    @Test(arguments: [(0, true, false), (60, false, false), (60, true, true)])
+    func aNewProtokubeHasToGetThroughItsSteps(start: Double, isConverged: Bool, works: Bool) async throws {
+        var fallback = Fallback(to: machine.inputs, earlierSymptoms: [])
+        fallback.protokubeStart = Fixture.now
+        var inputs = new
+        inputs.config.assets["protokube"] = Asset(sha256: "new", sources: [])
+        let report = AgentStatus(
+            agent: "protokube",
+            instance: "a",
+            instanceGroup: "a",
+            phase: isConverged ? .converged : .failed,
+            started: Fixture.now + start,
+            updated: Fixture.now + start
+        )
+        let text = String(decoding: try report.encoded(), as: UTF8.self)
+        await machine.node.change { $0.put(text, at: "/var/lib/kopslite/protokube-status.json") }
+        #expect(await ProtokubeProbe.symptoms(of: inputs, since: fallback, on: machine.node).isEmpty == works)
     }
 
     private mutating func declareNodeup() async {

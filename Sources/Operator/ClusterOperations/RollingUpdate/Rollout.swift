@@ -84,7 +84,8 @@ final class Rollout {
             for machine in machines {
                 let architecture = nodes[machine.name]?.member(at: "status.nodeInfo.architecture")?.string ?? ""
                 let config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
-                let settings = isHeld(machine) ? config?.kubeletSettings : nil
+                let change = machine.hasReleasedNodeup ? config?.kubeletSettings : config?.trialSettings
+                let settings = isHeld(machine) ? change : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
             }
             return nil

@@ -194,6 +194,7 @@ package struct RolloutPlanner {
             change.cost = .drain
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
+        machine.hasReleasedNodeup = report?.understands(.turns) != true
         machine.isOfAgents = change.isOfAgents
         machine.awaitsPackage = nodeup == .packaged && change.cost < .replace
         if machine.awaitsPackage, machine.reason.isEmpty { machine.reason = NodeupAge.packageAdvice }

@@ -37,7 +37,7 @@ extension NodeConfig {
             [Service]
             Type=oneshot
             RemainAfterExit=yes
-            ExecStart=/bin/sh \(Self.script) start \(nodeup.values.map(\.sha256).sorted().joined(separator: " "))
+            ExecStart=/bin/sh \(Self.script) task \(nodeup.values.map(\.sha256).sorted().joined(separator: " "))
 
             """
         let file: JSONValue = [
