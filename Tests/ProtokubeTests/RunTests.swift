@@ -132,7 +132,7 @@ import Testing
                 "etcd-program",
                 "backup-main",
                 "backup-request-main",
-                "api-server", "api-server-restart", "first-node", "manifests", "controller-restart",
+                "api-server", "turns", "api-server-restart", "first-node", "manifests", "controller-restart",
                 "pod-routes", "serving-certificates", "node-labels",
                 "addons:bootstrap",
                 "addons:kube-dns",

@@ -7,7 +7,7 @@ import ClusterState
 
 /// What `delete instance` does before and after it deletes a machine.
 struct DrainOptions: ParsableArguments {
-    @Flag(help: "Skip the drain, and wait for nothing.")
+    @Flag(help: "Skip the drain, the turn and its live check, and wait for nothing.")
     var cloudonly = false
     @Flag(inversion: .prefixedNo, help: "Keep a machine that cannot be drained.")
     var failOnDrainError = false

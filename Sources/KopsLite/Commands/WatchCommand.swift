@@ -19,7 +19,7 @@ struct WatchClusterCommand: ContextCommand {
         commandName: "cluster",
         abstract: "Show the status of every machine until interrupted.",
         discussion: """
-            AGE is the time since a machine's last report. nodeup only reports while it runs, at boot. protokube runs \
+            AGE is the time since a machine's last report. nodeup reports at boot and with each change. protokube runs \
             on control-plane machines and reports at least every \(Int(AgentStatus.heartbeat)) s; if it stops, the \
             machine is shown as silent and does not count as converged.
             """

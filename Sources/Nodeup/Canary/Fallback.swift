@@ -19,7 +19,7 @@ struct Fallback: Codable, Sendable {
         var settings: String
         /// The digest that also covers its keys and agents; `nil` from older releases.
         var change: String?
-        /// Whether it has other agents, which a revert would keep; `nil` means no.
+        /// Whether it has other agents, which a revert keeps if the former are of 0.3.0 or older; `nil` means no.
         var changesAgents: Bool?
         var cause: AgentFailure
         /// Whether the way back has been gone to its end.

@@ -77,7 +77,7 @@ struct Reachability {
     ) -> Symptom {
         let failure = Failure(
             .transient,
-            code: code,
+            code: Self.code,
             message,
             hint: "check what the change does to the machine's firewall and routes",
             cause: cause

@@ -3,6 +3,7 @@ package import Clouds
 import ClusterAPI
 package import ClusterState
 import Core
+import KubeAPI
 import Turns
 
 /// Takes the control planes' turn for the deletion of one.
@@ -48,6 +49,11 @@ package enum DeletionTurn {
     ) async throws -> Obstacle? {
         do {
             let api = try await world.kubeAPI(of: cluster, in: repository)
+            // A worker's reboot takes no turn, and its drain needs the API.
+            let nodes = cluster.maintenance?.reboots == nil ? [] : try await api.get("/api/v1/nodes")["items"]?.array
+            if let other = nodes?.first(where: { $0.objectName != machine.name && RebootCordon(of: $0) != nil }) {
+                return .rebooting(other.objectName)
+            }
             return try await OperatorTurn(of: cluster, through: api, in: repository, world)?
                 .take(for: .deletion, on: machine.name, at: machine.address)
         } catch let error where !(error is CancellationError) {

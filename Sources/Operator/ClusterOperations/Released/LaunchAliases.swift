@@ -33,9 +33,7 @@ enum LaunchAliases {
             return try JSONDecoder().decode([String: [String: String]].self, from: Data(bytes))
         }
         do {
-            guard let name = generation.manifest.objects.keys.filter({ $0.hasPrefix("nodes/") }).min(),
-                try await NodeConfig(name, in: generation).nodeup == nil
-            else { return [:] }
+            guard try await generation.predatesTurns else { return [:] }
             return try of(await PastGeneration(generation).resolvedToInspect(cluster.name, beside: repository))
         } catch let error where !(error is StoreError || error is CancellationError) {
             // An update has to be able to replace a damaged generation; its plan then shows the replacements.
@@ -63,5 +61,15 @@ enum LaunchAliases {
 
     static func applying(_ aliases: [String: String]?, to digest: LaunchDigest) -> LaunchDigest {
         LaunchDigest(Dictionary(uniqueKeysWithValues: digest.parts.map { ($0, aliases?["\($0) \($1)"] ?? $1) }))
+    }
+}
+
+extension Generation {
+    /// Whether kopslite 0.3.0 or older has published it, whose agents take no turns and cannot be upgraded in place.
+    var predatesTurns: Bool {
+        get async throws {
+            guard let name = manifest.objects.keys.filter({ $0.hasPrefix("nodes/") }).min() else { return false }
+            return try await NodeConfig(name, in: self).nodeup == nil
+        }
     }
 }

@@ -56,7 +56,8 @@ public struct UpdateRequest: Sendable {
         if history.isEmpty { _ = try await repository.existing(name) }
         let chosen = try history.generation(generation, of: name)
         var past = try await PastGeneration(chosen)
-        if !chosen.manifest.isFromKeyring, let current = history.first, current.manifest.isFromKeyring {
+        // A damaged current generation must not stand in the way of a revert.
+        if try await chosen.predatesTurns, let current = history.first, (try? await current.predatesTurns) == false {
             past.keepAgents(of: try await PastGeneration(current).lock)
         }
         let cluster: ResolvedCluster

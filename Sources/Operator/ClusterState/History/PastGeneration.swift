@@ -48,7 +48,7 @@ package struct PastGeneration: Sendable {
         lock.assets.removeAll { $0.name == "pod-network" }
     }
 
-    /// Keeps the current nodeup and protokube, because those from before machine keys cannot join or report any more.
+    /// Keeps the current nodeup and protokube, because older ones take no turns, and the oldest cannot join or report.
     package mutating func keepAgents(of current: AssetLock) {
         lock.assets = lock.assets.map { old in
             current.assets.first { $0.name == old.name && [AssetInventory.agent, "protokube"].contains($0.name) } ?? old

@@ -72,7 +72,7 @@ enum Exposure {
 
     private static func ofNodeConfig(_ names: [String]) -> Self {
         switch names.first {
-        case "assets", "arm64Assets": .ofAsset(names)
+        case "assets", "arm64Assets", "nodeup": .ofAsset(names)
         case "containerd": .ofSpec(names.dropFirst(), type: "containerd")
         case "files": names.last == "path" || names.last == "mode" ? .word : .nothing
         case "podMTU", "upstreamNameservers", "cloudRegistries", "timeServers", "updatePolicy": .everything
