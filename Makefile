@@ -144,6 +144,7 @@ test-scripts: test-build test-servers
 	@Tests/packaging/demo-release .build/debug/kopslite
 	@Tests/packaging/alerts .build/debug/kopslite
 	@Tests/docs/kops-guides .build/debug
+	@Tests/docs/team .build/debug
 	@Tests/releases/commands .build/debug
 	@for release in $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))); do \
 		Tests/releases/open-fixture $$release .build/debug || exit; done

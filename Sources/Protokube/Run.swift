@@ -60,6 +60,10 @@ struct Run: Sendable {
         async let _ = monitoring.run()
         let listening = BackgroundQueue()
         async let _ = listening.run()
+        let copying = BackgroundQueue()
+        async let _ = copying.run()
+        let keeping = BackgroundQueue()
+        async let _ = keeping.run()
         let reported = ReportedRun(node: node, clusterState: clusterState, clock: clock, log: log, devices: devices)
         let watched = LocalAPIServer(nodeState: nodeState, http: http)
         let watches = ClusterWatches { try await watched.client() }
@@ -121,6 +125,13 @@ struct Run: Sendable {
                 ]
             }
             var steps = stages.flatMap(\.self) + etcd.flatMap(\.upkeep)
+            let copiers = zip(places, etcd).map { place, steps in
+                BackupCopier(of: place, leads: { [runner = steps.runner] in await runner.leads }, open: open)
+            }
+            steps += [
+                BackupCopyStep(copiers: copiers, job: BackgroundJob(on: copying), now: Stopwatch(clock).elapsed),
+                RecoveryCopyStep(nodeState: nodeState, clusterState: clusterState, job: BackgroundJob(on: keeping)),
+            ]
             // Workers wait for the turns, so nothing but the API server comes before them.
             steps += [server.apiServer, turnStep(places, watches, reporter)]
             steps +=

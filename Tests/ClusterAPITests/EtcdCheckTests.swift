@@ -189,9 +189,17 @@ struct EtcdCheckTests {
         )
         #expect(resolved.etcd.backups?.encrypted == true)
         #expect(resolved.etcdClusters[0].backupRecipients == nil, "the model does not know the keys")
-        let foreign = try resolve(backups(["backupStore": "s3://other/backups"]), store: "s3://state").cluster
-        let warnings = ClusterCheck(cluster: foreign, groups: [], store: "s3://state").warnings()
-        #expect(warnings.map(\.message) == ["s3://other/backups is not used; \(place) in the state store is"])
+        let values = [
+            (place, nil, false), ("s3://state/\(name)/backups/etcd/main", nil, false),
+            ("s3://state/\(name)2/", "s3://state/\(name)2", false), ("s3://other/backups", "s3://other/backups", false),
+            ("vfs://other", nil, true), ("s3://other/*", nil, true), ("https://me:secret@host/a", nil, true),
+        ]
+        for (value, used, isWarned) in values {
+            let cluster = try resolve(backups(["backupStore": .string(value)]), store: "s3://state")
+            #expect(cluster.secondStores(beside: "s3://state?region=a")["main"] == used)
+            let warnings = ClusterCheck(cluster: cluster.cluster, groups: [], store: "s3://state").warnings()
+            #expect(warnings.map { $0.message.hasPrefix("is not used") } == (isWarned ? [true] : []), "\(value)")
+        }
         #expect(
             try resolve(backups(["encrypted": true, "image": "kopeio/etcd-backup:1.0"])).etcd.backups?.encrypted == true
         )

@@ -232,6 +232,7 @@ final class Transcript: Sendable {
 /// Everything a command needs, replaced for tests.
 struct Bench: World {
     var store = TestStore()
+    var secondStore = TestStore(url: "file:///second")
     var cloud = TestCloud()
     var fileRepository = RepositoryHTTP()
     var kube = TestKube()
@@ -281,6 +282,7 @@ struct Bench: World {
     var http: any HTTPClient { fileRepository }
 
     func store(at url: String, credentialsFile: String?) throws -> any StateStore {
+        if url == secondStore.url { return secondStore }
         guard url == store.url else { throw StoreError.badURL(url, reason: "is not the test's") }
         return store
     }

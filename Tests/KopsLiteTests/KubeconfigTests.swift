@@ -117,7 +117,7 @@ struct KubeconfigTests {
         let repository = ClusterRepository(store: bench.store)
         let cluster = try await repository.resolved("demo.example.com")
         let now = Date(timeIntervalSince1970: 1_700_000_000)
-        let access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
+        let access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now, author: "ann")
         let early = await #expect(throws: Failure.self) { try await access.credentials(lifetime: .seconds(3600)) }
         #expect(early?.code == "no-api-endpoint")
         let endpoints = try APIEndpoints(store: bench.store, layout: ClusterLayout(clusterName: cluster.name))

@@ -131,7 +131,7 @@ import Testing
                 "space",
                 "etcd-program",
                 "backup-main",
-                "backup-request-main",
+                "backup-request-main", "backup-copy", "recovery-copy",
                 "api-server", "turns", "api-server-restart", "first-node", "manifests", "controller-restart",
                 "pod-routes", "serving-certificates", "node-labels",
                 "addons:bootstrap",

@@ -21,12 +21,25 @@ package protocol CloudProvider: CloudRules {
 
     /// How a pod finds out whether the metadata service gives it anything; `nil` if the cloud has no such service.
     var metadataProbe: MetadataProbe? { get }
+
+    /// The secret for a cluster's keyring, without a request yet; `nil` unless the store is a bucket of this cloud.
+    func keyringVault(of cluster: String, beside store: any StateStore, _ requests: StoreContext) -> (any CloudVault)?
+
+    /// Why a cluster's machines might be able to read that secret; `nil` if they cannot.
+    func keyringExposure(in spec: ClusterSpec, _ groups: [InstanceGroup]) -> String?
 }
 
 extension CloudProvider {
     package var options: [ProviderOption] { [] }
     package func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])? { nil }
     package var metadataProbe: MetadataProbe? { facts.metadataAnswersPods ? .filtered : nil }
+    package func keyringExposure(in spec: ClusterSpec, _ groups: [InstanceGroup]) -> String? { nil }
+
+    package func keyringVault(
+        of cluster: String,
+        beside store: any StateStore,
+        _ requests: StoreContext
+    ) -> (any CloudVault)? { nil }
 }
 
 /// An option of `create cluster` that stands for a field of the spec.
@@ -63,6 +76,8 @@ package struct CloudPlace: Sendable {
     package var dnsZone: String?
     /// The existing network that it is in; `nil` if it has its own, or that is not known.
     package var networkID: String?
+    /// The `backupStore` of each etcd cluster that has one.
+    package var backupStores: [String: String] = [:]
 
     package init(region: String, settings: CloudSettings) { (self.region, self.settings) = (region, settings) }
 
@@ -72,6 +87,7 @@ package struct CloudPlace: Sendable {
         self.init(region: region, settings: spec.cloudSettings)
         dnsZone = spec.dnsZone
         networkID = spec.networkID
+        for etcd in spec.etcdClusters { backupStores[etcd.name] = etcd.backups?.backupStore }
     }
 }
 

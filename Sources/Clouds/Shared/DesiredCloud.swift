@@ -21,6 +21,8 @@ public struct DesiredCloud: Sendable, Equatable {
     public var groups: Set<String> = []
     /// The nodeup that new machines get from the cloud, because the file repository lacks it.
     package var nodeup: [UInt8]?
+    /// The URLs of the second stores; the local cloud mounts directories into its control planes.
+    package var secondStores: [String] = []
     /// What else the cloud needs for its way to launch machines.
     package var launch = MachineLaunch.asListed
 

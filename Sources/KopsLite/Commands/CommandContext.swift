@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import ClusterOperations
 import ClusterState
 import Core
@@ -15,6 +16,8 @@ struct CommandContext: Sendable {
     var runProgram: @Sendable ([String], [String: String]) async throws -> Int32 = Program.run
     /// The command line as it was typed, without the program's name.
     var arguments: [String] = []
+    /// The name or path by which the program was called.
+    var program = "kopslite"
     var dialect = Dialect.kopslite
     /// Whether kubectl's current context names the cluster if nothing else does.
     var usesKubectlContext = false
@@ -26,10 +29,23 @@ struct CommandContext: Sendable {
     }
 
     /// Creates the keyring if a declaration is that of a new cluster, and says where it is.
-    func beginKeyring(for declaration: Declaration, in repository: ClusterRepository) async throws {
-        guard declaration.cluster != nil else { return }
-        let advice = try await repository.beginKeyring(of: declaration.clusterName, now: world.now)
-        if !advice.isEmpty { for line in advice + [""] { console.line(line) } }
+    func beginKeyring(
+        for declaration: Declaration,
+        in repository: ClusterRepository,
+        isShared choice: Bool? = nil
+    ) async throws {
+        guard let cluster = declaration.cluster else { return }
+        let name = declaration.clusterName
+        if choice == true { try KeyringMove(of: name, in: repository).refuseNamedFile() }
+        let vault = repository.sharedKeyrings
+        let isDefault =
+            vault != nil && vault?.cloud == nil || dialect == .kops && vault?.cloud == cluster.spec.cloudProvider
+        let advice = try await repository.beginKeyring(of: name, now: world.now, isShared: choice ?? isDefault)
+        guard !advice.isEmpty else { return }
+        for line in advice + [""] { console.line(line) }
+        if let exposure = await repository.keyringExposure(of: cluster, declaration.groups) {
+            console.note("warning: \(exposure)")
+        }
     }
 
     /// Adds to the spec what it leaves to be found; for kops, DNS of the type `Public` is never a mere default.

@@ -18,6 +18,7 @@ struct CreateClusterCommand: ContextCommand {
     var clusterName: String?
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
+    @OptionGroup var sharing: SharingOption
     @Option(
         help:
             """
@@ -109,7 +110,7 @@ struct CreateClusterCommand: ContextCommand {
         let objects = try specs(of: draft, with: preset, in: repository).objects + credentials
         if dryRun { return try ObjectPrinter(console: context.console).documents(objects, format: output ?? .yaml) }
         let declaration = Declaration(clusterName: name, objects: objects)
-        try await context.beginKeyring(for: declaration, in: repository)
+        try await context.beginKeyring(for: declaration, in: repository, isShared: sharing.shareKeyring)
         _ = try await declaration.create(in: repository.store, now: context.world.now)
         context.console.line("Cluster configuration has been created.")
         guard isBuilding else {

@@ -20,6 +20,7 @@ struct CreateCommand: ContextCommand {
     @OptionGroup var validation: ValidateOption
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
+    @OptionGroup var sharing: SharingOption
 
     func run(in context: CommandContext) async throws {
         guard !input.filenames.isEmpty else {
@@ -34,7 +35,7 @@ struct CreateCommand: ContextCommand {
         try state.createDirectory(in: context)
         try await file.check(all: declarations, in: repository, context.console)
         for declaration in declarations {
-            try await context.beginKeyring(for: declaration, in: repository)
+            try await context.beginKeyring(for: declaration, in: repository, isShared: sharing.shareKeyring)
             let world = context.world
             let outcomes = try await repository.writingMany {
                 try await declaration.create(in: repository.store, now: world.now, by: world.author)

@@ -60,6 +60,8 @@ struct DeleteClusterCommand: ContextCommand {
         let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
         try await repository.refuseFolderOfKops(name)
         if keys.isEmpty, !external { _ = try await repository.existing(name) }
+        let loss = DeletionLoss(of: name, in: repository)
+        try await loss.refuseProtected()
         if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
         if !external { try await repository.refuseDeletionDuringTakeover(of: name) }
         var clouds: [any Cloud] = []
@@ -74,7 +76,7 @@ struct DeleteClusterCommand: ContextCommand {
             try await AccountPin(in: repository).refuseOtherAccount(of: name) { try await cloud.account(for: name) }
         }
         let zone = unregister ? nil : await ClusterZone(of: name, in: repository, context.world)
-        guard yes else { return try await preview(name, clouds, zone, objects: keys.count, context) }
+        guard yes else { return try await preview(name, clouds, zone, loss, objects: keys.count, context) }
         var remains: [String] = []
         let deleted = Atomic(0)
         for cloud in clouds {
@@ -100,7 +102,8 @@ struct DeleteClusterCommand: ContextCommand {
             )
         }
         let hosts = try await repository.hosts(of: name)
-        try await repository.forget(name)
+        if let keyring = try await repository.forget(name) { context.console.line(keyring) }
+        CredentialCache(of: name, environment: context.world.environment)?.clear()
         try await KubectlConfiguration(environment: context.world.environment)?.remove(name, clock: context.world.clock)
         context.console.line("Deleted cluster: \"\(name)\"")
         for host in hosts { context.console.line(host.resetAdvice) }
@@ -169,6 +172,7 @@ struct DeleteClusterCommand: ContextCommand {
         _ name: String,
         _ clouds: [any Cloud],
         _ zone: ClusterZone?,
+        _ loss: DeletionLoss,
         objects: Int,
         _ context: CommandContext
     ) async throws {
@@ -189,6 +193,7 @@ struct DeleteClusterCommand: ContextCommand {
         if !rows.isEmpty { context.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }
         for line in remains { context.console.line("Will not be deleted: \(line)") }
         context.console.line("\(objects) object\(objects == 1 ? "" : "s") of the cluster \(name) in the state store")
+        for line in try await loss.lines(now: context.world.now) { context.console.line(line) }
         context.console.line()
         context.console.line("Must specify --yes to delete cluster")
     }

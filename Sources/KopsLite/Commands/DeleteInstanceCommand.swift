@@ -77,6 +77,9 @@ struct DeleteInstanceCommand: ContextCommand {
         context.console.line("Deleted machine/\(machine)")
         try await draining.awaitSuccessor(in: cluster, in: repository, context)
         guard let host else { return }
+        if let warning = await RecoveryCopy(of: cluster, in: repository).renew(now: context.world.now) {
+            context.console.note("warning: \(warning)")
+        }
         context.console.line(host.resetAdvice)
         if let advice = TokenAdvice.revoking(host.name, of: cluster, store: repository.store.url) {
             context.console.line(advice)

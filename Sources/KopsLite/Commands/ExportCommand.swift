@@ -25,6 +25,9 @@ struct ExportKubeconfigCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @OptionGroup var api: APIOptions
     @OptionGroup var kubeconfig: KubeconfigOptions
+    @OptionGroup var user: IdentityOptions
+    @Flag(help: "Write no certificate, but let kubectl ask this program for one that is valid for an hour.")
+    var authPlugin = false
     @Flag(help: "Export every cluster in the state store.")
     var all = false
 
@@ -32,6 +35,8 @@ struct ExportKubeconfigCommand: ContextCommand {
         if all, clusterName ?? nameOption.name ?? api.apiServer != nil {
             throw ValidationError("--all excludes a cluster's name and --api-server")
         }
+        if user.username != nil, kubeconfig.hasUser { throw ValidationError("--username excludes --admin and --user") }
+        if authPlugin, kubeconfig.user != nil { throw ValidationError("--auth-plugin and --user exclude each other") }
     }
 
     func run(in context: CommandContext) async throws {
@@ -41,7 +46,15 @@ struct ExportKubeconfigCommand: ContextCommand {
         if names.isEmpty { throw repository.noClusters() }
         for name in names {
             let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
-            try await kubeconfig.export(in: context).run(for: cluster, in: repository, context)
+            var export = try kubeconfig.export(in: context)
+            export.identity = user.identity
+            if user.identity != nil { export.user = .admin }
+            if authPlugin {
+                let lifetime = kubeconfig.validity.map { ["--lifetime=\($0.duration.components.seconds)s"] } ?? []
+                let plugin = try AuthPlugin(for: name, state: state, options: user.arguments + lifetime, in: context)
+                export.user = .plugin(plugin)
+            }
+            try await export.run(for: cluster, in: repository, context)
         }
     }
 }

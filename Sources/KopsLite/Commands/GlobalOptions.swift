@@ -13,7 +13,7 @@ struct StateOption: ParsableArguments {
     @Option(
         help: """
             The cluster's keyring file, a pipe, or a directory of keyrings; defaults to $KOPSLITE_KEYRING, then to \
-            a file below ~/.config/kopslite.
+            the shared keyring or a file below ~/.config/kopslite.
             """
     )
     var keyring: String?
@@ -32,25 +32,39 @@ struct StateOption: ParsableArguments {
                 "--keyring and KOPSLITE_KEYRING take a path, not the keyring itself; write it to a file, or pipe it to --keyring -"
             )
         }
+        let store = try open(in: context)
         return ClusterRepository(
-            store: try open(in: context),
+            store: store,
             providers: .supported,
             keyringFile: file.flatMap { $0.isEmpty ? nil : $0 == "-" ? "/dev/stdin" : $0 },
-            keyringDirectory: context.world.keyringDirectory
+            keyringDirectory: context.world.keyringDirectory,
+            sharedKeyrings: Self.sharedKeyrings(beside: store, in: context)
         )
+    }
+
+    private static func sharedKeyrings(beside store: any StateStore, in context: CommandContext) -> SharedKeyrings? {
+        guard context.world.keyringDirectory != nil else { return nil }
+        let warn: @Sendable (String) -> Void = { context.console.note("warning: \($0)") }
+        guard let command = context.world.environment[KeyringHelper.variable], !command.isEmpty else {
+            return .inCloud(beside: store, among: .supported, context.world, warn: warn)
+        }
+        return SharedKeyrings(in: nil, warn: warn) { KeyringHelper(command: command, cluster: $0) }
     }
 
     /// Only `create` does this: for every other command, a missing directory is a typo or a lost mount.
     func createDirectory(in context: CommandContext) throws { try (open(in: context) as? FileStore)?.createDirectory() }
 
-    func open(in context: CommandContext) throws -> any StateStore {
+    func open(in context: CommandContext) throws -> any StateStore { try context.world.store(at: url(in: context)) }
+
+    /// The store's URL as the operator has written it.
+    func url(in context: CommandContext) throws -> String {
         let given = try state ?? context.world.environment["KOPS_STATE_STORE"] ?? configured(in: context) ?? ""
         var url = given
         while url.hasSuffix("/"), !url.hasSuffix("//") { url.removeLast() }
         guard !url.isEmpty else {
             throw CommandFailure("no state store given", remedy: "pass --state URL, or export KOPS_STATE_STORE")
         }
-        return try context.world.store(at: url)
+        return url
     }
 
     private func configured(in context: CommandContext) throws -> String? {
@@ -61,6 +75,15 @@ struct StateOption: ParsableArguments {
             .first?.value
         return settings?.object?.first { $0.key.lowercased() == "kops_state_store" }?.value.string
     }
+}
+
+/// Where the keyring of a new cluster goes.
+struct SharingOption: ParsableArguments {
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Keep the keyring in the secret manager of AWS or GCE, so that colleagues and CI jobs need no copy."
+    )
+    var shareKeyring: Bool?
 }
 
 /// The cluster a command works on, from `--name` or the environment.

@@ -16,9 +16,9 @@ struct Root: ParsableCommand {
             BundleCommand.self,
             LogCommand.self,
             DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,
-            ImportCommand.self, AdoptCommand.self,
+            ImportCommand.self, AdoptCommand.self, RecoverCommand.self,
             ValidateCommand.self, WatchCommand.self, ExportCommand.self,
-            DeleteCommand.self, EtcdCommand.self, ToolboxCommand.self, VersionCommand.self,
+            DeleteCommand.self, EtcdCommand.self, ToolboxCommand.self, HelpersCommand.self, VersionCommand.self,
         ]
     )
 }
@@ -39,6 +39,7 @@ struct Runner: Sendable {
     func run(_ typed: [String]) async -> Int32 {
         var context = self.context
         context.arguments = typed
+        context.program = program
         do {
             context.dialect = try Dialect(program: program, environment: context.world.environment)
             let invocation = try Invocation(typed, in: context.dialect)

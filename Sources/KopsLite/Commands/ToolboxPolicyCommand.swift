@@ -64,14 +64,24 @@ struct ToolboxPolicy: ContextCommand {
             access = cluster.storeAccess(ofAutoscaled: role, at: repository.store.url)
         }
         if onlyJoins { access = StoreAccess(toJoin: ClusterLayout(clusterName: cluster.name)) }
+        let seconds =
+            role == .controlPlane ? Set(cluster.secondStores(beside: repository.store.url).values).sorted() : []
         guard format != .table else {
+            let copying = StoreAccess(toCopyBackupsOf: cluster.name).rules[0]
             let rows = access.rules.map { rule in
                 [
                     rule.verbs.map(\.rawValue).joined(separator: ","), rule.pattern.joined(separator: "/"),
                     rule.purpose,
                 ]
             }
-            return context.console.output(Table(["MAY", "OBJECTS", "FOR"], rows: rows, isSorted: false).text)
+            let copies = seconds.map { url in
+                [
+                    copying.verbs.map(\.rawValue).joined(separator: ","),
+                    ([url] + copying.pattern).joined(separator: "/"),
+                    copying.purpose,
+                ]
+            }
+            return context.console.output(Table(["MAY", "OBJECTS", "FOR"], rows: rows + copies, isSorted: false).text)
         }
         guard let location = BucketLocation(url: repository.store.url),
             BucketLocation.policyLanguages.contains(where: { $0 == (format.rawValue, location.scheme) })
@@ -84,7 +94,13 @@ struct ToolboxPolicy: ContextCommand {
                 remedy: "use \(uses); an https:// store needs no policy"
             )
         }
-        let document = location.policy(for: access)
+        var document = location.policy(for: access)
+        if let statements = document["Statement"]?.array {
+            let copying = seconds.compactMap(BucketLocation.init).flatMap {
+                $0.statements(toCopyBackupsOf: cluster.name)
+            }
+            document["Statement"] = .array(statements + copying)
+        }
         context.console.output(String(decoding: try document.encoded(), as: UTF8.self))
     }
 }

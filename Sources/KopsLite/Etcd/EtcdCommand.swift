@@ -11,6 +11,7 @@ struct EtcdCommand: ParsableCommand {
         abstract: "Show, back up and restore a cluster's etcd.",
         subcommands: [
             EtcdStatusCommand.self, EtcdBackupCommand.self, EtcdBackupsCommand.self, EtcdRestoreCommand.self,
+            EtcdExportCommand.self,
         ]
     )
 }

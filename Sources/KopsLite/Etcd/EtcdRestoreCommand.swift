@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import ClusterOperations
 import ClusterState
 import EtcdRecords
 
@@ -19,6 +20,14 @@ struct EtcdRestoreCommand: ContextCommand {
     @OptionGroup var options: EtcdOptions
     @Option(help: "The backup to restore; defaults to the newest one that is not damaged.")
     var backup: String?
+    @Option(help: "Restore a file from etcd export, or a plain snapshot, instead of a backup in the store.")
+    var from: String?
+    @Flag(help: "Restore a plain snapshot, although nothing proves that it is from this cluster.")
+    var acceptPlainSnapshot = false
+    @Option(
+        help: "A directory with etcd, etcdctl and etcdutl to test a plain snapshot; by default they are downloaded."
+    )
+    var etcdBinaries: String?
     @Option(help: "Members whose machine or disk will never come back, comma-separated.")
     var lost: [String] = []
     @Flag(help: "Cancel a restore that is still stopping members; they continue as before.")
@@ -26,14 +35,64 @@ struct EtcdRestoreCommand: ContextCommand {
     @Flag(name: [.short, .long], help: "Start the restore.")
     var yes = false
 
+    func validate() throws {
+        if from != nil, backup != nil || abandon { throw ValidationError("--from excludes --backup and --abandon") }
+        if from == nil, acceptPlainSnapshot || etcdBinaries != nil {
+            throw ValidationError("--accept-plain-snapshot and --etcd-binaries require --from")
+        }
+    }
+
     func run(in context: CommandContext) async throws {
         let place = try await options.place(in: context)
         let restore = EtcdRestore(of: place, in: context.world)
         if abandon { return try await abandon(restore, context) }
 
-        let plan = try await restore.plan(backup: backup, lost: lost.items, in: options.state.repository(in: context))
+        let repository = try options.state.repository(in: context)
+        if let from { return try await run(restore, from: InputFile.expanded(from), place, repository, context) }
+
+        let plan = try await restore.plan(backup: backup, lost: lost.items, in: repository)
         show(plan, context)
         guard yes else { return context.console.line("Must specify --yes to restore") }
+        try await start(restore, plan, place, context)
+    }
+
+    private func run(
+        _ restore: EtcdRestore,
+        from path: String,
+        _ place: EtcdPlace,
+        _ repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws {
+        let isSealed = try BackupFile.isAt(path)
+        let decide: FileRestore.Decision = { record, upload in
+            show(
+                try await restore.plan(backup: "\(record.name)", arriving: record, lost: lost.items, in: repository),
+                context
+            )
+            let doubt = "\(path) is a plain snapshot, which does not say when it was taken, or of which cluster"
+            guard yes else {
+                if !isSealed { context.console.note(doubt) }
+                return context.console.line(
+                    "Must specify --yes\(isSealed ? "" : " --accept-plain-snapshot") to restore"
+                )
+            }
+            guard isSealed || acceptPlainSnapshot else {
+                throw CommandFailure(doubt, remedy: "to restore it all the same, add --accept-plain-snapshot")
+            }
+            let name = try await upload()
+            context.console.line("Imported \(path) as backup \(name)")
+            try await start(restore, restore.plan(backup: "\(name)", lost: lost.items, in: repository), place, context)
+        }
+        let file = FileRestore(path, into: place, of: repository, context.world)
+        try await isSealed ? file.examineSealed(decide) : file.examinePlain(binaries: etcdBinaries, decide)
+    }
+
+    private func start(
+        _ restore: EtcdRestore,
+        _ plan: RestorePlan,
+        _ place: EtcdPlace,
+        _ context: CommandContext
+    ) async throws {
         try await restore.apply(plan)
         context.console.line("The machines are restoring etcd; follow the progress with: \(place.commands.status)")
     }

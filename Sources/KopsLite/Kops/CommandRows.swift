@@ -99,9 +99,8 @@ extension CommandTable {
         edit instancegroup
           --set= --unset=
         export kubeconfig
-          --admin --all --api-server= --internal --kubeconfig= --user=
+          --admin --all --api-server= --auth-plugin --internal --kubeconfig= --user=
           --admin=* > --admin --validity=$
-          --auth-plugin ! use --admin, and export again when the certificate has expired
         get
           -o,--output=
         get all

@@ -39,13 +39,32 @@ struct Kubeconfig {
 
     /// Changes some fields of an entry, which is added if it is missing; a field without a value is removed.
     mutating func set(_ section: Section, _ name: String, _ fields: KeyValuePairs<String, String?>) {
+        change(section, name) { body in
+            for (key, value) in fields { body[key] = value.map(YamlText.scalar) }
+        }
+    }
+
+    /// Has kubectl run a command for a user's credentials.
+    mutating func set(_ plugin: AuthPlugin, of user: String) {
+        func mapping(_ pairs: [(String, Node)]) -> Node { Node(pairs.map { (Node($0), $1) }) }
+        let variables = plugin.variables.sorted { $0.key < $1.key }.map {
+            mapping([("name", YamlText.scalar($0)), ("value", YamlText.scalar($1))])
+        }
+        let exec = [
+            ("apiVersion", YamlText.scalar(AuthPlugin.apiVersion)), ("command", YamlText.scalar(plugin.command)),
+            ("args", Node(plugin.arguments.map(YamlText.scalar))),
+        ]
+        change(.user, user) { $0["exec"] = mapping(exec + (variables.isEmpty ? [] : [("env", Node(variables))])) }
+    }
+
+    private mutating func change(_ section: Section, _ name: String, _ change: (inout Node.Mapping) -> Void) {
         if root["apiVersion"] == nil { root["apiVersion"] = Node("v1") }
         if root["kind"] == nil { root["kind"] = Node("Config") }
         var all = entries(section)
         if !has(section, name) { all.append(Node([(Node("name"), YamlText.scalar(name))])) }
         for index in all.indices where Self.name(of: all[index]) == name {
             var body = all[index][section.rawValue]?.mapping ?? Node.Mapping([], Tag(.map))
-            for (key, value) in fields { body[key] = value.map(YamlText.scalar) }
+            change(&body)
             all[index][section.rawValue] = .mapping(body)
         }
         root[section.list] = Node(all, Tag(.seq), .block)

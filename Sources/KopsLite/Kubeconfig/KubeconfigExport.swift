@@ -8,9 +8,11 @@ import StateStore
 /// Writes a cluster's address and CA to a kubeconfig, with the user that is asked for.
 struct KubeconfigExport {
     let configuration: KubectlConfiguration
-    let user: KubectlConfiguration.User
+    var user: KubectlConfiguration.User
     let lifetime: Duration
     let isInternal: Bool
+    /// Who gets the certificate instead of an administrator.
+    var identity: UserIdentity?
 
     func run(for cluster: ResolvedCluster, in repository: ClusterRepository, _ context: CommandContext) async throws {
         let spec = cluster.cluster.spec
@@ -23,7 +25,12 @@ struct KubeconfigExport {
         if world.server == nil, context.dialect == .kops, spec.dnsZone != nil, spec.api?.loadBalancer == nil {
             world.server = spec.masterPublicName.map { ($0, cluster.network.apiPort) }
         }
-        let credentials = try await world.adminCredentials(of: cluster, in: repository, lifetime: lifetime)
+        var credentials = try await world.adminCredentials(of: cluster, in: repository, lifetime: lifetime)
+        if let pair = try await identity?.issue(in: cluster.name, of: repository, lifetime: lifetime, now: world.now) {
+            credentials = credentials.held(by: pair)
+        }
+        // They may be from a CA that the cluster no longer has.
+        CredentialCache(of: cluster.name, environment: world.environment)?.clear()
         try await configuration.set(credentials, as: cluster.name, user: user, clock: context.world.clock)
         context.console.line("kopslite has set your kubectl context to \(cluster.name)")
 

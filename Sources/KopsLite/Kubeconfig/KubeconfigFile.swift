@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
+import CoreFoundation
 import Foundation
 
 /// One file of kubectl's configuration.

@@ -33,8 +33,10 @@ struct KubectlConfiguration {
 
     /// Who a context signs in as.
     enum User {
-        /// The certificate in the credentials.
+        /// The certificate in the credentials, which is an administrator's unless it has replaced that.
         case admin
+        /// Whoever a command gets a certificate for.
+        case plugin(AuthPlugin)
         /// An entry that exists.
         case named(String)
         /// Whoever it is now.
@@ -72,9 +74,19 @@ struct KubectlConfiguration {
                     [
                         "client-certificate-data": Self.data(credentials.certificate),
                         "client-key-data": Self.data(credentials.privateKey), "client-certificate": nil,
+                        "client-key": nil, "exec": nil,
+                    ]
+                )
+            case .plugin(let plugin):
+                set(.context, ["user": name])
+                set(
+                    .user,
+                    [
+                        "client-certificate-data": nil, "client-key-data": nil, "client-certificate": nil,
                         "client-key": nil,
                     ]
                 )
+                configs[owner(.user, name) ?? primary].set(plugin, of: name)
             case .named(let user):
                 guard owner(.user, user) != nil else {
                     throw CommandFailure(

@@ -44,7 +44,7 @@ struct MachineSecrets {
     }
 
     private static func encryptionKey(from key: ReaderKey) -> String {
-        key.derivedKey(for: "encryption at rest").base64EncodedString()
+        key.encryptionKey.base64EncodedString()
     }
 
     /// The operators' secrets with these names.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import ClusterOperations
 import ClusterState
 import Core
 import EtcdRecords
@@ -91,7 +92,7 @@ struct TakeoverImport: Sendable {
                 with: facts,
                 as: BackupSource(clusterName: name, etcdCluster: "main", identity: identity, epoch: 1),
                 to: place.backups,
-                sealedTo: try ([keyring.key(of: .admin)] + keyring.keys(of: .controlPlane)).map(\.recipient),
+                sealedTo: try keyring.backupRecipients(),
                 now: world.now
             ).name.description
         }

@@ -45,12 +45,7 @@ struct TakeoverSite: Sendable {
         guard !addresses.isEmpty else {
             throw Failure(.waiting, code: "no-api-endpoint", "\(name) has no control-plane machine")
         }
-        let profile = CertificateProfile(
-            commonName: "kopslite-admin",
-            organizations: ["system:masters"],
-            usages: [.client],
-            lifetime: .seconds(3600)
-        )
+        let profile = UserIdentity(administrator: world.author).profile(lifetime: .seconds(3600))
         let issued = try CertificateIssuer(keyset: authority).issue(profile, now: world.now)
         let identity = TLSIdentity(
             authorities: authority.bundle,

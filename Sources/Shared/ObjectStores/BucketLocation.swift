@@ -24,6 +24,9 @@ package struct BucketLocation: Equatable {
         prefix = parts.dropFirst().joined(separator: "/")
     }
 
+    /// The same for every spelling of the store's URL, and different for another store.
+    package var digest: Substring { "\(bucket)/\(prefix)".utf8.sha256.prefix(8) }
+
     /// The usual endpoint of its service.
     package var serviceURL: String { scheme == "s3" ? "https://s3.amazonaws.com" : "https://storage.googleapis.com" }
 
@@ -43,6 +46,16 @@ package struct BucketLocation: Equatable {
     package func policy(for access: StoreAccess) -> JSONValue {
         scheme == "s3"
             ? AWSPolicy(access: access, location: self).document : GCSPolicy(access: access, location: self).document
+    }
+
+    /// The statements of IAM with which control planes copy a cluster's backups here, in few characters.
+    package func statements(toCopyBackupsOf cluster: String) -> [JSONValue] {
+        guard scheme == "s3" else { return [] }
+        let all = policy(for: StoreAccess(toCopyBackupsOf: cluster))["Statement"]?.array ?? []
+        let plain = all.filter { $0["Condition"] == nil }
+        var objects = plain[0]
+        objects["Action"] = .array(plain.flatMap { $0["Action"]?.array ?? [] })
+        return [objects] + all.filter { $0["Condition"] != nil }
     }
 
     /// A rule's pattern as a path in the bucket, with the `*` of the policy languages.

@@ -31,6 +31,7 @@ public import NodeAPI
 /// <cluster>/etcd/<main|events>/backups/<name>/<n>                           a chunk of a snapshot: immutable
 /// <cluster>/etcd/<main|events>/backups/<name>/meta.json                     written last: completes the backup
 /// <cluster>/etcd/<main|events>/backups/<name>/proof.json                    the result of a trial restore
+/// <cluster>/etcd/recovery/backups/<generation>-<time>                       the specs and keys, sealed to the operators
 /// ```
 ///
 /// On AWS, nodeup writes `<role ID>:<instance>` for `<instance>`, which the store hides from those who read it.
@@ -154,6 +155,12 @@ public struct ClusterLayout: Sendable, Equatable {
     /// All backups of an etcd cluster, including incomplete ones.
     public func backups(of etcdCluster: String) throws(StoreError) -> StoreKey {
         try key("etcd", etcdCluster, "backups")
+    }
+    /// The sealed copies of the specs and keys, where control planes may read, write and delete large objects.
+    package func recoveryCopies() throws(StoreError) -> StoreKey { try backups(of: "recovery") }
+    /// One of those; in a second store, its name is the identity of etcd's main cluster.
+    package func recoveryCopy(_ name: String) throws(StoreError) -> StoreKey {
+        try key("etcd", "recovery", "backups", name)
     }
     /// An object of a backup: `meta.json`, `proof.json`, or a chunk by its number.
     public func backup(_ name: String, _ object: String, of etcdCluster: String) throws(StoreError) -> StoreKey {

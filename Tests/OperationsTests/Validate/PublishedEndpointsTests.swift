@@ -58,7 +58,7 @@ import Testing
         try await APIEndpoints(store: bench.store, layout: layout)
             .publish(key.signing(record, of: TestMachine.name), of: TestMachine.name)
         try await forge(apiAddress: "6.6.6.6", in: bench)
-        let access = ControlPlaneAccess(repository: bench.repository, cluster: cluster, now: bench.now)
+        let access = ControlPlaneAccess(repository: bench.repository, cluster: cluster, now: bench.now, author: "ann")
         let credentials = try await access.credentials(lifetime: .seconds(3600))
         #expect(credentials.server == "https://10.64.0.2:443")
     }

@@ -3,8 +3,8 @@ import AWSMachine
 package import Clouds
 package import ClusterAPI
 import Core
-import ObjectStores
-import StateStore
+package import ObjectStores
+package import StateStore
 
 /// Amazon Web Services, where autoscaling groups launch the machines.
 package struct AWSProvider: CloudProvider {
@@ -23,6 +23,22 @@ package struct AWSProvider: CloudProvider {
 
     package func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])? {
         (PackageResources.fetch_nodeup_py, [cluster.awsRegion ?? ""])
+    }
+
+    package func keyringVault(
+        of cluster: String,
+        beside store: any StateStore,
+        _ requests: StoreContext
+    ) -> (any CloudVault)? {
+        AWSKeyringVault(of: cluster, beside: store, requests)
+    }
+
+    /// Denying such a role could lock out an operator who has it too.
+    package func keyringExposure(in spec: ClusterSpec, _ groups: [InstanceGroup]) -> String? {
+        groups.first { $0.spec.instanceProfile != nil }.map {
+            "the policy of the keyring's secret does not deny the role of spec.iam.profile in \($0.metadata.name);"
+                + " make sure that this role may not read the secrets kopslite-keyring/*"
+        }
     }
 
     /// Without a token the service answers 401, and the answer with a token does not get as far as a pod.

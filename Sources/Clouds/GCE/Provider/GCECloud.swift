@@ -24,6 +24,7 @@ struct GCECloud: ObjectCloud {
         AnyKind(CustomRole.self), AnyKind(KeySecret.self),
         AnyKind(ProjectBinding.self), AnyKind(BucketBinding.self), AnyKind(SecretBinding.self),
         AnyKind(AccountBinding.self), AnyKind(WorkerAccountBinding.self), AnyKind(ZoneBinding.self),
+        AnyKind(MainBackupBinding.self), AnyKind(EventsBackupBinding.self),
     ]
 
     init(context: CloudContext) { (self.context, tokens) = (context, GoogleTokens(context.requests)) }

@@ -26,6 +26,8 @@ package struct GCEProject: CloudAccount {
     let networkProject: String
     /// The zone in the spec; `nil` if the project does not have it.
     var dnsZone: CloudDNSZone?
+    /// The other buckets with copies of backups, each under the first etcd cluster that uses it.
+    var backupBuckets: [String: String] = [:]
 
     var path: String { "projects/\(client.project)" }
     /// The description of firewall rules; a shared VPC may have clusters of one name in several projects.
@@ -94,10 +96,30 @@ extension GCEProject {
         let regional = found.list("quotas")
         quotas =
             project.list("quotas").filter { quota in !regional.contains { $0["metric"] == quota["metric"] } } + regional
+        for etcd in EtcdClusterConfig.names {
+            guard let location = place.backupStores[etcd].flatMap(BucketLocation.init), location.scheme == "gs",
+                location.bucket != bucket, !backupBuckets.values.contains(location.bucket),
+                try await Self.takesConditions(location.bucket, client)
+            else { continue }
+            backupBuckets[etcd] = location.bucket
+        }
         do {
             if let name = place.dnsZone { dnsZone = try await CloudDNSZone(name, client: client) }
         } catch let failure as Failure where failure.kind == .permanent {
             // An update says why, and a deletion has to go on without it.
+        }
+    }
+}
+
+extension GCEProject {
+    /// A second store that is missing or somebody else's stops no update; the control planes report it.
+    private static func takesConditions(_ bucket: String, _ client: GoogleClient) async throws -> Bool {
+        do {
+            try await client.call(.storage, "GET", "b/\(bucket)/iam", query: ["optionsRequestedPolicyVersion": "3"])
+            let found = try await client.call(.storage, "GET", "b/\(bucket)")
+            return found["iamConfiguration"]?["uniformBucketLevelAccess"]?["enabled"] == true
+        } catch let failure as Failure where failure.kind == .permanent {
+            return false
         }
     }
 }

@@ -4,7 +4,8 @@ package import Clouds
 package import ClusterAPI
 package import Core
 import GCEMachine
-import ObjectStores
+package import ObjectStores
+package import StateStore
 
 /// Google Compute Engine, where managed instance groups launch the machines.
 package struct GCEProvider: CloudProvider {
@@ -100,6 +101,21 @@ package struct GCEProvider: CloudProvider {
     }
 
     package func cloud(in context: CloudContext) -> any Cloud { GCECloud(context: context) }
+
+    package func keyringVault(
+        of cluster: String,
+        beside store: any StateStore,
+        _ requests: StoreContext
+    ) -> (any CloudVault)? {
+        GCEKeyringVault(of: cluster, beside: store, requests)
+    }
+
+    package func keyringExposure(in spec: ClusterSpec, _ groups: [InstanceGroup]) -> String? {
+        spec.cloudSettings.sharedAccount.map {
+            "every machine has the service account \($0), and can read the keyring if that account may read the"
+                + " project's secrets; check its roles, or remove spec.cloudConfig.gceServiceAccount"
+        }
+    }
 
     package func nodeupReader(for cluster: Cluster) -> (program: [UInt8], arguments: [String])? {
         (PackageResources.fetch_nodeup_py, [])

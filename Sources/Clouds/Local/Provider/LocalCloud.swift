@@ -4,6 +4,7 @@ public import Clouds
 import ClusterAPI
 import Core
 import Processes
+import StateStore
 public import SystemPackage
 
 /// A cloud on this host: machines are systemd-nspawn containers, and volumes are loop devices.
@@ -149,6 +150,9 @@ public struct LocalCloud: Cloud {
             }
         )
         let repository = Self.directory(desired.fileRepository)
+        let backupDirectories = desired.secondStores.compactMap(Self.directory).map {
+            "\($0)/\(SecondStore.folder)/\(desired.clusterName)"
+        }
         var objects = LocalObjects(declared: [network], surplus: surplus)
         for volume in volumes { objects.declared.append(volume) }
         for machine in desired.machines {
@@ -158,7 +162,8 @@ public struct LocalCloud: Cloud {
                 address: address,
                 store: Self.directory(desired.store),
                 fileRepository: repository,
-                network: network.reference
+                network: network.reference,
+                backupDirectories: machine.role == .controlPlane ? backupDirectories : []
             )
             let attached = volumes.filter { $0.record?.machine == machine.name }.sorted { $0.name < $1.name }
             objects.declared.append(

@@ -41,6 +41,8 @@ struct LocalContainer: Sendable, Equatable {
         return access
     }
 
+    var backupDirectories: [FilePath] { (record.backupDirectories ?? []).map { FilePath($0) } }
+
     /// The arguments for systemd-nspawn.
     ///
     /// `--register=no --keep-unit` is for hosts without machined or systemd. Docker, kubelet and loop devices need the
@@ -57,6 +59,7 @@ struct LocalContainer: Sendable, Equatable {
             arguments.append("--bind-ro=" + Self.escaped(repository))
             if repository != Self.assets { arguments.append("--bind-ro=\(Self.escaped(repository)):\(Self.assets)") }
         }
+        arguments += backupDirectories.filter(\.isDirectory).map { "--bind=" + Self.escaped($0) }
         if let access = storeAccess {
             arguments.append("--bind-ro=" + Self.escaped(access.readOnly))
             arguments += access.readWrite.map { "--bind=" + Self.escaped($0) }

@@ -57,6 +57,8 @@ struct LocalHost: Sendable {
     }
 
     private func prepareBinds(_ container: LocalContainer) throws {
+        // A machine starts without its second store, and reports that.
+        for directory in container.backupDirectories { try? directory.makeDirectory(mode: 0o700) }
         guard let access = container.storeAccess else { return }
         // Protect the secrets from other users of the host.
         let secrets = access.readOnly.appending("private")

@@ -15,6 +15,7 @@ struct LocalMachine: CloudObject {
         let store: String?
         let fileRepository: String?
         let network: ResourceReference
+        var backupDirectories: [String] = []
     }
 
     static let kind = "machine"
@@ -101,7 +102,8 @@ struct LocalMachine: CloudObject {
             store: launch.store,
             fileRepository: launch.fileRepository,
             labels: desired.labels.isEmpty ? nil : desired.labels,
-            template: desired.launchDigest.parts
+            template: desired.launchDigest.parts,
+            backupDirectories: launch.backupDirectories.isEmpty ? nil : launch.backupDirectories
         )
         try host.layout.machine(name).makeDirectory(mode: 0o700)
         try FileTree.host.write(LocalJSON.encode(record), to: host.layout.record(ofMachine: name))

@@ -28,6 +28,8 @@ struct MachineRecord: Codable, Sendable, Equatable {
     var fileRepository: String?
     var labels: [String: String]?
     var template: [String: String]?
+    /// The cluster's directories in second stores on the host; `nil` for none.
+    var backupDirectories: [String]?
 }
 
 struct VolumeRecord: Codable, Sendable, Equatable {

@@ -106,6 +106,8 @@ public struct ClusterSpec: Sendable, Equatable {
     /// The operator's own tasks, as in a tasks file.
     package var tasks: [JSONValue] = []
     package var ntp: NTPSpec?
+    /// Whether `delete cluster` refuses; `nil` means no.
+    package var deletionProtection: Bool?
     package var updatePolicy: UpdatePolicy?
     /// `nil` if only an operator reboots machines.
     package var reboots: RebootSpec?
@@ -138,6 +140,7 @@ extension ClusterSpec: SpecObject {
         walkComponents(&fields)
         fields.field("dnsZone", &dnsZone)
         fields.field("egressProxy", &egressProxy)
+        fields.field("deletionProtection", &deletionProtection)
         fields.field("encryptionConfig", &encryptionConfig)
         fields.field("etcdClusters", &etcdClusters)
         fields.field("fileAssets", &fileAssets)

@@ -80,18 +80,24 @@ extension ClusterCheck {
         // The options of a store's URL say how to reach it, and are no part of a path in it.
         guard let store = store?.split(separator: "?").first else { return [] }
         let (spec, base) = (SpecPath("spec"), "\(store)/\(cluster.metadata.name)")
-        let backups = cluster.spec.etcdClusters.enumerated().map { number, etcd in
-            let path = spec.key("etcdClusters").index(number).key("backups").key("backupStore")
-            return (path, etcd.backups?.backupStore, "\(base)/etcd/\(etcd.name)/backups")
+        let backups = cluster.spec.etcdClusters.enumerated().compactMap { number, etcd -> SpecProblem? in
+            let value = etcd.backups?.backupStore
+            let destination = BackupDestination(value, of: cluster.metadata.name, in: String(store), on: rules)
+            guard case .unusable(let reason) = destination else { return nil }
+            return SpecProblem(
+                spec.key("etcdClusters").index(number).key("backups").key("backupStore"),
+                "is not used, because \(reason), so backups are only in the state store",
+                remedy: "name a second bucket, or remove the field"
+            )
         }
         let stated = [
             (spec.key("configBase"), cluster.spec.configBase, base),
             (spec.key("keyStore"), cluster.spec.keyStore, base + "/pki"),
             (spec.key("secretStore"), cluster.spec.secretStore, base + "/secrets"),
         ]
-        return (stated + backups).compactMap { path, value, used in
+        return stated.compactMap { path, value, used in
             guard let value, value != used else { return nil }
             return SpecProblem(path, "\(value) is not used; \(used) in the state store is", remedy: "remove the field")
-        }
+        } + backups
     }
 }

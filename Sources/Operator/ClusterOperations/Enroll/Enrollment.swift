@@ -134,6 +134,8 @@ public struct Enrollment: Sendable {
         try await refuseRunningMember(besides: host)
         try await list.changeHosts { $0 = try adding(host, to: $0) }
         try await list.record(JoinTicket(of: document, in: repository.store).issue(keys), of: host.name)
+        // Without it, a recovery only lacks this host.
+        _ = await RecoveryCopy(of: cluster.name, in: repository).renew(now: world.now)
         return (document, try document.signed(by: keyring.signing))
     }
 

@@ -21,6 +21,7 @@ extension DesiredCloud {
             machines: machines,
             volumes: DesiredVolumes(cluster: cluster).all
         )
+        secondStores = Set(cluster.secondStores(beside: repository.store.url).values).sorted()
         groups = Set(cluster.groups.map(\.metadata.name))
     }
 }

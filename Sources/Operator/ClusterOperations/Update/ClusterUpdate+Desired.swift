@@ -33,6 +33,7 @@ extension ClusterUpdate {
         )
         (renderer.addons, renderer.usesGossip) = (addons.published, usesGossip)
         renderer.held = request.held
+        renderer.secondStores = cluster.secondStores(beside: store.url)
         renderer.successorGroups = ReleasedNodeups(cluster: cluster, board: board, inForce: inForce)
             .groups(gettingAgentsOf: lock, at: now)
         renderer.hasNodeDefaults = inForce?.nodes.values.contains { $0.hasNodeDefaults == true } ?? true

@@ -26,6 +26,9 @@ extension ClusterUpdate {
         lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion)
         lines += plan.lock.imageWarnings
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
+        if let exposure = await repository.keyringExposure(of: cluster.cluster, cluster.groups + cluster.bastions) {
+            lines.append(exposure)
+        }
         let spec = cluster.cluster.spec
         if spec.topology?.bastion?.bastionPublicName != nil, !cluster.bastions.isEmpty, cluster.cluster.wantsHostedZone,
             !request.leavesMachines
@@ -43,6 +46,11 @@ extension ClusterUpdate {
             )
         }
         return lines
+    }
+
+    /// Writes the current generation's ``RecoveryCopy`` if it has none; returns a warning if that fails.
+    package func keepRecoveryCopy() async -> String? {
+        await RecoveryCopy(of: cluster.name, in: repository).renew(ifMissing: true, now: now)
     }
 
     /// Probes the store if it has no marker, and accepts it as it is if the request says so; part of ``apply(_:progress:)``.

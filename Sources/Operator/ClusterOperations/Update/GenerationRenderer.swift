@@ -21,6 +21,8 @@ struct GenerationRenderer {
     /// The add-ons that come from files.
     var addons = PublishedAddons()
     var usesGossip = false
+    /// By etcd cluster.
+    var secondStores: [String: String] = [:]
     /// Whether the cluster gets graceful shutdown, a managed clock and security updates without asking.
     var hasNodeDefaults = false
     /// Where control planes keep the cluster's names.
@@ -214,12 +216,12 @@ struct GenerationRenderer {
         }
     }
 
-    /// An etcd cluster with the recipients of its backups, unless the spec turns encryption off.
+    /// An etcd cluster with its second store, and the recipients of its backups unless the spec turns encryption off.
     private func sealing(_ etcd: EtcdClusterConfig) -> EtcdClusterConfig {
         let spec = cluster.cluster.spec.etcdClusters.first { $0.name == etcd.name }
-        guard spec?.backups?.encrypted != false else { return etcd }
         var etcd = etcd
-        etcd.backupRecipients = keys.backupRecipients
+        etcd.backupStore = secondStores[etcd.name]
+        if spec?.backups?.encrypted != false { etcd.backupRecipients = keys.backupRecipients }
         return etcd
     }
 

@@ -15,7 +15,14 @@ package struct EtcdRestore {
     }
 
     /// Plans to restore the named backup, or else the newest usable one, without waiting for the lost members.
-    package func plan(backup: String?, lost: [String], in repository: ClusterRepository) async throws -> RestorePlan {
+    ///
+    /// A backup that is `arriving` counts as if the store had it, which it must before the plan can be applied.
+    package func plan(
+        backup: String?,
+        arriving: BackupRecord? = nil,
+        lost: [String],
+        in repository: ClusterRepository
+    ) async throws -> RestorePlan {
         let held = try await place.registers.readReplaceable(.record)
         let record = held.value
         let members = if let record { record.members.keys.sorted() } else { try await place.reporting() }
@@ -23,7 +30,9 @@ package struct EtcdRestore {
             throw CommandFailure("--lost: \(stranger) is not one of the members \(members.joined(separator: ", "))")
         }
         let statuses = try await place.statuses(of: members, now: world.now)
-        let backups = try await place.backups.listCheckingChunks()
+        let backups =
+            try await place.backups.listCheckingChunks().filter { $0.name != arriving?.name }
+            + (arriving.map { [StoredBackup(name: $0.name, record: $0)] } ?? [])
         let choice = BackupSelection(
             backups: backups,
             identity: record?.id,

@@ -4,6 +4,7 @@ import Core
 import Crypto
 import CryptoExtras
 import FoundationEssentials
+package import StateStore
 
 /// An API server's file with the keys for what it stores, which has come from kops.
 ///
@@ -46,6 +47,14 @@ package struct EncryptionConfiguration: Sendable {
                 }
                 keys["k8s:enc:\(cipher):v1:\(name):", default: []].append((cipher, [UInt8](secret)))
             }
+        }
+    }
+
+    /// That of a cluster whose API servers derive their keys from the control plane's.
+    package init(derivedFrom key: ReaderKey) {
+        for (index, key) in key.lineage.enumerated() {
+            let secret = [UInt8](key.encryptionKey)
+            keys["k8s:enc:secretbox:v1:\(index == 0 ? "kopslite" : key.id):"] = [("secretbox", secret)]
         }
     }
 

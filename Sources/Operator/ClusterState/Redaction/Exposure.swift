@@ -79,6 +79,7 @@ enum Exposure {
         case "images": .word
         case "tasks": names.count == 2 && names[1] != "task" ? .everything : .ofTask(names.dropFirst(2))
         case "controlPlane" where names.dropFirst().first == "variables": .nothing
+        case "controlPlane" where names.last == "backupStore": .url
         case "sysctls": .numbers
         case "flags": names.count == 3 ? .ofFlag(names[2], of: names[1]) : .nothing
         default: madeForNodes.contains(names.first ?? "") ? .everything : .nothing

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 package import ClusterAPI
 package import Core
 package import Foundation
@@ -48,9 +49,9 @@ extension ClusterRepository {
     }
 
     /// Creates the keyring of a cluster that is about to be declared, and returns what the operator has to know.
-    package func beginKeyring(of cluster: String, now: Date) async throws -> [String] {
+    package func beginKeyring(of cluster: String, now: Date, isShared: Bool = false) async throws -> [String] {
         if try await !hasSpec(cluster) { try await refuseFolderOfKops(cluster) }
-        let advice = try await keyringPlace(of: cluster).begin(now: now)
+        let advice = try await keyringPlace(of: cluster).begin(now: now, isShared: isShared)
         await authenticated.keys.forget(cluster)
         // A keyring that was named with --keyring may have served an earlier cluster; an empty store alone does not show that.
         if !advice.isEmpty, try await sightings(of: cluster).deletedFrom == store.url {
@@ -58,6 +59,14 @@ extension ClusterRepository {
             try await changeSightings(of: cluster) { $0 = Sightings() }
         }
         return advice
+    }
+
+    /// Why a cluster's machines might be able to read its keyring; `nil` if they cannot, or it is not shared.
+    package func keyringExposure(of cluster: Cluster, _ groups: [InstanceGroup]) async -> String? {
+        guard sharedKeyrings?.cloud == cluster.spec.cloudProvider,
+            (try? await keyringPlace(of: cluster.metadata.name).available())?.isShared == true
+        else { return nil }
+        return providers.of(cluster)?.keyringExposure(in: cluster.spec, groups)
     }
 
     func refuseForeignKeyring(of cluster: String) async throws {
@@ -89,7 +98,7 @@ extension ClusterRepository {
 
     func changeKeyring(of cluster: String, _ change: (inout Keyring) async throws -> Void) async throws {
         let location = keyringPlace(of: cluster)
-        guard var found = try await location.load() else { throw KeyringError.unmade(cluster: cluster) }
+        guard var found = try await location.loadToChange() else { throw KeyringError.unmade(cluster: cluster) }
         try await change(&found.keyring)
         try await location.save(found.keyring, over: found)
         await authenticated.keys.forget(cluster)

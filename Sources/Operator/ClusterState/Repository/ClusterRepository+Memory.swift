@@ -69,6 +69,7 @@ extension ClusterRepository {
             throw CommandFailure(
                 "this copy of the keyring of \(cluster) is older than the one that last changed its keys",
                 remedy: "get the current one from the operator who changed them"
+                    + (sharedKeyrings == nil ? "" : ", or move your file away if the keyring is shared")
             )
         }
         return keyring

@@ -17,7 +17,8 @@ public struct ClusterRepository: Sendable {
         store: any StateStore,
         providers: ProviderList,
         keyringFile: String? = nil,
-        keyringDirectory: String? = nil
+        keyringDirectory: String? = nil,
+        sharedKeyrings: SharedKeyrings? = nil
     ) {
         authenticated =
             store as? AuthenticatedStore<OperatorKeys>
@@ -27,7 +28,8 @@ public struct ClusterRepository: Sendable {
                     store: store,
                     providers: providers,
                     keyringFile: keyringFile,
-                    directory: keyringDirectory
+                    directory: keyringDirectory,
+                    shared: sharedKeyrings
                 )
             )
     }
@@ -166,8 +168,13 @@ public struct ClusterRepository: Sendable {
     }
 
     /// Removes every object, the keyring and the cluster's own last, so that an interrupted deletion can be repeated.
-    package func forget(_ name: String) async throws {
+    ///
+    /// - Returns: Where a shared keyring is kept from now on.
+    @discardableResult
+    package func forget(_ name: String) async throws -> String? {
         let layout = ClusterLayout(clusterName: name)
+        let location = keyringPlace(of: name)
+        let isShared = try await location.available()?.isShared == true || location.shared?.isHelper == true
         let last = try [layout.keyring(), layout.cluster()]
         // What this machine has seen stays as it is, since the store may be a copy of one that is still in use.
         let store = authenticated.base
@@ -178,7 +185,9 @@ public struct ClusterRepository: Sendable {
             try await store.remove(key, when: .always)
         }
         try await changeSightings(of: name) { $0.deletedFrom = store.url }
-        try keyringPlace(of: name).own?.retire()
+        try location.own?.retire()
+        guard isShared, let shared = location.shared, let entry = try? await shared.read()?.entry else { return nil }
+        return await shared.retire(entry)
     }
 
     /// Runs writes of many objects, which this machine then remembers all at once.
@@ -189,6 +198,9 @@ public struct ClusterRepository: Sendable {
         await authenticated.keys.setDeferring(false)
         return try result.get()
     }
+
+    /// `nil` if the store has no vault beside it.
+    package var sharedKeyrings: SharedKeyrings? { authenticated.keys.shared }
 
     package func keyringPlace(of name: String) -> KeyringLocation {
         authenticated.keys.location(of: name)

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import Core
 package import Foundation
 package import StateStore
 
-/// Where operators keep a cluster's keyring: in a file, or in the store if they have no files.
+/// Where operators keep a cluster's keyring: in a file, in a vault that they share, or in the store if they have no files.
 ///
 /// With files, a keyring in the store counts only once it has been moved out, since any writer could have put it there.
 package struct KeyringLocation: Sendable {
@@ -14,13 +15,19 @@ package struct KeyringLocation: Sendable {
     package let own: OperatorFiles?
     let store: any StateStore
     let layout: ClusterLayout
+    /// `nil` if the store has no vault beside it.
+    var shared: SharedKeyring?
 
     /// A keyring, and the version that a change replaces.
     struct Found {
         var keyring: Keyring
         var version: ObjectVersion?
-        /// `nil` if it is in the store.
+        /// `nil` if no file has it.
         var path: String?
+        /// `nil` unless it is shared.
+        var entry: VaultEntry?
+
+        var isInStore: Bool { path == nil && entry == nil }
     }
 
     /// The location, for messages.
@@ -41,7 +48,36 @@ package struct KeyringLocation: Sendable {
         if file == nil, let former = try await fitting(among: own?.formerKeyrings ?? [])?.path {
             throw refusal(ofFormer: former)
         }
-        throw KeyringError.missing(cluster: layout.clusterName, place: try description)
+        throw try await absence()
+    }
+
+    /// The error for a keyring that is not at hand, with the reason if the vault has refused.
+    func absence() async throws -> KeyringError {
+        let problem = file == nil ? await shared?.problem() : nil
+        return .missing(cluster: layout.clusterName, place: try description + (problem.map { ", and \($0)" } ?? ""))
+    }
+
+    /// The keyring as it is now, for a change that must reach the vault if that has it.
+    func loadToChange() async throws -> Found? {
+        guard let shared, let local = try await readOwn(), let path = local.path else {
+            if file == nil { await shared?.forget() }
+            return try await load()
+        }
+        let isCopy = local.keyring.isShared == true && !shared.isHelper
+        guard isCopy || file == nil else { return local }
+        await shared.forget()
+        if let problem = await shared.problem() {
+            guard isCopy || shared.isHelper else { return local }
+            throw CommandFailure("the keyring is not changed, because \(problem)")
+        }
+        let found = try await shared.read(insteadOf: local)
+        guard file == nil || found?.path != nil else {
+            throw CommandFailure(
+                "\(path) differs from the keyring in \(await shared.place()), so neither is changed",
+                remedy: "leave out --keyring and KOPSLITE_KEYRING"
+            )
+        }
+        return found
     }
 
     /// Whether the store has only the cluster's specs, and the records of their files.
@@ -66,6 +102,20 @@ package struct KeyringLocation: Sendable {
     }
 
     private func read() async throws -> Found? {
+        let local = try await readOwn()
+        guard file == nil, let shared, try await mayBeShared(local, in: shared) else { return local }
+        return try await shared.read(insteadOf: local)
+    }
+
+    /// Whoever has never shared a keyring does not wait for a secret manager, or need access to it.
+    private func mayBeShared(_ local: Found?, in shared: SharedKeyring) async throws -> Bool {
+        if let local { return shared.isHelper || local.keyring.isShared == true }
+        if await shared.isExpected() { return true }
+        return try await !store.read([layout.cluster(), layout.head()]).isEmpty
+    }
+
+    /// The keyring that the operator has without a vault.
+    func readOwn() async throws -> Found? {
         if let found = try path.flatMap(read(at:)) { return found }
         guard file == nil else { return nil }
         guard own == nil else { return try await ofMovedStore() }
@@ -110,6 +160,17 @@ package struct KeyringLocation: Sendable {
         return found.keyring
     }
 
+    /// The keyring of a cluster that the store does not have.
+    package func existingWithoutCluster() async throws -> Keyring {
+        await shared?.expect()
+        if let found = try await read() { return found.keyring }
+        let kept = file == nil ? (own?.formerKeyrings ?? []) + (own?.otherKeyrings ?? []) : []
+        throw CommandFailure(
+            reasons: ["\(try await absence()); pass it or the recovery keyring with --keyring FILE"],
+            details: kept.map { "this machine has the keyring of a cluster of that name: \($0)" }
+        )
+    }
+
     /// Throws if all specs and certificates were written with another keyring, so that they are not taken for forgeries.
     func refuseForeign(_ keyring: Keyring) async throws {
         guard keyring.requiresCodes == true else { return }
@@ -136,8 +197,7 @@ package struct KeyringLocation: Sendable {
     /// Creates the keyring if there is none; if two operators do so at once, the first one's is used.
     package func create(now: Date, requiresCodes: Bool? = nil) async throws -> Keyring {
         if let found = try await load() { return found.keyring }
-        var keyring = Keyring(cluster: layout.clusterName, notAfter: now.addingTimeInterval(Self.lifetime))
-        keyring.requiresCodes = requiresCodes
+        let keyring = fresh(at: now, requiresCodes: requiresCodes)
         if let path { return try write(new: keyring, to: path) }
         do {
             try await save(keyring, over: nil)
@@ -150,12 +210,50 @@ package struct KeyringLocation: Sendable {
     /// Creates the keyring of a cluster that is about to be declared, so that its first specs are authentic too.
     ///
     /// - Returns: What the operator has to know; nothing if the cluster exists, or its keyring is not a file.
-    func begin(now: Date) async throws -> [String] {
+    func begin(now: Date, isShared: Bool) async throws -> [String] {
         guard let path, try await store.list(layout.root()).isEmpty else { return [] }
         let former = try (file == nil ? own?.retire() : nil).map {
             ["The store had a cluster of this name that was not deleted from here; its keyring is now \($0)"]
         }
-        return (former ?? []) + advice(for: try await create(now: now, requiresCodes: true), at: path)
+        let keyring = try read(at: path)?.keyring ?? write(new: fresh(at: now, requiresCodes: true), to: path)
+        guard isShared, file == nil, let shared else {
+            let sharing = [
+                " * or keep it where they need no copy, as --share-keyring does: kopslite toolbox move-keyring"
+                    + " \(layout.clusterName) --to shared --yes"
+            ]
+            return (former ?? []) + advice(for: keyring, at: path) + (shared == nil ? [] : sharing)
+        }
+        do {
+            return (former ?? []) + (try await share(keyring, at: path, in: shared))
+        } catch let error where !(error is CancellationError) {
+            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            await shared.warn("the keyring is only in a file, because it cannot be shared: \(reason)")
+            return (former ?? []) + advice(for: keyring, at: path)
+        }
+    }
+
+    /// One that is there already is used, since it may be that of somebody who is creating the cluster too.
+    private func share(_ keyring: Keyring, at path: String, in shared: SharedKeyring) async throws -> [String] {
+        let written = try await shared.read() == nil ? try await shared.write(keyring, replacing: nil) : nil
+        let found = if let written { written } else { try await shared.read()?.keyring }
+        guard let used = found else { throw await shared.lostRace() }
+        var lines = ["The cluster's keyring is in \(await shared.place())"]
+        if shared.isHelper {
+            try FileManager.default.removeItem(atPath: path)
+        } else {
+            try PrivateFile(path).write(used.encoded(), isNew: false)
+            lines.append(" * whoever may read that secret controls the cluster; \(path) is a copy")
+        }
+        let recovery = Self.recoveryPath(of: keyring, at: path)
+        guard written == nil else { return lines + [" * move the recovery keyring offline: \(recovery)"] }
+        try FileManager.default.removeItem(atPath: recovery)
+        return lines + [" * it was there already, so its recovery keyring is the one that was made with it"]
+    }
+
+    private func fresh(at now: Date, requiresCodes: Bool?) -> Keyring {
+        var keyring = Keyring(cluster: layout.clusterName, notAfter: now.addingTimeInterval(Self.lifetime))
+        keyring.requiresCodes = requiresCodes
+        return keyring
     }
 
     /// Whether the store offers a keyring to an operator who has none, and has not named a file.
@@ -217,7 +315,13 @@ package struct KeyringLocation: Sendable {
     ///
     /// - Throws: ``StoreError/conflict(key:expected:found:)`` if somebody else has changed it in the meantime.
     func save(_ keyring: Keyring, over found: Found?) async throws {
-        if let path = found?.path { return try PrivateFile(path).write(try keyring.encoded(), isNew: false) }
+        var keyring = keyring
+        if let shared, let entry = found?.entry {
+            guard let copy = try await shared.write(keyring, replacing: entry) else { throw await shared.lostRace() }
+            keyring = copy
+        }
+        if let path = found?.path { try PrivateFile(path).write(try keyring.encoded(), isNew: false) }
+        guard found?.isInStore != false else { return }
         try await store.write(
             try keyring.encoded(),
             to: layout.keyring(),
@@ -228,7 +332,7 @@ package struct KeyringLocation: Sendable {
     /// Ten years, like the CAs.
     static let lifetime: TimeInterval = 10 * 365 * 86400
 
-    private var path: String? {
+    var path: String? {
         guard let file else { return own?.keyring }
         var isDirectory: ObjCBool = false
         guard FileManager.default.fileExists(atPath: file, isDirectory: &isDirectory), isDirectory.boolValue else {

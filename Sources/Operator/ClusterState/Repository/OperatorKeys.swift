@@ -10,6 +10,7 @@ package actor OperatorKeys: AuthenticationKeys {
     private let store: any StateStore
     private let keyringFile: String?
     private let directory: String?
+    nonisolated let shared: SharedKeyrings?
     /// By cluster.
     private var known: [String: Keyring] = [:]
     /// The clusters whose objects were written with the keyring at hand.
@@ -24,7 +25,14 @@ package actor OperatorKeys: AuthenticationKeys {
     /// The changes that have yet to be written to the operator's file; `nil` while each is written at once.
     private var deferred: [OwnChange]?
 
-    init(store: any StateStore, providers: ProviderList, keyringFile: String?, directory: String?) {
+    init(
+        store: any StateStore,
+        providers: ProviderList,
+        keyringFile: String?,
+        directory: String?,
+        shared: SharedKeyrings?
+    ) {
+        self.shared = shared
         self.providers = providers
         self.directory = directory
         self.store = store
@@ -36,7 +44,8 @@ package actor OperatorKeys: AuthenticationKeys {
             file: keyringFile,
             own: directory.map { OperatorFiles(in: $0, cluster: cluster, store: store.url) },
             store: store,
-            layout: ClusterLayout(clusterName: cluster)
+            layout: ClusterLayout(clusterName: cluster),
+            shared: shared.map { SharedKeyring(of: cluster, among: $0) }
         )
     }
 

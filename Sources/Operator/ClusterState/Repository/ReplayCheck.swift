@@ -25,7 +25,7 @@ package struct ReplayCheck {
     package func run(publishing objects: [String: [UInt8]], over standing: GenerationHealth) async throws {
         let found = try await repository.keyringPlace(of: name).load()
         // Whoever can change a store with the keyring in it needs no old copies.
-        guard let fault = standing.fault, !standing.isOnlyClaimedByWorkers, let found, found.path != nil else {
+        guard let fault = standing.fault, !standing.isOnlyClaimedByWorkers, let found, !found.isInStore else {
             if let failure = try await failure() { throw failure }
             return
         }

@@ -23,7 +23,7 @@ package struct PrivateFile {
     /// What this process has taken out of pipes, which give it only once.
     private static let pipes = Mutex<[FilePath: [UInt8]]>([:])
 
-    private var isPipe: Bool { (try? path.stat())?.type == .fifo }
+    var isPipe: Bool { (try? path.stat())?.type == .fifo }
 
     /// Throws if what is written would be lost.
     func refusePipe() throws {

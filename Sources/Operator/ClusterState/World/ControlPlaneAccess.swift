@@ -13,6 +13,8 @@ struct ControlPlaneAccess {
     let repository: ClusterRepository
     let cluster: ResolvedCluster
     let now: Date
+    /// The operator, as in ``World/author``.
+    let author: String
     /// The addresses at which operators reach machines, by those that the machines know.
     var publicAddresses: [String: String] = [:]
     /// The DNS name of the load balancer through which operators reach them instead.
@@ -51,15 +53,8 @@ struct ControlPlaneAccess {
         if cluster.cluster.spec.dnsZone != nil, chosen == nil {
             address.address = cluster.cluster.spec.masterPublicName ?? address.address
         }
-        let issued = try CertificateIssuer(keyset: keyset).issue(
-            CertificateProfile(
-                commonName: "kopslite-admin",
-                organizations: ["system:masters"],
-                usages: [.client],
-                lifetime: lifetime
-            ),
-            now: now
-        )
+        let profile = UserIdentity(administrator: author).profile(lifetime: lifetime)
+        let issued = try CertificateIssuer(keyset: keyset).issue(profile, now: now)
         return AdminCredentials(
             server: "https://\(address.address):\(address.port)",
             serverName: cluster.network.apiHost,
@@ -117,7 +112,7 @@ extension World {
         to cluster: ResolvedCluster,
         in repository: ClusterRepository
     ) async throws -> ControlPlaneAccess {
-        var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
+        var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now, author: author)
         guard cluster.facts.apiAddress == .perMachine,
             let cloud = try cloud(named: cluster.rules.name, for: repository) as? any APIAddressing
         else { return access }

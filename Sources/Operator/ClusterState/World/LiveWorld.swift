@@ -26,8 +26,9 @@ public struct LiveWorld: World {
     /// The system's time.
     public var now: Date { Date() }
 
-    /// `user@host`, with the user from the environment.
+    /// `user@host`, with the user from the environment, unless `$KOPSLITE_AUTHOR` has another name.
     public var author: String {
+        if let name = environment["KOPSLITE_AUTHOR"], !name.isEmpty { return name.onOneLine }
         let user = environment["SUDO_USER"] ?? environment["USER"] ?? environment["LOGNAME"] ?? NSUserName()
         return "\(user)@\(ProcessInfo.processInfo.hostName)"
     }

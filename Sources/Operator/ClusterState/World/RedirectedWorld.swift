@@ -21,7 +21,7 @@ package struct RedirectedWorld: World {
         in repository: ClusterRepository
     ) async throws -> any KubernetesAPI {
         if let server {
-            var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
+            var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now, author: author)
             access.chosen = EndpointRecord(address: server.host, port: server.port, updated: now)
             return try await access.client(http)
         }
@@ -37,7 +37,7 @@ package struct RedirectedWorld: World {
         guard let server else {
             return try await base.adminCredentials(of: cluster, in: repository, lifetime: lifetime)
         }
-        var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now)
+        var access = ControlPlaneAccess(repository: repository, cluster: cluster, now: now, author: author)
         access.chosen = EndpointRecord(address: server.host, port: server.port, updated: now)
         return try await access.credentials(lifetime: lifetime)
     }

@@ -53,10 +53,14 @@ extension World {
         try providers.others.first { $0.name == name }?.cloud(in: context) ?? cloud(named: name)
     }
 
-    package func context(for repository: ClusterRepository) -> CloudContext {
+    var requests: StoreContext {
         var requests = StoreContext(http: http, environment: environment, now: { self.now }, clock: clock)
         requests.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
-        return CloudContext(
+        return requests
+    }
+
+    package func context(for repository: ClusterRepository) -> CloudContext {
+        CloudContext(
             requests: requests,
             store: repository.store,
             shell: shell,

@@ -92,10 +92,15 @@
   severity: warning
   summary: The database of etcd {{ $labels.etcd_cluster }} on {{ $labels.machine }} is near its quota.
 - alert: KopsliteBackupFailing
-  expr: max by (cluster, step) (kopslite_protokube_step_failing{step=~"backup-.*"} and on (cluster, machine) FRESH)
+  expr: max by (cluster, step) (kopslite_protokube_step_failing{step=~"backup-.*", step!="backup-copy"} and on (cluster, machine) FRESH)
   for: 10m
   severity: warning
   summary: Backups of etcd fail in the step {{ $labels.step }}.
+- alert: KopsliteBackupCopyLagging
+  expr: max by (cluster) (kopslite_protokube_step_failing{step="backup-copy"} and on (cluster, machine) FRESH)
+  for: 30m
+  severity: warning
+  summary: The second store lacks the newest backups of etcd.
 - alert: KopsliteBackupOverdue
   # Only the leader reports the backups, and there is none while the store takes no writes.
   expr: >-

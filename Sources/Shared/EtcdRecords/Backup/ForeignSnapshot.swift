@@ -74,19 +74,29 @@ package struct ForeignSnapshot: Sendable {
         as source: BackupSource,
         to backups: BackupStore,
         sealedTo recipients: [RecipientKey],
+        before step: String = "takeover",
         now: Date
     ) async throws -> BackupRecord {
-        let record = BackupRecord(
+        try await backups.upload(file, as: record(with: facts, as: source, before: step, at: now), sealedTo: recipients)
+    }
+
+    /// Its record without chunks.
+    package func record(
+        with facts: SnapshotFacts,
+        as source: BackupSource,
+        before step: String,
+        at now: Date
+    ) -> BackupRecord {
+        BackupRecord(
             name: BackupName(taken: now, revision: facts.revision),
             source: source,
             member: "imported",
             etcdRelease: tools.release,
-            reason: .before("takeover"),
+            reason: .before(step),
             taken: now.formatted(.iso8601),
             snapshot: facts,
             chunks: [],
             encryption: nil
         )
-        return try await backups.upload(file, as: record, sealedTo: recipients)
     }
 }

@@ -113,6 +113,8 @@ public struct EtcdClusterConfig: Codable, Sendable, Equatable {
     package var quotaBytes: Int?
     /// The operator's environment variables for each member; `nil` for none.
     package var variables: [String: String]?
+    /// The URL of the second store to which backups are copied; `nil` for none.
+    package var backupStore: String?
 
     /// Creates an etcd cluster from its parts; the label and the ports are derived from the name.
     public init(name: String, version: String, members: [String]) {

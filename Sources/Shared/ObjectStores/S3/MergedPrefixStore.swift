@@ -5,15 +5,12 @@ package import StateStore
 ///
 /// It learns from listings where those objects are, so whoever lists before reading makes no further request.
 package actor MergedPrefixStore: LargeObjectReading {
-    package nonisolated let url: String
-    private let base: any StateStore
+    package nonisolated var url: String { base.url }
+    package nonisolated let base: any StateStore
     /// Sorted; an object has several places if its machine has had several roles.
     private var places: [StoreKey: [StoreKey]] = [:]
 
-    package init(_ base: any StateStore) {
-        url = base.url
-        self.base = base
-    }
+    package init(_ base: any StateStore) { self.base = base }
 
     /// Of several copies, the newest.
     package func read(_ key: StoreKey) async throws -> StoredObject? {

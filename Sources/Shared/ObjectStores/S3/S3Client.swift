@@ -82,10 +82,22 @@ final class S3Client: Sendable {
         guard [301, 307, 400].contains(answer.response.status), location.endpoint == nil,
             let found = answer.header("x-amz-bucket-region"), found != asked
         else { return answer }
-        // Do not override a configured region: machines get the same one and cannot look for another.
-        guard location.region == nil else { return answer }
+        // Do not override the URL's region: machines get the same one and cannot look for another.
+        guard location.isRegionDefault else { return answer }
         region.withLock { $0 = found }
         return try await send(call, region: found)
+    }
+
+    /// The complete URL, in which the bucket's region has replaced the caller's default once it is known.
+    var url: String {
+        var location = location
+        if location.region != nil { location.region = region.withLock { $0 } }
+        return location.url
+    }
+
+    /// Notes the bucket's region, unless the URL names one.
+    func note(region found: String) {
+        if location.isRegionDefault { region.withLock { $0 = found } }
     }
 
     /// Can be asked about any bucket, and returns the bucket's region.

@@ -21,6 +21,8 @@ struct S3Location: Sendable, Equatable {
     var endpoint: String?
     /// The region; `nil` to detect it.
     var region: String?
+    /// Whether the region is only the caller's default, which the bucket's own overrides.
+    let isRegionDefault: Bool
     var style: Style?
     /// The requested server-side encryption, `AES256` or `aws:kms`; `nil` for the bucket's default.
     var encryption: String?
@@ -51,6 +53,7 @@ struct S3Location: Sendable, Equatable {
             url
         )
         region = parts.query["region"] ?? context.variable("AWS_REGION", "AWS_DEFAULT_REGION", "S3_REGION")
+        isRegionDefault = parts.query["region"] == nil
         // Other services have a single region, whatever its name.
         if endpoint != nil { region = region ?? "us-east-1" }
         style = try Self.value(parts.query["style"], "style", of: ["path", "virtual"], url).flatMap(Style.init)

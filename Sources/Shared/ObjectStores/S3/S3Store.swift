@@ -12,7 +12,7 @@ import Synchronization
 /// - Source: "Amazon S3 API Reference": GetObject, PutObject, DeleteObject, ListObjectsV2.
 public struct S3Store: StateStore {
     /// The complete URL, including options from the environment.
-    public let url: String
+    public var url: String { client.url }
     let location: S3Location
     private let client: S3Client
     private let retries: Retries
@@ -31,7 +31,6 @@ public struct S3Store: StateStore {
         var location = try S3Location(url, context)
         location.owner = owner
         self.location = location
-        self.url = location.url
         client = S3Client(location: location, context: context)
         retries = Retries(clock: context.clock)
     }
@@ -179,6 +178,18 @@ public struct S3Store: StateStore {
                 }
             }
         }
+    }
+
+    /// S3 names the region even when it denies the request.
+    package func bucketRegion() async throws -> String {
+        let region: String = try await retries.run { _ in
+            try await outcome(of: S3Client.Call("HEAD", "")) { answer in
+                if let region = answer.header("x-amz-bucket-region") { return .done(region) }
+                return answer.response.status == 200 ? .done(location.region ?? "us-east-1") : nil
+            }
+        }
+        client.note(region: region)
+        return region
     }
 
     /// Runs an attempt: `take` handles the response, or returns `nil` to turn it into an error.

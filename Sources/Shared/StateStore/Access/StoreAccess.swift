@@ -122,6 +122,13 @@ public struct StoreAccess: Sendable, Equatable {
         ]
     }
 
+    /// The access of control planes to a `backupStore`.
+    package init(toCopyBackupsOf cluster: String) {
+        rules = [
+            Rule(pattern: [SecondStore.folder, cluster, "**"], verbs: Verb.allCases, purpose: "copies of backups")
+        ]
+    }
+
     /// Whether an operation on an object is allowed.
     public func allows(_ verb: Verb, _ key: StoreKey) -> Bool {
         rules.contains { $0.verbs.contains(verb) && $0.covers(key) }

@@ -26,11 +26,14 @@ public struct Keyring: Codable, Sendable, Equatable, CustomStringConvertible, Cu
     public var requiresMachineKeys: Bool?
     /// Counts changes of the keys, so that an outdated copy is noticed; `nil` before the first.
     public var revision: Int?
+    /// Whether the cloud's secret manager has the keyring, so that a file is only a copy; `nil` means no.
+    package var isShared: Bool?
     /// The members that only a later release knows, which are written back as they are.
     private var unknown: UnknownMembers?
 
     private enum CodingKeys: String, CodingKey {
         case cluster, signing, recovery, readers, retired, pending, requiresCodes, requiresMachineKeys, revision
+        case isShared
     }
 
     /// Creates the keyring of a new cluster.

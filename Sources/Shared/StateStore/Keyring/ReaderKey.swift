@@ -71,6 +71,9 @@ public struct ReaderKey: Codable, Sendable, Equatable, CustomStringConvertible, 
         ).withUnsafeBytes { Data($0) }
     }
 
+    /// The key with which API servers encrypt Secrets.
+    package var encryptionKey: Data { derivedKey(for: "encryption at rest") }
+
     /// The former keys and this one, oldest first.
     package var lineage: [ReaderKey] { (former ?? []) + [self] }
 

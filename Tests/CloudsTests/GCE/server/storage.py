@@ -1,4 +1,4 @@
-"""Cloud Storage: two buckets, their policies and their objects."""
+"""Cloud Storage: three buckets, their policies and their objects."""
 import json
 
 from . import policies

@@ -31,7 +31,7 @@ class World:
         self.hidden = {}  # new service accounts
         self.payloads = {}  # of secrets' versions
         self.changes = {}  # of each DNS zone, by ID
-        self.buckets = {'state': {}, 'legacy': {}}
+        self.buckets = {'state': {}, 'legacy': {}, 'second': {}}
         self.tokens = {}
 
 

@@ -132,8 +132,11 @@ extension AWSModel {
         let policy = store.flatMap(BucketLocation.init)?.policy(for: declaration.storeAccess(of: role, at: store ?? ""))
         let statements = policy?["Statement"]?.array ?? []
         guard role == .controlPlane else { return statements }
+        let copying = Set(cluster.secondStores(beside: store ?? "").values).sorted().compactMap(BucketLocation.init)
+            .flatMap { $0.statements(toCopyBackupsOf: cluster.name) }
+        let added = copying.enumerated().filter { !(statements + copying.prefix($0)).contains($1) }.map(\.element)
         // S3 admits that an object is missing only to those who may list, and a read has no prefix to check.
-        return statements.map { statement -> JSONValue in
+        return (statements + added).map { statement -> JSONValue in
             guard let prefixes = statement["Condition"]?["StringLike"], prefixes["s3:prefix"] != nil else {
                 return statement
             }

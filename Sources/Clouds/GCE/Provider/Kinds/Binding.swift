@@ -165,6 +165,34 @@ enum BucketBinding: Binding {
     }
 }
 
+/// A binding on the bucket of an etcd cluster's `backupStore`.
+protocol BackupBinding: Binding {
+    static var etcdCluster: String { get }
+}
+
+extension BackupBinding {
+    static var schema: KindSchema {
+        describing("\(etcdCluster)-backup-binding", terraform: "google_storage_bucket_iam_member")
+    }
+
+    static func holder(in project: GCEProject) -> (service: GoogleClient.Service, path: String)? {
+        project.backupBuckets[etcdCluster].map { (.storage, "b/\($0)") }
+    }
+    static func terraformArguments(of resource: Resource, in project: GCEProject) -> [String: HCL] {
+        ["bucket": .text(project.backupBuckets[etcdCluster] ?? "")]
+    }
+}
+
+enum MainBackupBinding: BackupBinding {
+    typealias Account = GCEProject
+    static let etcdCluster = EtcdClusterConfig.names[0]
+}
+
+enum EventsBackupBinding: BackupBinding {
+    typealias Account = GCEProject
+    static let etcdCluster = EtcdClusterConfig.names[1]
+}
+
 enum ZoneBinding: Binding {
     static let schema: KindSchema = describing("dns-zone-binding", terraform: "google_dns_managed_zone_iam_member")
 

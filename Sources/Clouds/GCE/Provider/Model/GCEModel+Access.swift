@@ -16,7 +16,7 @@ extension GCEModel {
             ? []
             : InstanceRole.allCases.map { ServiceAccount.declared($0.rawValue, ["display_name": .text($0.rawValue)]) }
         return try accounts + InstanceRole.allCases.flatMap(storeBindings) + controlPlaneBindings + addonBindings
-            + repairBindings + registryBindings + [
+            + repairBindings + registryBindings + backupBindings + [
                 secret()
             ]
     }
@@ -35,6 +35,24 @@ extension GCEModel {
                 for: role,
                 if: $0.expression
             )
+        }
+    }
+
+    /// The role that writes also reads and deletes.
+    private var backupBindings: [Resource] {
+        let access = StoreAccess(toCopyBackupsOf: cluster.name)
+        return cluster.secondStores(beside: context.store.url).sorted { $0.key < $1.key }.flatMap {
+            etcd,
+            url -> [Resource] in
+            let kinds: [(String?, any Binding.Type)] = [
+                (project.bucket, BucketBinding.self),
+                (project.backupBuckets[MainBackupBinding.etcdCluster], MainBackupBinding.self),
+                (project.backupBuckets[EventsBackupBinding.etcdCluster], EventsBackupBinding.self),
+            ]
+            guard let location = BucketLocation(url: url), let kind = kinds.first(where: { $0.0 == location.bucket })?.1
+            else { return [] }
+            return GCSPolicy(access: access, location: location).bindings.filter { [.list, .write].contains($0.verb) }
+                .map { binding(kind, "\(etcd)-backups-\($0.verb.rawValue)", .text($0.role), if: $0.expression) }
         }
     }
 

@@ -4,7 +4,7 @@ extension Schema {
     /// The types for the cluster, its API access and its machines.
     static let clusterTypes = """
         cluster
-            bool DisableSubnetTags encryptionConfig isolateMasters useHostCertificates
+            bool DisableSubnetTags deletionProtection encryptionConfig isolateMasters useHostCertificates
             texts additionalNetworkCIDRs additionalSans kubernetesApiAccess nodePortAccess packages sshAccess
                 sysctlParameters
             map additionalPolicies cloudLabels

@@ -86,7 +86,7 @@ package struct SnapshotFile {
     }
 
     /// Reads exactly `count` bytes, or fewer at the end of the file.
-    private static func read(_ file: FileDescriptor, _ count: Int) throws -> [UInt8] {
+    package static func read(_ file: FileDescriptor, _ count: Int) throws -> [UInt8] {
         try [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
             let all = UnsafeMutableRawBufferPointer(buffer)
             while filled < count {

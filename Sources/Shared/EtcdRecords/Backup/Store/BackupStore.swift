@@ -7,6 +7,9 @@ import Processes
 public import StateStore
 public import SystemPackage
 
+/// Passes a snapshot to its argument, piece by piece.
+package typealias SnapshotPieces = (([UInt8]) async throws -> Void) async throws -> Void
+
 /// The backups of one etcd cluster in a state store.
 ///
 /// A snapshot's chunks are written first and its record last, and existing objects are never replaced. If a writer dies
@@ -124,14 +127,27 @@ public struct BackupStore: Sendable {
         as record: BackupRecord,
         sealedTo recipients: [RecipientKey] = []
     ) async throws -> BackupRecord {
+        let count = (Int(record.snapshot.size) + chunkSize - 1) / chunkSize
+        return try await upload("\(file)", in: count, as: record, sealedTo: recipients) { take in
+            try await SnapshotFile(path: file).forEachChunk(of: chunkSize) { try await take($1) }
+        }
+    }
+
+    /// The same for a snapshot from anywhere, each of whose `count` pieces becomes a chunk.
+    package func upload(
+        _ origin: String,
+        in count: Int,
+        as record: BackupRecord,
+        sealedTo recipients: [RecipientKey],
+        pieces: SnapshotPieces
+    ) async throws -> BackupRecord {
         let place = try key(record.name, Self.recordName)
         let seal = recipients.isEmpty ? nil : try ChunkSeal.make(at: place, to: recipients)
-        let count = (Int(record.snapshot.size) + chunkSize - 1) / chunkSize
         var record = record
         record.encryption = seal?.1
         record.chunks = []
         do {
-            try await write(file, of: count, sealedBy: seal?.0, into: &record)
+            try await write(pieces, from: origin, of: count, sealedBy: seal?.0, into: &record)
         } catch {
             await withdraw(record)
             throw error
@@ -142,13 +158,15 @@ public struct BackupStore: Sendable {
     }
 
     private func write(
-        _ file: FilePath,
+        _ pieces: SnapshotPieces,
+        from origin: String,
         of count: Int,
         sealedBy seal: ChunkSeal?,
         into record: inout BackupRecord
     ) async throws {
         var hash = SHA256()
-        try await SnapshotFile(path: file).forEachChunk(of: chunkSize) { index, piece in
+        try await pieces { piece in
+            let index = record.chunks.count
             hash.update(data: piece)
             let bytes = try seal?.seal(piece, index: index, of: count) ?? piece
             let chunk = BackupChunk(name: String(index), size: bytes.count, sha256: bytes.sha256)
@@ -162,7 +180,7 @@ public struct BackupStore: Sendable {
             throw Failure(
                 .transient,
                 code: "backup-snapshot-changed",
-                "\(file) changed while it was being uploaded as \(record.name)",
+                "\(origin) changed while it was being uploaded as \(record.name)",
                 hint: "check what else writes to that directory"
             )
         }
@@ -267,22 +285,26 @@ extension BackupStore {
     /// - Throws: ``BackupDamage`` `backup-chunk-missing`, `backup-chunk-damaged`, `backup-snapshot-damaged`;
     ///   ``KeyringError`` if the key does not fit; ``StoreError``; `Errno` if the file cannot be written.
     public func fetch(_ record: BackupRecord, into file: FilePath, with key: ReaderKey?) async throws {
+        try await SnapshotFile(path: file).write { append in try await read(record, with: key, append) }
+    }
+
+    /// Passes a backup's snapshot on in pieces; only a normal return says that they were the right ones.
+    package func read(_ record: BackupRecord, with key: ReaderKey?, _ take: ([UInt8]) async throws -> Void) async throws
+    {
         let seal = try record.encryption.map { try opening($0, of: record.name, with: key) }
         var hash = SHA256()
         var size: Int64 = 0
-        try await SnapshotFile(path: file).write { append in
-            for (index, chunk) in record.chunks.enumerated() {
-                var piece = try await read(chunk, of: record.name)
-                if let seal {
-                    guard let opened = seal.open(piece, index: index, of: record.chunks.count) else {
-                        throw BackupDamage("backup-chunk-damaged", "chunk \(chunk.name) is encrypted as another one")
-                    }
-                    piece = opened
+        for (index, chunk) in record.chunks.enumerated() {
+            var piece = try await read(chunk, of: record.name)
+            if let seal {
+                guard let opened = seal.open(piece, index: index, of: record.chunks.count) else {
+                    throw BackupDamage("backup-chunk-damaged", "chunk \(chunk.name) is encrypted as another one")
                 }
-                hash.update(data: piece)
-                size += Int64(piece.count)
-                try append(piece)
+                piece = opened
             }
+            hash.update(data: piece)
+            size += Int64(piece.count)
+            try await take(piece)
         }
         let digest = hash.finalize().hex
         guard size == record.snapshot.size, digest == record.snapshot.sha256 else {
@@ -310,7 +332,7 @@ extension BackupStore {
         return try ChunkSeal(opening: encryption, at: place, with: key)
     }
 
-    private func read(_ chunk: BackupChunk, of name: BackupName) async throws -> [UInt8] {
+    func read(_ chunk: BackupChunk, of name: BackupName) async throws -> [UInt8] {
         let place = try key(name, chunk.name)
         guard let object = try await LongOperation.within(Self.pieceLimit, { try await store.read(place) }) else {
             throw chunk.absence

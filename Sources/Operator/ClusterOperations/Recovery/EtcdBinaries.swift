@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import Assets
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
-import EtcdRecords
+package import EtcdRecords
 import Foundation
 import HTTP
 import NodeBuilders
 import Processes
-import SystemPackage
+package import SystemPackage
 
 /// A directory for a copy of a cluster's data, which only this user can open.
-struct PrivateDirectory {
-    static func with<Value>(_ body: (FilePath) async throws -> Value) async throws -> Value {
+package struct PrivateDirectory {
+    package static func with<Value>(_ body: (FilePath) async throws -> Value) async throws -> Value {
         let url = FileManager.default.temporaryDirectory.appending(path: "kopslite-\(UUID())")
         try FileManager.default.createDirectory(
             at: url,
@@ -26,7 +26,12 @@ struct PrivateDirectory {
 
 extension EtcdTools {
     /// The programs of a cluster's etcd on this host: those in a directory of the operator's, or else the ones that its control planes get.
-    init(for cluster: Cluster, in stated: String?, downloadingTo directory: FilePath, _ world: any World) async throws {
+    package init(
+        for cluster: Cluster,
+        in stated: String?,
+        downloadingTo directory: FilePath,
+        _ world: any World
+    ) async throws {
         let release = cluster.spec.etcdClusters.first { $0.name == "main" }?.version ?? ""
         let folder: FilePath
         if let stated {

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import ClusterOperations
+import ClusterState
+import Core
+import EtcdRecords
+import Foundation
+import StateStore
+
+struct RecoverCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "recover",
+        abstract: "Bring a cluster back from a file or a second store.",
+        subcommands: [RecoverClusterCommand.self]
+    )
+}
+
+struct RecoverClusterCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "cluster",
+        abstract: "Recover a cluster into a state store that does not have it; without --yes, only show the plan.",
+        discussion: """
+            It needs the cluster's keyring or its recovery keyring. If the cluster's control planes or volumes still \
+            exist, only the store is written, which needs the URL that it had. Otherwise the cluster is built anew, and \
+            etcd starts from the backup.
+            """
+    )
+
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+    @Option(help: "A file from etcd export, or the URL that was the backupStore of etcd main.")
+    var from: String
+    @Option(help: "The backup in the second store; defaults to the newest one that is not damaged.")
+    var backup: String?
+    @Flag(help: "Go on although the machines follow a newer generation than the backup has.")
+    var acceptDifferences = false
+    @OptionGroup var scope: TargetOption
+    @OptionGroup var digests: DigestOption
+    @Flag(name: [.short, .long], help: "Recover the cluster.")
+    var yes = false
+
+    func validate() throws {
+        if backup != nil, !from.contains("://") { throw ValidationError("--backup requires a second store in --from") }
+    }
+
+    func run(in context: CommandContext) async throws {
+        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try state.repository(in: context)
+        try state.createDirectory(in: context)
+        let console = context.console
+        let recovery = ClusterRecovery(of: name, in: repository, context.world)
+        let plan = try await recovery.plan(from: InputFile.expanded(from), backup: backup, note: console.note)
+        for line in summary(of: plan, in: repository, now: context.world.now) + [""] { console.line(line) }
+        if yes, !plan.differences.isEmpty, !acceptDifferences {
+            throw CommandFailure(
+                "nothing was written, because the machines may be ahead of the backup",
+                remedy: "read the lines above, and add --accept-differences"
+            )
+        }
+        guard plan.newerKeysets.isEmpty else { return try await stopBeforeUpdate(recovery, plan, of: name, console) }
+        var rehearsed = try await request(for: name, in: plan.rehearsal)
+        guard yes else {
+            try await context.update(rehearsed, isConfirmed: false)
+            let options = plan.differences.isEmpty ? "--yes" : "--yes --accept-differences"
+            return console.line("Nothing was written; to recover the cluster, add \(options)")
+        }
+        // Whatever would stop the update stops the recovery before it has written anything.
+        rehearsed.isPreview = false
+        _ = try await ClusterUpdate(rehearsed, in: context.world).plan()
+        try await recovery.apply(plan, progress: console.line)
+        do {
+            try await context.update(request(for: name, in: repository), isConfirmed: true)
+        } catch let error where !(error is CancellationError) {
+            throw CommandFailure(
+                reasons: CommandFailure.lines(of: error),
+                details: ["the store is recovered; to go on: kopslite update cluster \(name) --yes --accept-rollback"]
+            )
+        }
+        if try await repository.keyringPlace(of: name).existing().isRecovering {
+            console.line(
+                " * make a new keyring from the recovery keyring: kopslite create keypair signing --name \(name) --force"
+            )
+        }
+    }
+
+    private func request(for name: String, in repository: ClusterRepository) async throws -> UpdateRequest {
+        var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        request.leavesMachines = scope.leavesMachines
+        request.acceptsRollback = true
+        digests.apply(to: &request)
+        return request
+    }
+
+    /// Publishing would take keys away from machines that use them.
+    private func stopBeforeUpdate(
+        _ recovery: ClusterRecovery,
+        _ plan: ClusterRecovery.Plan,
+        of name: String,
+        _ console: Console
+    ) async throws {
+        let keysets = plan.newerKeysets.joined(separator: " ")
+        let reason = "only the control planes have the newest keys of \(keysets), so nothing is published"
+        guard yes else { return console.line("Must specify --yes --accept-differences to write the store; \(reason)") }
+        try await recovery.apply(plan, progress: console.line)
+        throw CommandFailure(
+            reasons: ["the store is written, but \(reason)"],
+            details: [
+                "fetch them: kopslite import keypair \(keysets) --from MACHINE --name \(name)",
+                "then publish: kopslite update cluster \(name) --yes --accept-rollback",
+            ]
+        )
+    }
+
+    private func summary(of plan: ClusterRecovery.Plan, in repository: ClusterRepository, now: Date) -> [String] {
+        let age = Age.text(now.timeIntervalSince(plan.saved))
+        var lines = [
+            "\(repository.store.url.prefix { $0 != "?" }) gets generation \(plan.generation) with its specs and keys, saved \(age) ago."
+        ]
+        if let survivors = plan.survivors {
+            lines.append("The cluster still has \(survivors), so etcd keeps its data and no backup is restored.")
+        }
+        if let backup = plan.backup {
+            let taken = "backup \(backup.name), taken \(Age.text(now.timeIntervalSince(backup.name.taken))) ago"
+            lines.append(
+                plan.restores
+                    ? "No control plane or volume is left, so etcd starts from \(taken). Later changes are lost."
+                    : "No control plane reports, so \(taken), is only imported. If their data is lost, enroll them again,"
+                        + " and run kopslite etcd restore \(backup.source.clusterName) --yes."
+            )
+        }
+        return lines + plan.differences
+    }
+}

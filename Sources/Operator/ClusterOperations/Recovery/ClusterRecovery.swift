@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+package import ClusterState
+import Core
+package import EtcdRecords
+package import Foundation
+import StateStore
+
+/// Writes a cluster into a store that has lost it, or never had it; an update then makes the machines match.
+package struct ClusterRecovery {
+    /// What a recovery will do.
+    package struct Plan {
+        /// The store as it will be, in memory, for the plan of the update.
+        package let rehearsal: ClusterRepository
+        package let generation: Int
+        /// When the specs and keys were saved.
+        package let saved: Date
+        /// What is left of the cluster, whose etcd keeps its data; `nil` if it is built anew.
+        package let survivors: String?
+        /// The backup that is imported; `nil` if there are survivors.
+        package var backup: BackupRecord? { snapshot?.record }
+        /// Whether the machines restore it without a further command.
+        package let restores: Bool
+        /// What the operator has to confirm first.
+        package let differences: [String]
+        /// The keysets that the machines have in a newer state than any copy.
+        package let newerKeysets: [String]
+
+        fileprivate let snapshot: SavedSnapshot?
+        fileprivate let entries: [(key: StoreKey, bytes: [UInt8])]
+        fileprivate let members: [String]
+    }
+
+    /// An idle control plane notices an emptied store within 20 seconds, and looks for the copy every 30.
+    private static let copyTimeout = Duration.seconds(150)
+
+    private let name: String
+    private let repository: ClusterRepository
+    private let world: any World
+    private var layout: ClusterLayout { ClusterLayout(clusterName: name) }
+    private var base: any StateStore { repository.authenticated.base }
+
+    package init(of name: String, in repository: ClusterRepository, _ world: any World) {
+        self.name = name
+        self.repository = repository
+        self.world = world
+    }
+
+    /// Verifies a file or the URL of a second store, and looks for what is left of the cluster; writes nothing.
+    package func plan(from origin: String, backup: String?, note: (String) -> Void) async throws -> Plan {
+        try await repository.refuseFolderOfKops(name)
+        if try await base.read(layout.cluster()) != nil { throw occupied() }
+        let own = try await repository.keyringPlace(of: name).existingWithoutCluster()
+        let source =
+            if origin.contains("://") {
+                try await RecoverySource(store: SecondStore(in: world.store(at: origin)), backup: backup, with: own)
+            } else {
+                try await RecoverySource(file: origin, with: own)
+            }
+        var state = source.state
+        var rehearsal = try await rehearse(state, with: own)
+        let survivors = try await survivors(in: rehearsal.repository, of: state)
+        var differences: [String] = []
+        let kept = try await keptCopy(isAwaited: survivors?.isRunning == true, note: note)
+        if let kept, kept.name > state.name {
+            if kept.generation > state.generation {
+                differences =
+                    [
+                        "Generation \(kept.generation), of which the control planes had a copy, is recovered. It differs from generation \(state.generation) in \(origin):"
+                    ]
+                    + ObjectDifference(from: state.objects, to: kept.objects).lines()
+            }
+            state = kept
+        }
+        rehearsal = try await rehearse(state, with: own)
+        // An interrupted recovery has written the head, but not the spec.
+        if let head = try await base.read(layout.head()),
+            (try? JSONValue(parsing: head.bytes))?["manifest"]?.string != state.manifestDigest
+        {
+            throw occupied()
+        }
+        let reports =
+            survivors == nil ? [] : try await StatusBoard.read(of: name, in: rehearsal.repository.store).reports
+        differences += unknownChanges(since: state, reports, isUnconfirmed: kept == nil && survivors?.isRunning == true)
+        let cluster = try await rehearsal.repository.resolved(name)
+        return Plan(
+            rehearsal: rehearsal.repository,
+            generation: state.generation,
+            saved: Date(timeIntervalSince1970: Double(state.time)),
+            survivors: survivors?.text,
+            // Enrolled machines may run without anybody knowing it.
+            restores: survivors == nil && cluster.facts.launching != .byEnrollment,
+            differences: differences,
+            newerKeysets: await newerKeysets(in: reports, than: rehearsal.repository),
+            snapshot: survivors == nil ? try await source.snapshot(rehearsal.keyring) : nil,
+            entries: rehearsal.entries,
+            members: cluster.etcd.etcdMembers.map(\.name)
+        )
+    }
+
+    /// Writes the store; until its last object, the cluster's spec, is there, it can be run again.
+    package func apply(_ plan: Plan, progress: (String) -> Void) async throws {
+        for (key, bytes) in plan.entries.dropLast() { try await base.write(bytes, to: key, when: .always) }
+        progress("write generation \(plan.generation) with its specs and keys")
+        if let snapshot = plan.snapshot {
+            let place = EtcdPlace(name, EtcdClusterConfig.names[0], in: repository.store)
+            let keyring = try await repository.currentKeyring(of: name)
+            let record = try await snapshot.upload(to: place, with: keyring, now: world.now)
+            progress("import backup \(snapshot.record.name) as \(record.name)")
+            if plan.restores { try await orderRestore(of: record, in: place, by: plan.members) }
+        }
+        for (key, bytes) in plan.entries.suffix(1) { try await base.write(bytes, to: key, when: .absent) }
+    }
+
+    private func occupied() -> CommandFailure {
+        CommandFailure(
+            reasons: ["\(base.url) already has a cluster \(name), which a recovery never replaces"],
+            details: [
+                "to see what it lacks: kopslite validate cluster \(name)",
+                "to finish an interrupted recovery: kopslite update cluster \(name) --yes --accept-rollback",
+                "to restore only etcd: kopslite etcd restore \(name) --from FILE",
+            ]
+        )
+    }
+
+    /// A store in memory with a state, beside the reports and records that machines have written to the real one.
+    private func rehearse(
+        _ state: SavedState,
+        with own: Keyring
+    ) async throws -> (repository: ClusterRepository, keyring: Keyring, entries: [(key: StoreKey, bytes: [UInt8])]) {
+        let left = try await base.list(layout.root()).filter {
+            ["status", "discovery", "etcd"].contains($0.parts[1]) && !$0.parts.contains("backups")
+        }
+        let store = MemoryStore(url: base.url)
+        for (key, object) in try await base.read(left) { try await store.write(object.bytes, to: key, when: .always) }
+        func fill(for keyring: Keyring) async throws -> (ClusterRepository, [(key: StoreKey, bytes: [UInt8])]) {
+            let entries = try state.entries(for: keyring, in: base.url)
+            for (key, bytes) in entries { try await store.write(bytes, to: key, when: .always) }
+            try await store.write(keyring.encoded(), to: layout.keyring(), when: .always)
+            return (ClusterRepository(store: store, providers: repository.providers), entries)
+        }
+        // An outdated keyring is refused here, and the recovery keyring learns of later keys.
+        let keyring = try await fill(for: own).0.currentKeyring(of: name, isPreview: true)
+        let (filled, entries) = try await fill(for: keyring)
+        return (filled, keyring, entries)
+    }
+
+    /// The machines or volumes that may have etcd's data; `nil` if there are none.
+    private func survivors(
+        in rehearsal: ClusterRepository,
+        of state: SavedState
+    ) async throws -> (text: String, isRunning: Bool)? {
+        let cluster = try await rehearsal.resolved(name)
+        try rehearsal.requireStore(for: cluster.rules)
+        let cloud = try world.cloud(named: cluster.rules.name, for: rehearsal)
+        var machines: [String] = []
+        var running = try await StatusBoard.read(of: name, in: rehearsal.store).reports
+            .filter { $0.agent == "protokube" && !$0.isStale(at: world.now) }.map(\.instance)
+        var volumes: [String] = []
+        if cluster.facts.launching != .byEnrollment {
+            let inventory = try await cloud.inventory(of: name)
+            let controlPlanes = inventory.machines.filter { $0.role == .controlPlane }
+            machines = controlPlanes.map(\.name)
+            running = controlPlanes.filter { $0.state == "running" }.map(\.name)
+            volumes = inventory.volumes
+        }
+        let left = [running, machines, volumes].first { !$0.isEmpty }
+        guard let text = left.map({ TrafficCheck.listing($0) }) else { return nil }
+        guard String(base.url.prefix { $0 != "?" }) == state.store else {
+            throw CommandFailure(
+                "the cloud still has \(text) of the cluster \(name) in \(state.store)",
+                remedy: "recover it with --state \(state.store); to build it anew here, delete it with --external first"
+            )
+        }
+        return (text, !running.isEmpty)
+    }
+
+    /// The copy that control planes have put back into the store, or that it has never lost.
+    private func keptCopy(isAwaited: Bool, note: (String) -> Void) async throws -> SavedState? {
+        let elapsed = world.stopwatch()
+        var hasSaidSo = false
+        while true {
+            do {
+                if let kept = try await RecoveryCopy(of: name, in: repository).newest() { return kept }
+            } catch let failure as CommandFailure {
+                note("warning: \(failure)")
+                return nil
+            }
+            guard isAwaited, elapsed() < Self.copyTimeout else { return nil }
+            if !hasSaidSo { note("waiting for a control plane to put its copy of the specs and keys into the store") }
+            hasSaidSo = true
+            try await world.clock.sleep(for: .seconds(2))
+        }
+    }
+
+    /// The changes that the machines have, or may have, and that no copy describes.
+    private func unknownChanges(since state: SavedState, _ reports: [AgentStatus], isUnconfirmed: Bool) -> [String] {
+        let followed = reports.compactMap(\.generation).max()
+        if let followed, followed > state.generation {
+            return [
+                "Machines follow generation \(followed), of which there is no copy. Every change since generation"
+                    + " \(state.generation) will be undone, except that of keypairs."
+            ]
+        }
+        guard followed == nil, isUnconfirmed else { return [] }
+        return [
+            "No machine has said which generation it follows. Any change since generation \(state.generation) will be undone."
+        ]
+    }
+
+    private func newerKeysets(
+        in reports: [AgentStatus],
+        than rehearsal: ClusterRepository
+    ) async -> [String] {
+        let configs = await CurrentConfiguration(of: name, in: rehearsal)?.nodes.values
+        let known = configs?.first { $0.role == .controlPlane }?.keysetRevisions ?? [:]
+        let controlPlanes = Set(reports.filter { $0.agent == "protokube" }.map(\.instance))
+        let revisions = reports.filter { controlPlanes.contains($0.instance) }.flatMap { $0.keysetRevisions ?? [:] }
+        return Set(revisions.filter { $1 > known[$0] ?? 0 }.map(\.key)).sorted()
+    }
+
+    /// The control planes that are to come test the backup and start from it, as after the loss of all volumes.
+    private func orderRestore(of backup: BackupRecord, in place: EtcdPlace, by members: [String]) async throws {
+        var command = OperatorCommand(id: "recovery-\(backup.name)", restore: "\(backup.name)", lost: members)
+        command.digest = try backup.digest()
+        let last = try await place.registers.readReplaceable(.command).value
+        let backups = try await place.backups.list()
+        guard let rebuilt = RebuiltRecord(backup, among: backups, members: members, command: command, last: last) else {
+            throw CommandFailure("the spec of \(name) has no member of etcd")
+        }
+        let held = try await place.registers.readReplaceable(.record)
+        try await place.registers.write(rebuilt.record, to: .record, replacing: held.version)
+        // What is left of the events' cluster would keep a new one from being founded.
+        for etcd in EtcdClusterConfig.names.dropFirst() {
+            for key in try await base.list(layout.etcd()) where key.parts[2] == etcd {
+                try await base.remove(key, when: .always)
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+package import EtcdRecords
+package import Foundation
+import StateStore
+import SystemPackage
+
+/// Writes one of a store's backups to a file.
+package struct BackupExport {
+    package let record: BackupRecord
+    private let place: EtcdPlace
+    private let repository: ClusterRepository
+
+    /// Chooses the named backup, or else the newest one that is not known to be damaged.
+    package init(_ name: String?, of place: EtcdPlace, in repository: ClusterRepository) async throws {
+        let identity = try await place.registers.readReplaceable(.record).value?.id
+        let backups = try await place.backups.listCheckingChunks()
+        let choice = BackupSelection(backups: backups, identity: identity, release: nil, members: [])
+        guard let record = try (name.map { try choice.named($0, place.commands) } ?? choice.newest)?.record else {
+            throw CommandFailure(
+                "etcd \(place.etcdCluster) of \(place.clusterName) has no usable backup",
+                remedy: "take one with kopslite etcd backup \(place.clusterName)"
+            )
+        }
+        self.record = record
+        self.place = place
+        self.repository = repository
+    }
+
+    /// Writes a ``BackupFile``.
+    package func writeSealed(to path: String, now: Date) async throws {
+        let keyring = try await repository.keyringPlace(of: place.clusterName).existing()
+        var state = try await SavedState(of: place.clusterName, in: repository, now: now)
+        state.backup = record
+        try await write(path) { append in
+            try await BackupFile(path, with: keyring)
+                .write(state, pieces: { try await read(with: keyring, $0) }, to: append)
+        }
+    }
+
+    /// Writes the snapshot as `etcdctl snapshot save` does.
+    package func writePlain(to path: String) async throws {
+        let location = repository.keyringPlace(of: place.clusterName)
+        let keyring = record.encryption == nil ? nil : try await location.existing()
+        try await write(path) { append in try await read(with: keyring) { try append(Data($0)) } }
+    }
+
+    private func read(with keyring: Keyring?, _ take: ([UInt8]) async throws -> Void) async throws {
+        do {
+            try await place.backups.read(record, with: keyring?.key(of: .admin), take)
+        } catch let damage as BackupDamage {
+            throw damage.failure(of: "\(record.name)", place.commands)
+        }
+    }
+
+    /// A file of that name is replaced only by a whole one.
+    private func write(_ path: String, _ fill: ((Data) throws -> Void) async throws -> Void) async throws {
+        let target = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
+        if let type = try? FilePath(target).stat().type, type != .regular {
+            throw CommandFailure("\(path) is not a regular file", remedy: "name a file")
+        }
+        let temporary = "\(target).\(UUID().uuidString.prefix(8)).partial"
+        defer { unlink(temporary) }
+        do {
+            let file = try FileDescriptor.open(
+                temporary,
+                .writeOnly,
+                options: [.create, .exclusiveCreate, .closeOnExec],
+                permissions: .ownerReadWrite
+            )
+            defer { try? file.close() }
+            try await fill { data in _ = try data.withUnsafeBytes { try file.writeAll($0) } }
+            guard fsync(file.rawValue) == 0, rename(temporary, target) == 0 else { throw Errno(rawValue: errno) }
+        } catch let error as Errno {
+            throw CommandFailure("\(path) cannot be written: \(error)", remedy: "use another path")
+        }
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+package import EtcdRecords
+package import Foundation
+package import StateStore
+
+/// A backup of etcd outside of the state store.
+package struct SavedSnapshot {
+    package let record: BackupRecord
+    /// A path or a store's URL, for messages.
+    private let origin: String
+    private let pieces: SnapshotPieces
+
+    /// The one in a file that has been verified.
+    package init?(in file: BackupFile, named path: String, _ state: SavedState) {
+        guard let backup = state.backup else { return nil }
+        record = backup
+        origin = path
+        pieces = { try await file.read($0) }
+    }
+
+    /// One of a store's backups, which is read once to verify it.
+    package init(_ record: BackupRecord, in backups: BackupStore, named url: String, with key: ReaderKey) async throws {
+        self.record = record
+        origin = url
+        pieces = { take in
+            do { try await backups.read(record, with: key, take) } catch let damage as BackupDamage {
+                throw CommandFailure(
+                    "backup \(record.name) in \(url) cannot be restored: \(damage)",
+                    remedy: "name another one with --backup"
+                )
+            }
+        }
+        try await pieces { _ in }
+    }
+
+    /// Stores it as a new backup, sealed to today's keys; under its old name, it might be pruned before it is restored.
+    package func upload(to place: EtcdPlace, with keyring: Keyring, now: Date) async throws -> BackupRecord {
+        var copy = record
+        copy.name = BackupName(taken: now, revision: record.name.revision)
+        copy.taken = now.formatted(.iso8601)
+        copy.reason = .before("restore of \(record.name)")
+        if let earlier = try await place.backups.find(copy.name)?.record { return earlier }
+        return try await place.backups.upload(
+            origin,
+            in: record.chunks.count,
+            as: copy,
+            sealedTo: keyring.backupRecipients(),
+            pieces: pieces
+        )
+    }
+}
+
+extension Keyring {
+    /// The keys to which an imported backup is sealed.
+    package func backupRecipients() throws -> [RecipientKey] {
+        try ([key(of: .admin)] + keys(of: .controlPlane)).map(\.recipient)
+    }
+}

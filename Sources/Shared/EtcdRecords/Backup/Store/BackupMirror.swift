@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+package import FoundationEssentials
+import Processes
+import StateStore
+
+/// Copies the backups of an etcd cluster to a second store, and prunes them there by the same rules.
+///
+/// A copy does not go when its original does, so that an emptied state store takes none with it.
+package struct BackupMirror: Sendable {
+    /// A long history must not hold up the backups that are taken meanwhile.
+    private static let backupsPerPass = 8
+    /// The age in seconds at which chunks without a record are not being copied any more.
+    private static let garbageAge: Double = 86_400
+
+    private let source: BackupStore
+    private let target: BackupStore
+
+    package init(from source: BackupStore, to target: BackupStore) {
+        self.source = source
+        self.target = target
+    }
+
+    /// Copies the newest of some backups that are missing, and returns whether none is left.
+    ///
+    /// Only authentic backups of the etcd cluster with that `identity` are deleted: an earlier one may have had its name.
+    ///
+    /// - Throws: ``StoreError``.
+    package func pass(
+        over originals: [StoredBackup],
+        of identity: String,
+        _ retention: Retention,
+        now: Date
+    ) async throws -> Bool {
+        let copies = try await target.list().filter { $0.record?.source.identity == identity }
+        let known = Dictionary(uniqueKeysWithValues: copies.map { ($0.name, $0) })
+        var room = Self.backupsPerPass
+        for original in originals.sorted(by: { $0.name > $1.name }) {
+            guard let record = original.record, record.source.identity == identity else { continue }
+            if known[original.name] == nil {
+                guard original.flaw == nil else { continue }
+                guard room > 0 else { return false }
+                guard try await copy(record) else { continue }
+                room -= 1
+            }
+            if let proof = original.proof, proof != known[original.name]?.proof {
+                try await target.write(proof, of: original.name)
+            }
+        }
+        let all = try await target.list().filter { $0.record?.source.identity == identity }
+        for name in retention.expired(all, now: now, needed: Set(originals.map(\.name))) {
+            try await target.delete(name)
+        }
+        try await target.sweep(takenBefore: now - Self.garbageAge)
+        return true
+    }
+
+    /// Returns `false` if the original is damaged or has been pruned, which others report.
+    private func copy(_ record: BackupRecord) async throws -> Bool {
+        for chunk in record.chunks {
+            let bytes: [UInt8]
+            do { bytes = try await source.read(chunk, of: record.name) } catch is BackupDamage { return false }
+            let place = try target.key(record.name, chunk.name)
+            _ = try await LongOperation.within(BackupStore.pieceLimit) {
+                try await target.store.write(bytes, to: place, when: .always)
+            }
+        }
+        try await target.store.write(
+            record.encoded(),
+            to: target.key(record.name, BackupStore.recordName),
+            when: .always
+        )
+        return true
+    }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The name of a sealed copy of a cluster's specs and keys, which says how new it is.
+package struct RecoveryCopyName: Comparable, Sendable, CustomStringConvertible {
+    package let generation: Int
+    /// When it was written, in seconds since 1970; enrolled hosts change without a generation.
+    package let time: Int
+
+    package init(generation: Int, time: Int) {
+        self.generation = generation
+        self.time = time
+    }
+
+    package init?(_ text: String) {
+        let numbers = text.split(separator: "-").compactMap { Int($0) }
+        guard numbers.count == 2, text == "\(numbers[0])-\(numbers[1])" else { return nil }
+        self.init(generation: numbers[0], time: numbers[1])
+    }
+
+    /// Those in a store, oldest first.
+    package static func all(of layout: ClusterLayout, in store: any StateStore) async throws -> [Self] {
+        try await store.list(layout.recoveryCopies()).compactMap { $0.parts.last.flatMap(Self.init) }.sorted()
+    }
+
+    package var description: String { "\(generation)-\(time)" }
+
+    package static func < (left: Self, right: Self) -> Bool {
+        (left.generation, left.time) < (right.generation, right.time)
+    }
+}
