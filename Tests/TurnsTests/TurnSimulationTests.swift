@@ -6,7 +6,7 @@ import Testing
 import Turns
 
 /// Turns and waves under seeded accidents, crashes and partitions, with released agents among the machines.
-@Suite(.tier(.integration)) struct TurnSimulationTests {
+@Suite struct TurnSimulationTests {
     private typealias Cluster = SimulatedCluster
 
     /// Each seed has only some kinds of fault, since all together would let nothing happen.
@@ -69,8 +69,9 @@ import Turns
         cluster.machines.filter { !$1.hasSettings && $1.failedAt == nil && !cluster.killed.contains($0) }.keys.sorted()
     }
 
-    @Test(arguments: Seeded.seeds(300, sample: 10)) func noLimitIsExceededAndEveryChangeEnds(seed: UInt64) async throws
-    {
+    @Test(.tier(.integration), arguments: Seeded.seeds(300, sample: 10)) func noLimitIsExceededAndEveryChangeEnds(
+        seed: UInt64
+    ) async throws {
         let violations = try await life(seed: seed).violations
         #expect(violations.first == nil, "TEST_SEED=\(seed)")
     }
@@ -85,7 +86,7 @@ import Turns
     }
 
     /// All timers fire together here, so that the waves can be counted.
-    @Test func fiveHundredWorkersTakeAtMostFifteenWaves() async {
+    @Test(.tier(.integration)) func fiveHundredWorkersTakeAtMostFifteenWaves() async {
         let cluster = Cluster()
         for number in 0..<3 { cluster.add("c\(number)", Cluster.Machine(group: "c\(number)", isControlPlane: true)) }
         for number in 0..<500 { cluster.add("w\(number)", Cluster.Machine(group: "nodes")) }

@@ -37,6 +37,10 @@ struct RecoverClusterCommand: ContextCommand {
     var backup: String?
     @Flag(help: "Go on although the machines follow a newer generation than the backup has.")
     var acceptDifferences = false
+    @Option(help: "How long running control planes may take to offer newer specs and keys; defaults to 150s.")
+    var wait: DurationArgument?
+    @Flag(help: "Remove backupStore from the spec, as you should when the original cluster still runs.")
+    var withoutBackupStore = false
     @OptionGroup var scope: TargetOption
     @OptionGroup var digests: DigestOption
     @Flag(name: [.short, .long], help: "Recover the cluster.")
@@ -51,7 +55,9 @@ struct RecoverClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         try state.createDirectory(in: context)
         let console = context.console
-        let recovery = ClusterRecovery(of: name, in: repository, context.world)
+        var recovery = ClusterRecovery(of: name, in: repository, context.world)
+        recovery.copyTimeout = wait?.duration ?? recovery.copyTimeout
+        recovery.dropsBackupStores = withoutBackupStore
         let plan = try await recovery.plan(from: InputFile.expanded(from), backup: backup, note: console.note)
         for line in summary(of: plan, in: repository, now: context.world.now) + [""] { console.line(line) }
         if yes, !plan.differences.isEmpty, !acceptDifferences {
@@ -90,6 +96,7 @@ struct RecoverClusterCommand: ContextCommand {
         var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
         request.leavesMachines = scope.leavesMachines
         request.acceptsRollback = true
+        request.isRecovery = true
         digests.apply(to: &request)
         return request
     }
@@ -124,11 +131,16 @@ struct RecoverClusterCommand: ContextCommand {
         }
         if let backup = plan.backup {
             let taken = "backup \(backup.name), taken \(Age.text(now.timeIntervalSince(backup.name.taken))) ago"
+            let restore = "kopslite etcd restore \(backup.source.clusterName)"
             lines.append(
                 plan.restores
                     ? "No control plane or volume is left, so etcd starts from \(taken). Later changes are lost."
-                    : "No control plane reports, so \(taken), is only imported. If their data is lost, enroll them again,"
-                        + " and run kopslite etcd restore \(backup.source.clusterName) --yes."
+                    : "No control plane runs, so \(taken), is imported. If etcd's data turns out to be lost: \(restore)"
+            )
+        }
+        for url in plan.secondStores where plan.survivors == nil {
+            lines.append(
+                "Backups will be copied to \(url). If the original still does that, add --without-backup-store."
             )
         }
         return lines + plan.differences

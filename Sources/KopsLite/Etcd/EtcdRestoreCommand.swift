@@ -37,6 +37,7 @@ struct EtcdRestoreCommand: ContextCommand {
 
     func validate() throws {
         if from != nil, backup != nil || abandon { throw ValidationError("--from excludes --backup and --abandon") }
+        if from?.contains("://") == true { throw ValidationError("--from takes the path of a file, not a URL") }
         if from == nil, acceptPlainSnapshot || etcdBinaries != nil {
             throw ValidationError("--accept-plain-snapshot and --etcd-binaries require --from")
         }

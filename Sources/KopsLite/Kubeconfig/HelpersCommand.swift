@@ -19,7 +19,7 @@ struct KubectlAuthCommand: ContextCommand {
     )
 
     @Option(help: "The cluster's name.")
-    var cluster: String?
+    var cluster: String
     @OptionGroup(visibility: .hidden) var nameOption: NameOption
     @OptionGroup var state: StateOption
     @OptionGroup var user: IdentityOptions
@@ -41,7 +41,9 @@ struct KubectlAuthCommand: ContextCommand {
         let cache = CredentialCache(of: name, environment: context.world.environment)
         let now = context.world.now
         if let cached = cache?.credential(for: request, at: now) { return try print(cached, context) }
-        let pair = try await identity.issue(in: name, of: state.repository(in: context), lifetime: validity, now: now)
+        let repository = try state.repository(in: context)
+        _ = try await repository.existing(name)
+        let pair = try await identity.issue(in: name, of: repository, lifetime: validity, now: now)
         let status: JSONValue = [
             "clientCertificateData": .string(pair.certificate), "clientKeyData": .string(pair.privateKey),
             "expirationTimestamp": .string((now + validity / .seconds(1)).formatted(.iso8601)),

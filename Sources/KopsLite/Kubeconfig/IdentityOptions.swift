@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
+import Foundation
 
 /// For whom a certificate is, if not for an administrator.
 struct IdentityOptions: ParsableArguments {
@@ -9,15 +10,17 @@ struct IdentityOptions: ParsableArguments {
     @Option(help: "With --username: the user's groups, comma-separated.")
     var groups: [String] = []
 
-    var identity: UserIdentity? { username.map { UserIdentity(name: $0, groups: groups.items) } }
+    private var groupNames: [String] { groups.items.map { $0.trimmingCharacters(in: .whitespaces) } }
+
+    var identity: UserIdentity? { username.map { UserIdentity(name: $0, groups: groupNames) } }
 
     /// The same options, to be passed on.
-    var arguments: [String] { (username.map { ["--username=\($0)"] } ?? []) + groups.items.map { "--groups=\($0)" } }
+    var arguments: [String] { (username.map { ["--username=\($0)"] } ?? []) + groupNames.map { "--groups=\($0)" } }
 
     func validate() throws {
         if username == nil, !groups.isEmpty { throw ValidationError("--groups requires --username") }
         guard let username else { return }
-        if ([username] + groups.items).contains(where: { $0.allSatisfy(\.isWhitespace) || $0 != $0.onOneLine }) {
+        if ([username] + groupNames).contains(where: { $0.allSatisfy(\.isWhitespace) || $0 != $0.onOneLine }) {
             throw ValidationError("the names of --username and --groups must not be empty or have control characters")
         }
         if username.hasPrefix("system:") {

@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Foundation
 import StateStore
 
 /// Writes a cluster's address and CA to a kubeconfig, with the user that is asked for.
@@ -33,6 +34,10 @@ struct KubeconfigExport {
         CredentialCache(of: cluster.name, environment: world.environment)?.clear()
         try await configuration.set(credentials, as: cluster.name, user: user, clock: context.world.clock)
         context.console.line("kopslite has set your kubectl context to \(cluster.name)")
+        if let identity, case .admin = user {
+            let expiry = (world.now + lifetime / .seconds(1)).formatted(.iso8601)
+            context.console.line("It signs in as \(identity.name) until \(expiry).")
+        }
 
         if cluster.facts.apiAddress == .perMachine,
             isInternal ? cluster.maintainedZone == nil : spec.api?.loadBalancer == nil && spec.dnsZone == nil,

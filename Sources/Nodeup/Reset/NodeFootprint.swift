@@ -38,7 +38,7 @@ enum NodeFootprint {
         [
             "addons", "assets", "converged", "endpoints.json", "filesystems", "formatting", "holds", "images",
             "inputs.json", "journal.jsonl",
-            "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json",
+            "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json", "recovery",
         ].map { FilePath("/var/lib/kopslite").appending($0 as String) } + [
             "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip", UndoRecord.path, UndoRecord.copies,
             Fallback.path, NodePaths.spareCertificate, PendingReboot.ordered, PendingReboot.triedKernel,

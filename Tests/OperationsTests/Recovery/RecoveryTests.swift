@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import Core
 import Foundation
@@ -12,7 +13,6 @@ import Testing
 @testable import ClusterState
 @testable import CommandTesting
 @testable import EtcdRecords
-@testable import Protokube
 
 @Suite(.tier(.integration)) struct RecoveryTests {
     private static let name = "demo.example.com"
@@ -102,9 +102,8 @@ import Testing
             }
             let key = try await keyring.key(of: .controlPlane)
             var bytes: [UInt8] = []
-            try await place.backups.read(#require(await place.backups.named(restore.backup).record), with: key) {
-                bytes += $0
-            }
+            let record = try #require(try await place.backups.named(restore.backup).record)
+            try await place.backups.read(record, with: key) { bytes += $0 }
             #expect(bytes == snapshot)
             let secrets = SecretStore(store: bench.authenticated, layout: layout)
             #expect(try await secrets.read("file-login", of: .controlPlane, with: key)?.bytes == Array("hush".utf8))
@@ -163,11 +162,11 @@ import Testing
             let recovery = try await scene.recoveryFile
             let former = try await scene.keyring.key(of: .admin).id
             try await scene.bench.succeed(
-                "create keypair admin-reader --recovery \(recovery)",
+                "create keypair admin-reader --force --recovery \(recovery)",
                 "update cluster --yes",
-                "distrust keypair admin-reader \(former) --recovery \(recovery)",
+                "distrust keypair admin-reader \(former) --force --recovery \(recovery)",
                 "update cluster --yes",
-                "create keypair control-plane-reader",
+                "create keypair control-plane-reader --force",
                 "update cluster --yes"
             )
             scene.loseEverything()
@@ -229,9 +228,11 @@ import Testing
             let file = "\(try cluster.keyringFile).backup"
             var bytes = Data()
             try await BackupFile(file, with: cluster.keyring)
-                .write(SavedState(of: Self.name, in: bench.repository, now: bench.now), pieces: { _ in }) {
-                    bytes += $0
-                }
+                .write(
+                    SavedState(of: Self.name, in: bench.repository, now: bench.now),
+                    pieces: { _ in },
+                    to: { bytes += $0 }
+                )
             try bytes.write(to: URL(fileURLWithPath: file))
             try await bench.succeed(
                 "set cluster spec.kubelet.maxPods=77",
@@ -241,27 +242,51 @@ import Testing
             for machine in cluster.machines.keys { try await cluster.follow(machine) }
             let current = try await bench.repository.generations(of: Self.name).current()
             let machine = try #require(cluster.machines[cluster.controlPlanes[0]])
-            let step = RecoveryCopyStep(
-                nodeState: NodeState(node: machine.node),
-                clusterState: ClusterState(boot: machine.inputLoader.boot) { [store = bench.store] in store },
-                job: BackgroundJob(on: BackgroundQueue())
-            )
-            try await step.exchange()
+            try await machine.exchangeRecoveryCopy()
             let reports = await bench.store.objects.filter { $0.key.parts.count < 2 || $0.key.parts[1] == "status" }
 
             await bench.store.restore(reports)
             let blind = await bench.run("recover cluster --from \(file) --yes")
             #expect(blind.code == 1 && blind.output.contains("of which there is no copy"), "\(blind.text)")
 
-            try await step.exchange()
+            try await machine.exchangeRecoveryCopy()
             let before = await bench.store.objects
             let refused = await bench.run("recover cluster --from \(file) --yes")
             #expect(refused.code == 1 && refused.output.contains("maxPods"), "\(refused.text)")
             #expect(await bench.store.objects == before)
             try await bench.succeed("recover cluster --from \(file) --yes --accept-differences")
-            #expect(try await bench.repository.generations(of: Self.name).current().digest == current.digest)
+            let recovered = try await bench.repository.generations(of: Self.name).history().map(\.manifest)
+            #expect(recovered.map(\.objects) == [current.manifest.objects] && recovered[0].generation > current.number)
             #expect(await !bench.store.keys.contains { $0.contains("/etcd/main/") })
             for machine in cluster.machines.keys { try await cluster.follow(machine) }
+        }
+    }
+
+    @Test func stoppedControlPlanesKeepTheirDataAndMayHaveNewerKeys() async throws {
+        try await Scene.run { scene in
+            let backups = try await scene.place.backups.list().map(\.name)
+            for machine in await scene.bench.cloud.machines {
+                await scene.bench.cloud.stop(machine: machine.name, of: Self.name)
+            }
+            scene.bench.store = TestStore()
+            #expect(await scene.bench.run("\(scene.recover) --yes").code == 1)
+            try await scene.bench.succeed("\(scene.recover) --yes --accept-differences")
+            #expect(try await scene.place.backups.list().map(\.name) == backups)
+            #expect(try await scene.place.registers.read(.record) == nil)
+        }
+    }
+
+    @Test(arguments: [false, true]) func aDrillCanLeaveTheSecondStoreAlone(isDrill: Bool) async throws {
+        try await Scene.run { scene in
+            try await scene.bench.succeed(
+                "set cluster spec.etcdClusters[0].backups.backupStore=file:///second",
+                "update cluster --yes",
+                "etcd export --out \(scene.file)"
+            )
+            scene.loseEverything()
+            try await scene.bench.succeed("\(scene.recover) --yes" + (isDrill ? " --without-backup-store" : ""))
+            let config = try await scene.bench.repository.generations(of: Self.name).current().controlPlane()
+            #expect(config?.etcd("main")?.backupStore == (isDrill ? nil : "file:///second"))
         }
     }
 

@@ -47,8 +47,13 @@ struct AWSKeyringVault: CloudVault {
     }
 
     func read() async throws -> VaultEntry? {
-        let found = try await client().unlessAbsent {
-            try await $0.secrets("GetSecretValue", ["SecretId": .string(name), "VersionStage": Self.current])
+        let found: JSONValue?
+        do {
+            found = try await client().unlessAbsent {
+                try await $0.secrets("GetSecretValue", ["SecretId": .string(name), "VersionStage": Self.current])
+            }
+        } catch let failure as Failure where failure.code == "aws-deleting" {
+            return nil
         }
         return found.map {
             VaultEntry(bytes: Array(($0["SecretString"]?.string ?? "").utf8), version: $0["VersionId"]?.string ?? "")

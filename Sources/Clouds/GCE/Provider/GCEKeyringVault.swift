@@ -57,6 +57,13 @@ struct GCEKeyringVault: CloudVault {
         if entry == nil { try await create() }
         let payload: JSONValue = ["payload": ["data": .string(Data(bytes).base64EncodedString())]]
         let version = try await call("POST", ":addVersion", body: payload).text("name").resourceName
+        if try await makeCurrent(version, replacing: entry) { return true }
+        // Whoever reads the latest version by hand must not take it for the keyring.
+        _ = try? await call("POST", "/versions/\(version):destroy", body: [:])
+        return false
+    }
+
+    private func makeCurrent(_ version: String, replacing entry: VaultEntry?) async throws -> Bool {
         guard let secret = try await secret(), Self.version(of: secret) == entry?.version else { return false }
         var annotations = secret["annotations"] ?? [:]
         annotations[Self.annotation] = .string(version)

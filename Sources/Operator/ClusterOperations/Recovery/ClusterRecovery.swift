@@ -18,10 +18,12 @@ package struct ClusterRecovery {
         package let saved: Date
         /// What is left of the cluster, whose etcd keeps its data; `nil` if it is built anew.
         package let survivors: String?
-        /// The backup that is imported; `nil` if there are survivors.
+        /// The backup that is imported; `nil` if control planes run.
         package var backup: BackupRecord? { snapshot?.record }
         /// Whether the machines restore it without a further command.
         package let restores: Bool
+        /// The URLs to which the recovered cluster copies its backups.
+        package let secondStores: [String]
         /// What the operator has to confirm first.
         package let differences: [String]
         /// The keysets that the machines have in a newer state than any copy.
@@ -32,8 +34,10 @@ package struct ClusterRecovery {
         fileprivate let members: [String]
     }
 
-    /// An idle control plane notices an emptied store within 20 seconds, and looks for the copy every 30.
-    private static let copyTimeout = Duration.seconds(150)
+    /// How long control planes get to put their copy back; an idle one notices an emptied store within a minute.
+    package var copyTimeout = Duration.seconds(150)
+    /// Whether the recovered cluster has no second store, because the original still writes there.
+    package var dropsBackupStores = false
 
     private let name: String
     private let repository: ClusterRepository
@@ -52,52 +56,68 @@ package struct ClusterRecovery {
         try await repository.refuseFolderOfKops(name)
         if try await base.read(layout.cluster()) != nil { throw occupied() }
         let own = try await repository.keyringPlace(of: name).existingWithoutCluster()
-        let source =
-            if origin.contains("://") {
-                try await RecoverySource(store: SecondStore(in: world.store(at: origin)), backup: backup, with: own)
-            } else {
-                try await RecoverySource(file: origin, with: own)
-            }
+        let source = try await source(at: origin, backup: backup, with: own)
         var state = source.state
         var rehearsal = try await rehearse(state, with: own)
-        let survivors = try await survivors(in: rehearsal.repository, of: state)
+        // Enrolled machines may run without anybody knowing it.
+        let isEnrolled = try await rehearsal.repository.resolved(name).facts.launching == .byEnrollment
+        let mayRun = isEnrolled && isSameStore(as: state)
+        let isAwaited = try await survivors(in: rehearsal.repository, of: state)?.isRunning ?? mayRun
+        let kept = try await keptCopy(isAwaited: isAwaited, note: note)
         var differences: [String] = []
-        let kept = try await keptCopy(isAwaited: survivors?.isRunning == true, note: note)
         if let kept, kept.name > state.name {
             if kept.generation > state.generation {
-                differences =
-                    [
-                        "Generation \(kept.generation), of which the control planes had a copy, is recovered. It differs from generation \(state.generation) in \(origin):"
-                    ]
-                    + ObjectDifference(from: state.objects, to: kept.objects).lines()
+                differences = [
+                    "The control planes have kept generation \(kept.generation), which is recovered instead of"
+                        + " generation \(state.generation) from \(origin). These are the differences:"
+                ]
+                differences += ObjectDifference(from: state.objects, to: kept.objects).lines()
             }
             state = kept
         }
-        rehearsal = try await rehearse(state, with: own)
         // An interrupted recovery has written the head, but not the spec.
         if let head = try await base.read(layout.head()),
             (try? JSONValue(parsing: head.bytes))?["manifest"]?.string != state.manifestDigest
         {
             throw occupied()
         }
-        let reports =
-            survivors == nil ? [] : try await StatusBoard.read(of: name, in: rehearsal.repository.store).reports
-        differences += unknownChanges(since: state, reports, isUnconfirmed: kept == nil && survivors?.isRunning == true)
+        // Machines may have reported meanwhile.
+        rehearsal = try await rehearse(state, with: own)
+        let survivors = try await survivors(in: rehearsal.repository, of: state)
+        let isRunning = survivors?.isRunning == true
+        let reports = try await StatusBoard.read(of: name, in: rehearsal.repository.store).reports
+        differences += unknownChanges(since: state, reports, isUnconfirmed: kept == nil && (survivors != nil || mayRun))
         let cluster = try await rehearsal.repository.resolved(name)
         return Plan(
             rehearsal: rehearsal.repository,
             generation: state.generation,
             saved: Date(timeIntervalSince1970: Double(state.time)),
             survivors: survivors?.text,
-            // Enrolled machines may run without anybody knowing it.
-            restores: survivors == nil && cluster.facts.launching != .byEnrollment,
+            restores: survivors == nil && !isEnrolled,
+            secondStores: Set(cluster.secondStores(beside: base.url).values).sorted(),
             differences: differences,
-            newerKeysets: await newerKeysets(in: reports, than: rehearsal.repository),
-            snapshot: survivors == nil ? try await source.snapshot(rehearsal.keyring) : nil,
+            newerKeysets: isRunning ? await newerKeysets(in: reports, than: rehearsal.repository) : [],
+            // Beside a backup, no machine with a blank volume founds an empty cluster.
+            snapshot: isRunning ? nil : try await source.snapshot(rehearsal.keyring),
             entries: rehearsal.entries,
             members: cluster.etcd.etcdMembers.map(\.name)
         )
     }
+
+    private func source(at origin: String, backup: String?, with keyring: Keyring) async throws -> RecoverySource {
+        guard origin.contains("://") else { return try await RecoverySource(file: origin, with: keyring) }
+        do {
+            let store = SecondStore(in: try world.store(at: SecondStore.url(origin, beside: base.url)))
+            return try await RecoverySource(store: store, backup: backup, with: keyring)
+        } catch let error as StoreError {
+            throw CommandFailure(
+                "--from cannot be read: \(error)",
+                remedy: "pass the path of a file, or the URL that was the backupStore of etcd main"
+            )
+        }
+    }
+
+    private func isSameStore(as state: SavedState) -> Bool { base.url.prefix { $0 != "?" } == state.store }
 
     /// Writes the store; until its last object, the cluster's spec, is there, it can be run again.
     package func apply(_ plan: Plan, progress: (String) -> Void) async throws {
@@ -106,8 +126,8 @@ package struct ClusterRecovery {
         if let snapshot = plan.snapshot {
             let place = EtcdPlace(name, EtcdClusterConfig.names[0], in: repository.store)
             let keyring = try await repository.currentKeyring(of: name)
-            let record = try await snapshot.upload(to: place, with: keyring, now: world.now)
-            progress("import backup \(snapshot.record.name) as \(record.name)")
+            let record = try await snapshot.upload(to: place, with: keyring, renamedAt: plan.restores ? world.now : nil)
+            progress("import backup \(snapshot.record.name)" + (plan.restores ? " as \(record.name)" : ""))
             if plan.restores { try await orderRestore(of: record, in: place, by: plan.members) }
         }
         for (key, bytes) in plan.entries.suffix(1) { try await base.write(bytes, to: key, when: .absent) }
@@ -135,7 +155,7 @@ package struct ClusterRecovery {
         let store = MemoryStore(url: base.url)
         for (key, object) in try await base.read(left) { try await store.write(object.bytes, to: key, when: .always) }
         func fill(for keyring: Keyring) async throws -> (ClusterRepository, [(key: StoreKey, bytes: [UInt8])]) {
-            let entries = try state.entries(for: keyring, in: base.url)
+            let entries = try state.entries(for: keyring, in: base.url, dropsBackupStores: dropsBackupStores)
             for (key, bytes) in entries { try await store.write(bytes, to: key, when: .always) }
             try await store.write(keyring.encoded(), to: layout.keyring(), when: .always)
             return (ClusterRepository(store: store, providers: repository.providers), entries)
@@ -167,7 +187,7 @@ package struct ClusterRecovery {
         }
         let left = [running, machines, volumes].first { !$0.isEmpty }
         guard let text = left.map({ TrafficCheck.listing($0) }) else { return nil }
-        guard String(base.url.prefix { $0 != "?" }) == state.store else {
+        guard isSameStore(as: state) else {
             throw CommandFailure(
                 "the cloud still has \(text) of the cluster \(name) in \(state.store)",
                 remedy: "recover it with --state \(state.store); to build it anew here, delete it with --external first"
@@ -187,8 +207,13 @@ package struct ClusterRecovery {
                 note("warning: \(failure)")
                 return nil
             }
-            guard isAwaited, elapsed() < Self.copyTimeout else { return nil }
-            if !hasSaidSo { note("waiting for a control plane to put its copy of the specs and keys into the store") }
+            guard isAwaited, elapsed() < copyTimeout else { return nil }
+            if !hasSaidSo {
+                note(
+                    "waiting up to \(copyTimeout.components.seconds) s for a control plane to put its copy of the specs"
+                        + " and keys into the store; if none of them works, pass --wait 0"
+                )
+            }
             hasSaidSo = true
             try await world.clock.sleep(for: .seconds(2))
         }

@@ -36,7 +36,7 @@ package struct FileRestore {
                 remedy: saved.map { "add --etcd-cluster \($0.record.source.etcdCluster)" }
             )
         }
-        try await decide(saved.record) { try await saved.upload(to: place, with: keyring, now: world.now).name }
+        try await decide(saved.record) { try await saved.upload(to: place, with: keyring, renamedAt: world.now).name }
     }
 
     /// Restores a plain snapshot into a scratch etcd on this host, and decrypts its Secrets.

@@ -26,6 +26,9 @@ extension ClusterUpdate {
         if let keyring { changes += Self.trustChanges(from: current.manifest.trust, to: keyring.trust) }
         let isRevised = keyring?.revision != current.manifest.keyringRevision
         if changes.isEmpty, notes.isEmpty, isRevised { changes = [Change("~", "keyring")] }
+        if changes.isEmpty, request.isRecovery {
+            changes = [Change("~", "number, so that every machine reports again")]
+        }
         if !changes.isEmpty || !notes.isEmpty {
             if let lifetime = cluster.cluster.generationLifetime {
                 changes.append(Change("~", "expiry: after \(Int(lifetime / 86400)) days"))
@@ -60,6 +63,7 @@ extension ClusterUpdate {
         _ keyring: Keyring
     ) async throws -> String {
         if let past = request.past { return past.message }
+        if request.isRecovery, let recovered = standing.generation { return "recover generation \(recovered.number)" }
         guard let current = standing.generation else {
             return standing.place.number == 0 ? "create cluster" : "publish everything again"
         }
@@ -81,7 +85,10 @@ extension ClusterUpdate {
         var writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
         writer.lifetime = cluster.cluster.generationLifetime
         let message = try await message(for: objects, over: standing, keyring)
-        let published = try await writer.publish(objects: objects, over: standing.place, message: message, now: now)
+        var place = standing.place
+        // The history starts again, instead of ending at a generation that is missing.
+        if request.isRecovery { place.manifest = nil }
+        let published = try await writer.publish(objects: objects, over: place, message: message, now: now)
         try await repository.remember(published.manifest)
         return published.manifest.generation
     }

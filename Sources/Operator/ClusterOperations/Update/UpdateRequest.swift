@@ -40,6 +40,9 @@ public struct UpdateRequest: Sendable {
     /// Whether to publish an older minor release of Kubernetes than the control plane has run.
     public var allowsDowngrade = false
 
+    /// Whether the store has lost the earlier generations and the reports, which machines write again for a new one.
+    package var isRecovery = false
+
     /// The changes to the specs that were never published and that a revert discards, as lines of a difference.
     public var discardedChanges: [String] { past?.discarded ?? [] }
 

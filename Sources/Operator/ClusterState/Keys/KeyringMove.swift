@@ -77,7 +77,7 @@ package struct KeyringMove {
         let rest =
             shared.isHelper
             ? "unset KOPSLITE_KEYRING_HELPER, and delete what the helper has stored"
-            : "other operators and CI jobs need a copy of it now"
+            : "the secret is deleted, so other operators and CI jobs need a copy of this file"
         return ["The cluster's keyring is \(path)", " * \(rest)"]
     }
 }

@@ -111,10 +111,10 @@ package struct BackupFile {
     package func read(_ take: ([UInt8]) async throws -> Void = { _ in }) async throws -> SavedState {
         let file = try Self.open(name)
         defer { try? file.close() }
-        return try await read(from: { try SnapshotFile.read(file, $0) }, take)
+        return try await read(from: { try SnapshotFile.read(file, $0) }, isInStore: false, take)
     }
 
-    /// The same for an object of a store.
+    /// The same for an object of a store, where whoever has a distrusted key could have put it.
     package func read(_ bytes: [UInt8]) async throws -> SavedState {
         var rest = bytes[...]
         return try await read(
@@ -122,12 +122,17 @@ package struct BackupFile {
                 defer { rest = rest.dropFirst(count) }
                 return Array(rest.prefix(count))
             },
+            isInStore: true,
             { _ in }
         )
     }
 
-    private func read(from next: Reader, _ take: ([UInt8]) async throws -> Void) async throws -> SavedState {
-        let seal = try seal(from: next)
+    private func read(
+        from next: Reader,
+        isInStore: Bool,
+        _ take: ([UInt8]) async throws -> Void
+    ) async throws -> SavedState {
+        let seal = try seal(from: next, isInStore: isInStore)
         let first = try frame(0, from: next, seal)
         guard let state = try? JSONDecoder().decode(SavedState.self, from: Data(first)) else {
             throw damage("its list of contents cannot be read")
@@ -137,7 +142,7 @@ package struct BackupFile {
         return state
     }
 
-    private func seal(from next: Reader) throws -> Seal {
+    private func seal(from next: Reader, isInStore: Bool) throws -> Seal {
         var line: [UInt8] = []
         while line.count < Self.headerLimit, let byte = try next(1).first, byte != 10 { line.append(byte) }
         try StoredFormat.check(line, of: name)
@@ -158,6 +163,9 @@ package struct BackupFile {
                 "\(name) is sealed to the operators' key \(header.key.onOneLine), which this keyring does not have",
                 hint: "pass that cluster's newest keyring, or its recovery keyring, with --keyring FILE"
             )
+        }
+        if isInStore, !keyring.keys(of: .admin).contains(where: { $0.id == reader.id }) {
+            throw CommandFailure("\(name) is not used, because its key \(reader.id) has been distrusted")
         }
         return Seal(header, line: line, with: reader)
     }

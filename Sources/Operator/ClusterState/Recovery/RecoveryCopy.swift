@@ -33,7 +33,8 @@ package struct RecoveryCopy {
                 throw CommandFailure("with the add-ons it is larger than \(StoredObject.sizeLimit >> 20) MiB")
             }
             try await store.write(bytes, to: layout.recoveryCopy("\(state.name)"), when: .always)
-            for name in former where name < state.name {
+            // They were listed before the head was read, so none is that of a later update.
+            for name in former where name != state.name {
                 try await store.remove(layout.recoveryCopy("\(name)"), when: .always)
             }
             return nil

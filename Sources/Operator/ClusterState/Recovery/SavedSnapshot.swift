@@ -34,13 +34,17 @@ package struct SavedSnapshot {
         try await pieces { _ in }
     }
 
-    /// Stores it as a new backup, sealed to today's keys; under its old name, it might be pruned before it is restored.
-    package func upload(to place: EtcdPlace, with keyring: Keyring, now: Date) async throws -> BackupRecord {
+    /// Stores it, sealed to today's keys; one that is about to be restored needs a new name, or it might be pruned first.
+    package func upload(to place: EtcdPlace, with keyring: Keyring, renamedAt now: Date?) async throws -> BackupRecord {
         var copy = record
-        copy.name = BackupName(taken: now, revision: record.name.revision)
-        copy.taken = now.formatted(.iso8601)
-        copy.reason = .before("restore of \(record.name)")
+        if let now {
+            copy.name = BackupName(taken: now, revision: record.name.revision)
+            copy.taken = now.formatted(.iso8601)
+            copy.reason = .before("restore of \(record.name)")
+        }
         if let earlier = try await place.backups.find(copy.name)?.record { return earlier }
+        // An interrupted import has left chunks.
+        try await place.backups.delete(copy.name)
         return try await place.backups.upload(
             origin,
             in: record.chunks.count,

@@ -59,7 +59,11 @@ package struct SavedState: Codable, Sendable {
     /// The objects of a store that has this state, in the order in which they are written; the cluster's spec is last.
     ///
     /// What the keyring's current keys still accept stays byte for byte, so that machines see no change.
-    package func entries(for keyring: Keyring, in url: String) throws -> [(key: StoreKey, bytes: [UInt8])] {
+    package func entries(
+        for keyring: Keyring,
+        in url: String,
+        dropsBackupStores: Bool
+    ) throws -> [(key: StoreKey, bytes: [UInt8])] {
         let layout = ClusterLayout(clusterName: keyring.cluster)
         var entries = try objects.sorted { $0.key < $1.key }.map { (try layout.object($0, in: generation), $1) }
         entries.append((try layout.manifest(generation), [UInt8](manifest)))
@@ -79,9 +83,18 @@ package struct SavedState: Codable, Sendable {
         let last = try layout.cluster()
         let specs = try objects.filter { $0.key.hasPrefix("spec/") }.sorted { $0.key < $1.key }.map { path, bytes in
             let key = try StoreKey("\(keyring.cluster)/\(path)")
-            return (key, try authenticator(.admin, keyring).adding(to: bytes, at: key))
+            let spec = dropsBackupStores && key == last ? try Self.withoutBackupStores(bytes) : bytes
+            return (key, try authenticator(.admin, keyring).adding(to: spec, at: key))
         }
         return entries + specs.filter { $0.0 != last } + specs.filter { $0.0 == last }
+    }
+
+    private static func withoutBackupStores(_ cluster: [UInt8]) throws -> [UInt8] {
+        var document = try JSONValue(parsing: cluster)
+        guard var clusters = document["spec"]?["etcdClusters"]?.array else { return cluster }
+        for index in clusters.indices { clusters[index]["backups"]?["backupStore"] = .none }
+        document["spec"]?["etcdClusters"] = .array(clusters)
+        return try encodeForStore(document)
     }
 
     /// Who authenticates an object; `nil` if nobody does.

@@ -75,6 +75,13 @@ public struct ClusterRepository: Sendable {
         try await LossCheck(in: self).refuseLostDeclaration(of: name)
         try await refuseFolderOfKops(name)
         let names = try await names()
+        if keyringPlace(of: name).isRemembered {
+            throw CommandFailure(
+                names.isEmpty ? "no clusters found in \(store.url)" : "there is no cluster \(name) in \(store.url)",
+                remedy:
+                    "this machine has its keyring; if the store has lost it: kopslite recover cluster \(name) --from FILE"
+            )
+        }
         guard !names.isEmpty else { throw noClusters() }
         let near = Spelling.nearest(to: name, in: names)
         throw CommandFailure(
@@ -174,7 +181,6 @@ public struct ClusterRepository: Sendable {
     package func forget(_ name: String) async throws -> String? {
         let layout = ClusterLayout(clusterName: name)
         let location = keyringPlace(of: name)
-        let isShared = try await location.available()?.isShared == true || location.shared?.isHelper == true
         let last = try [layout.keyring(), layout.cluster()]
         // What this machine has seen stays as it is, since the store may be a copy of one that is still in use.
         let store = authenticated.base
@@ -186,7 +192,8 @@ public struct ClusterRepository: Sendable {
         }
         try await changeSightings(of: name) { $0.deletedFrom = store.url }
         try location.own?.retire()
-        guard isShared, let shared = location.shared, let entry = try? await shared.read()?.entry else { return nil }
+        // Whoever has never shared a keyring needs no access to the vault.
+        guard let shared = location.shared, let entry = try? await shared.read()?.entry else { return nil }
         return await shared.retire(entry)
     }
 

@@ -53,37 +53,46 @@ package struct KeyringLocation: Sendable {
 
     /// The error for a keyring that is not at hand, with the reason if the vault has refused.
     func absence() async throws -> KeyringError {
-        let problem = file == nil ? await shared?.problem() : nil
-        return .missing(cluster: layout.clusterName, place: try description + (problem.map { ", and \($0)" } ?? ""))
+        guard file == nil, let shared else { return .missing(cluster: layout.clusterName, place: try description) }
+        let rest =
+            if let problem = await shared.problem() { ", and \(problem)" } else { " or in \(await shared.place())" }
+        return .missing(cluster: layout.clusterName, place: try description + rest)
     }
 
     /// The keyring as it is now, for a change that must reach the vault if that has it.
+    ///
+    /// A file may be from before somebody has shared the keyring, so the vault is always asked.
     func loadToChange() async throws -> Found? {
-        guard let shared, let local = try await readOwn(), let path = local.path else {
-            if file == nil { await shared?.forget() }
-            return try await load()
-        }
-        let isCopy = local.keyring.isShared == true && !shared.isHelper
-        guard isCopy || file == nil else { return local }
-        await shared.forget()
+        await shared?.forget()
+        guard let shared, let local = try await readOwn(), let path = local.path else { return try await load() }
+        guard !local.keyring.isRecovering else { return local }
         if let problem = await shared.problem() {
-            guard isCopy || shared.isHelper else { return local }
+            guard local.keyring.isShared == true || shared.isHelper && file == nil else { return local }
             throw CommandFailure("the keyring is not changed, because \(problem)")
         }
-        let found = try await shared.read(insteadOf: local)
-        guard file == nil || found?.path != nil else {
+        guard file != nil, let other = try await shared.read()?.keyring, !local.keyring.hasKeys(of: other) else {
+            return try await shared.read(insteadOf: local)
+        }
+        guard local.keyring.succeeds(other) else {
             throw CommandFailure(
                 "\(path) differs from the keyring in \(await shared.place()), so neither is changed",
                 remedy: "leave out --keyring and KOPSLITE_KEYRING"
             )
         }
-        return found
+        await shared.warn(
+            "the shared keyring is older than \(path); replace it: kopslite toolbox move-keyring \(layout.clusterName)"
+                + " --to shared --keyring \(path) --yes"
+        )
+        return local
     }
 
     /// Whether the store has only the cluster's specs, and the records of their files.
     package func isBeforeFirstUpdate() async throws -> Bool {
         try await store.list(layout.root()).allSatisfy { ProtectedObject(at: $0) == .spec }
     }
+
+    /// Whether this machine has the keyring of a cluster in this store that was not deleted from here.
+    var isRemembered: Bool { file == nil && own.map { FileManager.default.fileExists(atPath: $0.keyring) } == true }
 
     /// Whether somebody has written the cluster's spec with a keyring.
     func hasAuthenticatedSpec() async throws -> Bool {
@@ -267,7 +276,7 @@ package struct KeyringLocation: Sendable {
         guard let path, let object = try await store.read(layout.keyring()) else {
             throw CommandFailure(
                 "\(store.url) has no keyring of \(layout.clusterName)",
-                remedy: "there is nothing to move"
+                remedy: "there is nothing to move" + (shared == nil ? "" : "; for the shared keyring, add --to")
             )
         }
         var stored = try decode(object.bytes, at: "\(store.url)/\(layout.keyring())")

@@ -38,7 +38,9 @@ struct SharedKeyring {
         do {
             shared = try await read()
         } catch let error where !(error is CancellationError) {
-            if let path = local?.path { await warn("\(path) is used, because \(Self.refusal(error))") }
+            if let path = local?.path {
+                await warn("\(path) is used, because \(Self.refusal(error))", about: "refusal")
+            }
             return local
         }
         guard var shared else { return local }
@@ -120,7 +122,7 @@ struct SharedKeyring {
         await keyrings.expect(cluster)
         await keyrings.forget(cluster)
     }
-    func warn(_ line: String) async { await keyrings.warnOnce(line) }
+    func warn(_ line: String, about topic: String? = nil) async { await keyrings.warnOnce(line, about: topic) }
 }
 
 extension Keyring {

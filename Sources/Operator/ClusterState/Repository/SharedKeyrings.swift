@@ -49,8 +49,8 @@ package actor SharedKeyrings {
         cloud == nil || expected.contains(cluster) || answers[cluster] != nil
     }
 
-    func warnOnce(_ line: String) {
-        if warnings.insert(line).inserted { warn(line) }
+    func warnOnce(_ line: String, about topic: String?) {
+        if warnings.insert(topic ?? line).inserted { warn(line) }
     }
 }
 
