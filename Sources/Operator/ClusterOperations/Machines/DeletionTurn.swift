@@ -1,5 +1,5 @@
-package import Clouds
 // SPDX-License-Identifier: Apache-2.0
+package import Clouds
 import ClusterAPI
 package import ClusterState
 import Core

@@ -1,5 +1,5 @@
-import Clouds
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import Core
 

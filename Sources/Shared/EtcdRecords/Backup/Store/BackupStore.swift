@@ -285,6 +285,8 @@ extension BackupStore {
     /// - Throws: ``BackupDamage`` `backup-chunk-missing`, `backup-chunk-damaged`, `backup-snapshot-damaged`;
     ///   ``KeyringError`` if the key does not fit; ``StoreError``; `Errno` if the file cannot be written.
     public func fetch(_ record: BackupRecord, into file: FilePath, with key: ReaderKey?) async throws {
+        // A key that does not fit leaves no empty file behind.
+        _ = try record.encryption.map { try opening($0, of: record.name, with: key) }
         try await SnapshotFile(path: file).write { append in try await read(record, with: key, append) }
     }
 
