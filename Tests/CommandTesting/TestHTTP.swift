@@ -13,6 +13,8 @@ struct RepositoryHTTP: HTTPClient {
     var lacking: [String] = []
     /// Files on other servers, by URL.
     var elsewhere: [String: String] = [:]
+    /// Answers or fails before all of that, unless it returns `nil`.
+    var intercept: @Sendable (HTTPRequest) throws -> HTTPResponse? = { _ in nil }
 
     /// What the projects' own sites answer; `nil` for other servers. The release site has only Kubernetes' own files.
     static func official(_ request: HTTPRequest) -> HTTPResponse? {
@@ -32,6 +34,7 @@ struct RepositoryHTTP: HTTPClient {
 
     func send(_ request: HTTPRequest) throws -> HTTPResponse {
         requests.add(request.url)
+        if let response = try intercept(request) { return response }
         if let text = elsewhere[request.url] { return HTTPResponse(status: 200, body: Array(text.utf8)) }
         guard request.url.hasPrefix(Self.url), !lacking.contains(where: { request.url.contains($0) }),
             request.url.hasSuffix(".sha256")

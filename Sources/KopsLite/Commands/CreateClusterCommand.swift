@@ -101,6 +101,7 @@ struct CreateClusterCommand: ContextCommand {
         if scope.cloudTarget != nil { _ = try ClusterUpdate(request(for: resolved, in: repository), in: context.world) }
         let credentials = try machines.credentials(of: draft.cluster, in: context)
         if !dryRun { try context.checkStore(of: repository, for: draft.cloud, isBuilding: isBuilding) }
+        if !dryRun, isBuilding { try AddonResolver.requireHelm(forNew: resolved, in: context.world) }
         if !dryRun { try state.createDirectory(in: context) }
         if draft.chosenNetwork == nil {
             draft.takenNetworks =

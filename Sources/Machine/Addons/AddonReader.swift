@@ -16,6 +16,13 @@ package struct AddonReader: Sendable {
     /// The code of the failure to read a file.
     package static let unavailable = "addon-unavailable"
 
+    /// A server's answer that is not the file.
+    package struct Refusal: Error, CustomStringConvertible {
+        package let status: Int
+
+        package var description: String { "HTTP status \(status)" }
+    }
+
     private let http: any HTTPClient
     package let parse: ManifestParser
     /// Reads an object in a bucket; `nil` if there is none.
@@ -65,7 +72,7 @@ package struct AddonReader: Sendable {
     package func bytes(at url: String) async throws -> [UInt8] {
         guard url.hasPrefix("file://") else {
             let response = try await http.send(HTTPRequest(url: url, bodyLimit: Self.sizeLimit, decompresses: true))
-            guard response.status == 200 else { throw AddonError.transient("HTTP status \(response.status)") }
+            guard response.status == 200 else { throw Refusal(status: response.status) }
             return response.body
         }
         let path = String(url.dropFirst("file://".count))

@@ -20,6 +20,10 @@ package struct AssetResolver {
     private var locked: [LockEntry] = []
     /// Whether the server has answered with 403, as S3 also does for a file that it lacks.
     private(set) var isForbidden = false
+    /// The files of a signed lock, about which their projects' sites are not asked again.
+    package var known: [AssetLock.Entry] = []
+    /// The paths that the repository lacked when that lock was made; it is not asked about them either.
+    private var lacking: Set<String> = []
 
     /// Reads the repository's lock file.
     ///
@@ -29,6 +33,17 @@ package struct AssetResolver {
         let response = try await get(AssetLock.objectName)
         isForbidden = response.status == 403
         if response.status == 200 { locked = try lockEntries(in: response.body) }
+    }
+
+    /// Takes a signed lock for the repository's own, so that only other files are looked up.
+    package init(recalling known: [AssetLock.Entry], base: String, mirrors: [String], http: any HTTPClient) {
+        let root = Self.bare(base)
+        self.base = root
+        self.mirrors = mirrors.map(Self.bare)
+        self.http = http
+        self.known = known
+        locked = known.filter { $0.sources.first == "\(root)/\($0.path)" }.map { LockEntry($0) }
+        lacking = Set(known.map(\.path)).subtracting(locked.map(\.path))
     }
 
     /// A URL without its trailing slash.
@@ -73,12 +88,47 @@ package struct AssetResolver {
     }
 
     /// Finds a file by its path; `nil` if the repository lacks it.
-    func resolve(_ request: Request) async throws -> AssetLock.Entry? {
+    package func resolve(_ request: Request) async throws -> AssetLock.Entry? {
         let found = locked.first { $0.path == request.path }
         if case .stated(_, let sha256)? = request.origin, found?.sha256 != sha256 { return nil }
+        if request.origin != nil, lacking.contains(request.path) { return nil }
         var sha256 = found?.sha256
-        if sha256 == nil { sha256 = Self.digest(of: request.path, in: try await get("\(request.path).sha256")) }
+        if sha256 == nil { sha256 = try await digestInRepository(of: request.path) }
         return sha256.map { entry(request.name, request.path, sha256: $0, size: found?.size, image: request.image) }
+    }
+
+    /// The digest next to a file; `nil` if the repository says that there is none.
+    private func digestInRepository(of path: String) async throws -> String? {
+        let response = try await get("\(path).sha256")
+        guard response.status == 200 else { return nil }
+        guard let sha256 = Self.digest(of: path, in: response) else {
+            throw Failure(
+                .transient,
+                code: "digest-damaged",
+                "\(FetchError.shown(base))/\(path).sha256 contains no SHA-256",
+                hint: "try again, or copy that file to the file repository again"
+            )
+        }
+        return sha256
+    }
+
+    /// The digest that a file's project lists; `nil` if it has no such file, or if a mirror is all that can be reached.
+    private func digestAtProject(of request: Request, at url: String, in list: String) async throws -> String? {
+        if let entry = known.first(where: { $0.path == request.path && $0.sources == [url] }) { return entry.sha256 }
+        do {
+            return try await Self.digest(of: request.path, at: list, http: http)
+        } catch let error as FetchError where error.isUnreachable && base != AssetCatalogue.releaseSite {
+            // The refusal then names all that the mirror has to get.
+            return nil
+        } catch let error where error is FetchError || error is Failure {
+            throw Failure(
+                .transient,
+                code: "site-unavailable",
+                "cannot look up \(request.name) at its project's site",
+                hint: "try again, or copy \(url) to \(request.path) in a file repository of your own",
+                cause: error
+            )
+        }
     }
 
     /// Image archives that only a lock file lists, such as those of add-ons; missing ones are pulled from a registry.
@@ -126,7 +176,10 @@ package struct AssetResolver {
 
     /// A file's digest from a list, or from a single line; `nil` if there is none.
     package static func digest(of path: String, at url: String, http: any HTTPClient) async throws -> String? {
-        digest(of: path, in: try await read(url, http: http))
+        let response = try await read(url, http: http)
+        // Only a file repository says so of a missing file; GitHub does when it limits requests.
+        guard response.status != 403 else { throw FetchError.status(403, method: "GET", url: url) }
+        return digest(of: path, in: response)
     }
 
     private static func digest(of path: String, in response: HTTPResponse) -> String? {
@@ -213,7 +266,8 @@ extension AssetResolver {
     ///   - isSealed: Whether other projects' sites must not be used.
     ///   - installed: Finds an agent that came with the CLI.
     /// - Returns: The files by name.
-    /// - Throws: ``Failure`` `asset-unknown`, which names a missing release, or else all missing files.
+    /// - Throws: ``Failure`` `asset-unknown`, which names a missing release, or else all missing files;
+    ///   `repository-unavailable` or `site-unavailable` if a site fails to say whether it has a file.
     package func resolve(
         _ requests: [Request],
         isSealed: Bool = false,
@@ -230,7 +284,7 @@ extension AssetResolver {
             var entry: AssetLock.Entry?
             switch request.origin {
             case .project(let url, let digests) where !isSealed:
-                let sha256 = try? await Self.digest(of: request.path, at: digests, http: http)
+                let sha256 = try await digestAtProject(of: request, at: url, in: digests)
                 entry = sha256.map { request.entry(sha256: $0, at: url) }
             case .stated(let url, let sha256) where !isSealed: entry = request.entry(sha256: sha256, at: url)
             case .installation: entry = try installed(request)

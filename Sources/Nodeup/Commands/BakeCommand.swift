@@ -92,9 +92,10 @@ struct BakeCommand: AsyncParsableCommand {
             controlPlane: release,
             etcdVersion: etcd ?? AssetCatalogue.etcdVersion
         )
-        let resolver = try await AssetResolver(base: site ?? AssetCatalogue.releaseSite, mirrors: [], http: http)
+        let patient = PatientClient(http, on: ContinuousClock())
+        let resolver = try await AssetResolver(base: site ?? AssetCatalogue.releaseSite, mirrors: [], http: patient)
         var entries = try await resolver.resolve(catalogue.requests(for: role).filter { $0.origin != .installation })
-        if role == .controlPlane { entries["protokube"] = await protokube(catalogue.agent("protokube"), resolver) }
+        if role == .controlPlane { entries["protokube"] = try await protokube(catalogue.agent("protokube"), resolver) }
         for (program, version) in runtimeReleases {
             let request = AssetCatalogue.request(for: program, ProgramRelease(version: version), on: .current)
             entries[program] = try await resolver.resolve([request])[request.name]
@@ -110,8 +111,9 @@ struct BakeCommand: AsyncParsableCommand {
     }
 
     /// That of the file repository, or else the one beside this program; a cluster that names another replaces it.
-    private func protokube(_ request: AssetResolver.Request, _ resolver: AssetResolver) async -> AssetLock.Entry? {
-        if let entry = try? await resolver.resolve([request])[request.name] { return entry }
+    private func protokube(_ request: AssetResolver.Request, _ resolver: AssetResolver) async throws -> AssetLock.Entry?
+    {
+        if let entry = try await resolver.resolve(request) { return entry }
         let node = LiveNode()
         guard let path = try? await node.resolve("/proc/self/exe").removingLastComponent().appending(request.name),
             let sha256 = try? await node.sha256(of: path)

@@ -190,7 +190,7 @@ struct TakeoverPlanner {
                         plan.keptOfAddons += continuity.kept
                     }
                 }
-            } catch let failure as Failure {
+            } catch let failure as Failure where failure.code != "addon-download-failed" {
                 objection = failure.message
             }
             plan.addons.updateValue(objection, forKey: addon.name)

@@ -86,7 +86,7 @@ extension EtcdTools {
             for: .controlPlane
         )
         let base = assets?.fileRepository ?? world.environment["KOPSLITE_RELEASES"] ?? AssetCatalogue.releaseSite
-        let entries = try await AssetResolver(base: base, mirrors: assets?.mirrors ?? [], http: world.http)
+        let entries = try await AssetResolver(base: base, mirrors: assets?.mirrors ?? [], http: world.downloads)
             .resolve(requests.filter { $0.name == "etcd" }, isSealed: assets?.sealed == true)
         let files = entries.values.map {
             RemoteFile(name: $0.name, sha256: $0.sha256, sources: $0.sources, size: $0.size)

@@ -27,6 +27,7 @@ extension ClusterUpdate {
         let versionChanges: [PlanEntry]
         let lock: AssetLock
         let acceptedDigests: [String]
+        let warnings: [String]
         /// The store's specs; `nil` if the request brings its own.
         let specs: [String: StoredObject]?
     }
@@ -58,7 +59,14 @@ extension ClusterUpdate {
         let launched = found?.inventory.machines ?? []
         let declared =
             request.past?.declared ?? request.edit?.declared ?? request.held.applied(to: checked.specs ?? [:])
-        var desired = try await desired(declared, checked.lock, stored.secrets, over: inForce, beside: stored.board)
+        var desired = try await desired(
+            declared,
+            checked.lock,
+            stored.secrets,
+            over: inForce,
+            at: stored.standing,
+            beside: stored.board
+        )
         var changes = try await storeChanges(publishing: desired.objects, checked, beside: stored)
 
         let removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
@@ -86,7 +94,8 @@ extension ClusterUpdate {
         return UpdatePlan(
             changes: changes,
             acceptedDigests: checked.acceptedDigests,
-            addonWarnings: try await addonWarnings(about: desired.objects, over: stored.standing) + classWarnings,
+            addonWarnings: try await addonWarnings(about: desired.objects, over: stored.standing) + classWarnings
+                + checked.warnings,
             addons: addons,
             missing: stored.missing,
             lock: checked.lock,
@@ -141,18 +150,30 @@ extension ClusterUpdate {
         let assets = AssetInventory(cluster: cluster, world: world)
         let lock: AssetLock
         var accepted: [String] = []
+        var warnings: [String] = []
         // The files of an earlier generation have passed before.
         if let past = request.past {
             var current: AssetLock?
             if let generation = stored.standing.generation { current = try? await PastGeneration(generation).lock }
             lock = try past.lock.completed(from: current ?? past.lock, for: assets)
         } else {
-            lock = try await assets.lock()
+            // Whoever accepts new digests wants every site to be asked again.
+            let signed: Generation? = request.acceptsNewDigests ? nil : stored.standing.generation
+            let renewed = try await LockRenewal(of: assets).lock(after: signed)
+            lock = renewed.lock
+            // They quote the repository's URL.
+            if !request.withholdsFreeText { warnings = renewed.warnings }
             accepted = try await DigestCheck(lock: lock, inventory: assets, commands: commands)
                 .run(in: repository, accepting: request.acceptsNewDigests, expecting: request.expectedDigests)
         }
         let specs = try await validatedSpecs()
-        return Checked(versionChanges: versionChanges, lock: lock, acceptedDigests: accepted, specs: specs)
+        return Checked(
+            versionChanges: versionChanges,
+            lock: lock,
+            acceptedDigests: accepted,
+            warnings: warnings,
+            specs: specs
+        )
     }
 
     /// The keys, the generation, the specs and the agents that are written to the store.

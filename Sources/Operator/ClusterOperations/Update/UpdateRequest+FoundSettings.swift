@@ -57,7 +57,7 @@ extension UpdateRequest {
             }
             document["spec"]?["etcdClusters"] = .array(clusters)
         }
-        if isNew, mayLackEtcd, await lacksEtcd(in: world) {
+        if isNew, mayLackEtcd, try await lacksEtcd(in: world) {
             let source =
                 document.member(at: "spec.etcdClusters") ?? cluster.cluster.document.member(at: "spec.etcdClusters")
             let clusters = (source?.array ?? []).map {
@@ -127,12 +127,13 @@ extension UpdateRequest {
     }
 
     /// The official sites have no complete archive of the oldest etcd, so a cluster that uses them needs another.
-    private func lacksEtcd(in world: any World) async -> Bool {
+    private func lacksEtcd(in world: any World) async throws -> Bool {
         do {
             _ = try await AssetInventory(cluster: cluster, world: world).lock()
             return false
-        } catch {
-            return (error as? Failure)?.message.contains("binaries/etcd/") == true
+        } catch let failure as Failure where failure.kind == .permanent {
+            // The plan reports any other refusal.
+            return failure.code == "asset-unknown" && failure.message.contains("binaries/etcd/")
         }
     }
 }

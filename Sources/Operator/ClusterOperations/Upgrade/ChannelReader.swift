@@ -55,7 +55,7 @@ package struct ChannelReader: Sendable {
         }
         let response: HTTPResponse
         do {
-            response = try await world.http.send(HTTPRequest(url: url, bodyLimit: 4 << 20, decompresses: true))
+            response = try await world.downloads.send(HTTPRequest(url: url, bodyLimit: 4 << 20, decompresses: true))
         } catch {
             throw failure(error)
         }

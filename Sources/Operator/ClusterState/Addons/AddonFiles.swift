@@ -11,6 +11,12 @@ struct AddonFiles {
     let inventory: AssetInventory
     let reader: AddonReader
 
+    /// The code of the failure of a source that may well have the file.
+    static let failed = "addon-download-failed"
+
+    /// Whether a failure says that no source has given a file, for whatever reason.
+    static func isUnread(_ failure: Failure) -> Bool { [AddonReader.unavailable, failed].contains(failure.code) }
+
     /// Where a file may be, in the order in which that is tried.
     func sources(of file: AddonFile) -> [String] {
         let (base, mirrors) = inventory.repository()
@@ -22,13 +28,15 @@ struct AddonFiles {
 
     /// A file with the digest that the catalogue has, or else with one that was locked earlier.
     ///
-    /// - Throws: ``Failure`` `addon-unavailable`, or `addon-digest` if a source has another file and none has the right one.
+    /// - Throws: ``Failure`` `addon-digest` if a source has another file and none has the right one; `addon-unavailable`
+    ///   if each source lacks the file or cannot be reached at all; otherwise `addon-download-failed`.
     func fetch(
         _ file: AddonFile,
         of addon: String,
         locked: String?
     ) async throws -> (bytes: [UInt8], entry: AssetLock.Entry) {
         var (outages, forgeries) = ([String](), [String]())
+        var hasFailed = false
         let expected = file.sha256 ?? locked
         for source in sources(of: file) {
             do {
@@ -48,6 +56,7 @@ struct AddonFiles {
             } catch {
                 try Task.checkCancellation()
                 outages.append("\(FetchError.shown(source)): \(error)")
+                if !Self.isLack(error, inRepository: source != file.url) { hasFailed = true }
             }
         }
         guard forgeries.isEmpty else {
@@ -60,11 +69,30 @@ struct AddonFiles {
                     : "copy the file from \(file.url) again"
             )
         }
+        guard !hasFailed else {
+            throw Failure(
+                .transient,
+                code: "addon-download-failed",
+                "cannot download the add-on \(addon) (\(outages.joined(separator: ", ")))",
+                hint:
+                    "try again, copy \(file.url) to \(file.path) in the file repository, or do without the add-on by enabled: false in spec.addonOverrides"
+            )
+        }
         throw Failure(
             .transient,
             code: "addon-unavailable",
             "cannot read the add-on \(addon) (\(outages.isEmpty ? "the cluster is sealed" : outages.joined(separator: ", ")))",
             hint: "try again, or copy \(file.url) to \(file.path) in the file repository or one of spec.assets.mirrors"
         )
+    }
+
+    /// Whether a source lacks a file or cannot be reached at all; a bucket answers 403 for what it lacks.
+    private static func isLack(_ error: any Error, inRepository: Bool) -> Bool {
+        if let refusal = error as? AddonReader.Refusal {
+            return refusal.status == 404 || (refusal.status == 403 && inRepository)
+        }
+        if let failure = error as? FetchError { return failure.isUnreachable }
+        // A file on this host that does not exist.
+        return (error as? AddonError)?.isTransient == true
     }
 }

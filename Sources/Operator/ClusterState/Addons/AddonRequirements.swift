@@ -43,7 +43,7 @@ extension AssetLock.Entry {
                     var entry = locked.first { $0.path == file.path && $0.sha256 == file.sha256 ?? $0.sha256 }
                     do {
                         if entry == nil { entry = try await files.fetch(file, of: addon.name, locked: nil).entry }
-                    } catch let failure as Failure where failure.code == AddonReader.unavailable && addon.isStated {
+                    } catch let failure as Failure where AddonFiles.isUnread(failure) && addon.isStated {
                         // The list is also what somebody needs to fill a mirror.
                         guard let digest = file.sha256 else { throw failure }
                         entry = Self(

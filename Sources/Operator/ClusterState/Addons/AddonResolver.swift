@@ -56,7 +56,7 @@ package struct AddonResolver {
     }
 
     var reader: AddonReader {
-        var reader = AddonReader(http: world.http, parse: YamlDocument.manifest)
+        var reader = AddonReader(http: world.downloads, parse: YamlDocument.manifest)
         reader.bucket = { [world] url in
             try await world.store(at: url.folder).read(
                 StoreKey(parts: [PercentEncoding.decode(url.fileName) ?? url.fileName])
@@ -78,6 +78,23 @@ package struct AddonResolver {
         }
     }
 
+    private static let decision = "give it enabled: true or false in spec.addonOverrides"
+
+    /// The names of the defaults that a running cluster lacks, although its spec does not say so.
+    private var undecided: [String] {
+        let present = chosen.map(\.name)
+        let all = catalogue.addons(of: cluster, keepsDefault: { _ in true })
+        return all.filter { $0.isManaged && !present.contains($0.name) }.map(\.name)
+    }
+
+    /// Throws if the first update of a cluster would need helm, and that is missing.
+    package static func requireHelm(forNew cluster: ResolvedCluster, in world: any World) throws {
+        let addons = AddonResolver(cluster: cluster, earlier: nil, world: world).chosen
+        for addon in addons where addon.isManaged && addon.recipe["chart"] == .bool(true) {
+            _ = try Helm(environment: world.environment).program(since: "the add-on \(addon.name) is a chart")
+        }
+    }
+
     /// The earlier add-ons, without reading any source.
     package var unchanged: ResolvedAddons {
         ResolvedAddons(published: earlier ?? PublishedAddons(), needs: chosen.map(\.needs))
@@ -92,6 +109,11 @@ package struct AddonResolver {
         if cluster.canReturnToKops {
             result.published.index.addons["kube-dns", default: AddonIndex.Entry()].isManaged = false
             return result
+        }
+        for name in undecided {
+            result.warnings.append(
+                "the cluster was made without the add-on \(name), which new clusters get; to decide about it, \(Self.decision)"
+            )
         }
         try await CustomAddons(resolver: self).add(to: &result)
         for name in Catalogue.builtInNames {
@@ -148,11 +170,10 @@ package struct AddonResolver {
                         &entry
                     )
                 }
-            } catch let failure as Failure where failure.code == AddonReader.unavailable {
-                if earlier == nil, !addon.isStated {
-                    let field = "give it enabled: true or false in spec.addonOverrides"
+            } catch let failure as Failure where AddonFiles.isUnread(failure) {
+                if earlier == nil, !addon.isStated, failure.code == AddonReader.unavailable {
                     return result.warnings.append(
-                        "\(failure.message), so the new cluster is made without it; to decide that yourself, \(field)"
+                        "\(failure.message), so the new cluster is made without it; to decide that yourself, \(Self.decision)"
                     )
                 }
                 guard isUrgent, let kept = old.entry, let manifest = old.manifest else { throw failure }

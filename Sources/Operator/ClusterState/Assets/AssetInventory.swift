@@ -27,7 +27,13 @@ package struct AssetInventory {
     /// - Throws: ``Failure``  `asset-unknown`, `image-not-in-repository`, `lock-damaged`.
     package func lock() async throws -> AssetLock {
         let source = repository()
-        var resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.http)
+        let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.downloads)
+        return try await lock(from: resolver)
+    }
+
+    /// The same with the answers of a resolver.
+    func lock(from source: AssetResolver) async throws -> AssetLock {
+        var resolver = source
         var all: [AssetLock.Entry] = []
         for architecture in cluster.architectures {
             resolver.architecture = architecture
@@ -89,7 +95,7 @@ package struct AssetInventory {
     /// A mirror has to hold them itself, since its machines may reach nothing else.
     package func hasFiles(beyond other: AssetInventory) async throws -> Bool {
         let base = repository().base
-        let resolver = try await AssetResolver(base: base, mirrors: [], http: world.http)
+        let resolver = try await AssetResolver(base: base, mirrors: [], http: world.downloads)
         let isSealed = base != AssetCatalogue.releaseSite || cluster.cluster.spec.assets?.sealed == true
         for architecture in cluster.architectures {
             let known = try other.requests(for: architecture)

@@ -76,7 +76,7 @@ struct MirrorCheck {
             switch witness {
             case .nobody: return "\(claim), and no official site can confirm it"
             case .site(let url):
-                real = try await AssetResolver.digest(of: entry.path, at: url, http: world.http)
+                real = try await AssetResolver.digest(of: entry.path, at: url, http: world.downloads)
                 place = "at \(url)"
             case .installation:
                 real = try world.agent(named: entry.name)?.sha256
