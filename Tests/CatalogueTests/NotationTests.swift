@@ -51,6 +51,7 @@ struct NotationTests {
         ("values: {a: '${settings.mtu'}", "has no closing brace"),
         ("needs: {port: [tcp/1]}", "there is no need port"),
         ("needs: {ports: [{$if: settings.mtu, $then: udp/1, $else: [sctp/1]}]}", "no firewall could admit sctp/1"),
+        ("needs: {chains: [{name: A, table: nat}]}", "a chain needs a name"),
         ("needs: {ports: [tcp/2380]}", "no firewall could admit tcp/2380"),
         ("values: {$each: scaling.groups, $then: '${item.nmae}'}", "there is no parameter item.nmae"),
         ("values: {$then: 1}", "$then has no $if or $each"),

@@ -21,7 +21,7 @@ struct RealCatalogueTests {
         """
 
     /// The add-on, its cloud, and the fields of its spec.
-    private static let examples: [(name: String, cloud: String, fields: String)] = [
+    static let examples: [(name: String, cloud: String, fields: String)] = [
         (
             "calico", "aws",
             "networking: {calico: {crossSubnet: true, mtu: 8981, cpuRequest: 1, allowIPForwarding: true}}, \(roles)"
@@ -87,7 +87,7 @@ struct RealCatalogueTests {
         ("node-problem-detector", "local", "nodeProblemDetector: {enabled: true}"),
     ]
 
-    private func addon(_ name: String, in cloud: String, _ fields: String) async throws -> Addon? {
+    func addon(_ name: String, in cloud: String, _ fields: String) async throws -> Addon? {
         let all = Catalogue.standard.addons(of: try SampleSpecs.resolved(fields, in: cloud), account: "123456789012") {
             _ in false
         }

@@ -21,7 +21,7 @@ struct FirewallProbe {
     }
 
     /// The rules of a chain; `nil` if there is no such chain.
-    private func rules(_ table: String, _ chain: String) async throws -> String? {
+    func rules(_ table: String, _ chain: String) async throws -> String? {
         let command = Self.iptables(table, ["-S", chain])
         let result = try await context.runner.result(of: command)
         guard result.code <= 1 else { throw command.failure(result, code: "command-failed", .transient) }

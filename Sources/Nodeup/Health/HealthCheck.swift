@@ -100,6 +100,7 @@ struct HealthCheck {
         let steady = units.filter { unit in unit.isActive && !found.contains { $0.subject == unit.name } }
         if steady.contains(where: { $0.name == context.required.runtime }) {
             found += await probe("the runtime", RuntimeProbe(context: context).symptoms)
+            found += await probe("the rules of add-ons", AddonChainProbe(context: context).symptoms)
         }
         if let unit = steady.first(where: { $0.name == NodeRequirements.kubelet }) {
             let kubelet = KubeletProbe(context: context, unit: unit)

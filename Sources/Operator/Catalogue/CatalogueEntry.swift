@@ -15,6 +15,11 @@ struct CatalogueEntry: Sendable {
     var isDefault: Bool { document["default"] == .bool(true) }
     /// The settings below its field, each with its default or null; those of a nested object have dots in their names.
     var defaults: [String: JSONValue] { document["settings"]?.object ?? [:] }
+    /// The names of the ConfigMaps whose changes its pods follow without a restart.
+    var reloads: [String] { document["reloads"]?.array?.compactMap(\.string) ?? [] }
+    /// Whether a cluster has to pass through each of its minor releases.
+    var needsConsecutiveMinors: Bool { document["consecutiveMinors"] == .bool(true) }
+    var versions: [String] { releases.compactMap { $0["version"]?.string } }
     private var releases: [JSONValue] { document["releases"]?.array ?? [] }
 
     func suits(cloud: String) -> Bool { document["clouds"]?.array?.contains(.string(cloud)) ?? true }

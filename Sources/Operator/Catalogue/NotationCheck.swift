@@ -87,7 +87,8 @@ struct NotationCheck {
 extension CatalogueEntry {
     /// The members that are taken as they are, and those that are filled in.
     private static let fixedMembers: Set<String> = [
-        "choices", "clouds", "default", "field", "files", "name", "releases", "settings", "source", "withoutProtocols",
+        "choices", "clouds", "consecutiveMinors", "default", "field", "files", "name", "releases", "reloads",
+        "settings", "source", "withoutProtocols",
     ]
     private static let filledMembers: Set<String> = [
         "chart", "fixed", "namespace", "needs", "objects", "patches", "provides", "refusals", "replace", "use",
@@ -119,6 +120,9 @@ extension CatalogueEntry {
         }
         found += Self.texts(in: document["provides"]).filter { Capability(rawValue: $0) == nil }.map {
             "there is no capability \($0)"
+        }
+        for chain in document["needs"]?["chains"]?.array ?? [] where AddonChain(document: chain) == nil {
+            found.append("a chain needs a name, a table, a hook, a namespace and a container")
         }
         if name.isEmpty || field.isEmpty { found.append("an entry needs a name and a field") }
         return found.map { "\(name): \($0)" }

@@ -40,6 +40,7 @@ patches:
             - {$each: settings.env, $then: {name: "${item.name}", value: "${item.value | text}"}}
           - {name: aws-eks-nodeagent, image: "${settings.networkPolicyAgentImage}"}
 needs:
+  chains: [{name: AWS-SNAT-CHAIN-0, table: nat, hook: POSTROUTING, namespace: kube-system, container: aws-node}]
   machineNetwork: true
   mounts: {/sys/fs/bpf: bpf}
   files:

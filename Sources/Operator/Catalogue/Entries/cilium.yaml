@@ -11,6 +11,15 @@ releases:
 - version: 1.16.19
   kubernetes: ">=1.21.0"
   files: {cilium-1.16.19.tgz: 91672864f438a2a45fbfac65b0f8b42a8dd76e9e712cabe602311c34f290f7a3}
+# These come after the releases that clusters get unasked, so that a cluster moves to them only by its `version`.
+- version: 1.18.12
+  kubernetes: ">=1.30.0"
+  files: {cilium-1.18.12.tgz: 5923f9d9fcb11bc4692ad52353cc791b935d96e09ba0c535c5a8b88ea8a37572}
+- version: 1.17.18
+  kubernetes: ">=1.29.0"
+  files: {cilium-1.17.18.tgz: 6a9a929a4bfa7a7cbb1fbb429514dde61fdf70622aac3adfd0bed8a4b09e34e9}
+consecutiveMinors: true
+reloads: [cilium-dynamic-metrics-config, cilium-flowlog-config, ip-masq-agent]
 otherReleases:
   version: ${version}
   files: ["cilium-${version}.tgz"]
@@ -165,6 +174,7 @@ values:
   socketLB: {enabled: "${settings.bpfLBSock}", hostNamespaceOnly: "${settings.bpfLBSockHostNSOnly}"}
   tunnelProtocol: {$if: "!let.isNative", $then: "${settings.tunnel}"}
 needs:
+  chains: [{name: CILIUM_POST_nat, table: nat, hook: POSTROUTING, namespace: kube-system, container: cilium-agent}]
   ports:
   - tcp/4240
   - {$if: settings.tunnel == geneve, $then: udp/6081, $else: udp/8472}

@@ -22,6 +22,7 @@ releases:
 source: https://raw.githubusercontent.com/kubernetes/autoscaler/9dbc00738847c52e1a7381f86fb39d0833970285/cluster-autoscaler/cloudprovider/aws/examples
 files:
   cluster-autoscaler-autodiscover.yaml: 357304da40c08c425ed13a48cfe4d50f666c260675ba6eccd383620d588ac787
+reloads: [cluster-autoscaler-priority-expander]
 settings:
   awsUseStaticInstanceList:
   balanceSimilarNodeGroups:

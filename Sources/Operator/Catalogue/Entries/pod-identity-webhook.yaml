@@ -9,6 +9,7 @@ files:
   mutatingwebhook.yaml: 0b1f58f645dbf7c1792b0c3321a989c6300ec95016787a8222fbe0887c4bc801
   service.yaml: 8f7cd0173f812b2884dcdb22f93a6d9b010a25573e7b90f92ced67349ab7174a
 namespace: kube-system
+reloads: [pod-identity-webhook]
 settings:
   enabled:
   replicas: 2

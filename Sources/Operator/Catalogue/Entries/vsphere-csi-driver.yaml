@@ -10,6 +10,7 @@ files:
   vsphere-csi-driver.yaml: 594c5769f14de0bd89309edca0c15e29efb73bd7e727833965e0ee41dac38531
 settings:
   enabled:
+reloads: [internal-feature-states.csi.vsphere.vmware.com]
 objects:
 - apiVersion: v1
   kind: Secret

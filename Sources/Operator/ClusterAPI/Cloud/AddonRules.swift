@@ -23,8 +23,8 @@ package struct AddonNeeds: Sendable, Equatable {
 
     /// The names that an entry may have below `needs`.
     package static let members: Set<String> = [
-        "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions", "ports",
-        "serviceAccount", "sysctls", "tokenWebhook", "tolerations", "workload",
+        "chains", "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions",
+        "ports", "serviceAccount", "sysctls", "tokenWebhook", "tolerations", "workload",
     ]
 
     /// Whether a text can be one of the ``ports``.
@@ -59,6 +59,8 @@ package struct AddonNeeds: Sendable, Equatable {
     package var ipProtocols: [Int] {
         ports.filter { $0.hasPrefix("ip/") }.compactMap { Int($0.dropFirst("ip/".count)) }
     }
+    /// The chains of iptables that show that its agent works.
+    package var chains: [AddonChain] { (needs.values["chains"]?.array ?? []).compactMap { AddonChain(document: $0) } }
     /// Whether pods get their addresses from the machines' network.
     package var sharesMachineNetwork: Bool { needs.flag("machineNetwork") == true }
     /// The server that API servers have to ask about tokens.

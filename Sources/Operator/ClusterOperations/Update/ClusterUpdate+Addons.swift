@@ -29,7 +29,15 @@ extension ClusterUpdate {
         }
         resolver.acceptsNewDigests = request.acceptsNewDigests
         resolver.found = try await (snapshot as? any AddonInforming)?.addonParameters(of: cluster)
-        return try await resolver.resolve()
+        let resolved = try await resolver.resolve()
+        let skipped = SkippedMinor.first(
+            from: earlier?.index ?? AddonIndex(),
+            to: resolved.published.index,
+            in: Catalogue.standard,
+            spec: cluster.cluster.spec
+        )
+        if let skipped { throw CommandFailure(skipped.message, remedy: skipped.remedy) }
+        return resolved
     }
 
     /// What the control plane will not be able to do with the add-ons among the objects of the next generation.

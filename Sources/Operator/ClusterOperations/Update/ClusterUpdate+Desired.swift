@@ -14,6 +14,7 @@ extension ClusterUpdate {
         _ lock: AssetLock,
         _ secrets: ClusterSecrets?,
         over inForce: CurrentConfiguration?,
+        at standing: GenerationHealth,
         beside board: StatusBoard
     ) async throws -> (objects: [String: [UInt8]], cloud: DesiredCloud) {
         var keys = try await publishedKeys(secrets)
@@ -31,7 +32,9 @@ extension ClusterUpdate {
             keys: keys,
             lock: lock
         )
-        (renderer.addons, renderer.usesGossip) = (addons.published, usesGossip)
+        let running = try await RunningAddons.latest(of: cluster.name, at: standing, in: repository)
+        renderer.addons = try running.marking(addons.published)
+        renderer.usesGossip = usesGossip
         renderer.held = request.held
         renderer.secondStores = cluster.secondStores(beside: store.url)
         renderer.successorGroups = ReleasedNodeups(cluster: cluster, board: board, inForce: inForce)
@@ -41,7 +44,7 @@ extension ClusterUpdate {
         renderer.names = try await ClusterZone(declaredFor: cluster, after: zone, in: repository, world)?.names
         let listed = try cluster.launcher.machines(cluster.machines, from: machines(lock, secrets?.keyring))
         let cloud = try DesiredCloud(cluster, machines: listed, in: repository, world)
-        return (try renderer.objects(), cloud)
+        return (try running.markingBuiltIn(among: renderer.objects()), cloud)
     }
 
     /// What a plan desires, with the keys that have been created since.
@@ -57,7 +60,7 @@ extension ClusterUpdate {
         let secrets = try await provisioner.secrets(keyring)
         let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
         let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
-        return try await desired(declared, plan.lock, secrets, over: inForce, beside: plan.board)
+        return try await desired(declared, plan.lock, secrets, over: inForce, at: plan.standing, beside: plan.board)
     }
 
     func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {

@@ -163,6 +163,7 @@ struct GenerationRenderer {
                 config.files = (config.files ?? []) + [NodeFile(path: path, mode: 0o644, contents: Data(text.utf8))]
             }
             if !needs.mounts.isEmpty { config.mounts = needs.mounts.merging(config.mounts ?? [:]) { $1 } }
+            if !needs.chains.isEmpty { config.addonChains = (config.addonChains ?? []) + needs.chains }
         }
         let digests = addons.digests(rolling: config.role)
         if !digests.isEmpty { config.addonDigests = digests }

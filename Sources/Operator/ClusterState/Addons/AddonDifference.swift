@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import Catalogue
 import Convergence
 import Core
 import KubeAPI
@@ -8,6 +9,8 @@ import KubeAPI
 struct AddonDifference {
     /// The objects that come and go.
     let objects: [Change]
+    /// The workloads whose pods are replaced.
+    let restarts: [Change]
     /// The objects that both have, with the schema of a CustomResourceDefinition as a digest.
     let common: (old: JSONValue, new: JSONValue)
 
@@ -20,6 +23,9 @@ struct AddonDifference {
             return Change("-", "\(object.id)\(stays ? " (stays in the cluster)" : "")".onOneLine)
         }
         objects = after.filter { !had.contains($0.id.identity) }.map { Change("+", $0.id.description.onOneLine) } + gone
+        restarts = Workload.restarts(from: before.map(\.object), to: after.map(\.object)).map {
+            Change("~", $0.onOneLine)
+        }
         common = (
             .array(before.filter { has.contains($0.id.identity) }.map { Self.brief($0.object) }),
             .array(after.filter { had.contains($0.id.identity) }.map { Self.brief($0.object) })

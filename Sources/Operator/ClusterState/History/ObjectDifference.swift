@@ -11,7 +11,7 @@ package struct ObjectDifference {
         /// Such as `spec/cluster.json`.
         let name: String
         var fields: [FieldChange] = []
-        /// The objects that an add-on gains or loses.
+        /// The objects that an add-on gains or loses, and the pods that restart.
         var contents: [Change] = []
         /// Whether it is an add-on that may have any text of the operator's in it.
         var isPrivate = false
@@ -37,6 +37,7 @@ package struct ObjectDifference {
                 (entry.contents, entry.isPrivate) = (
                     isBuiltIn && entry.sign == "+" ? [] : difference.objects, hasOverrides || !isBuiltIn
                 )
+                entry.contents += difference.restarts
                 if documents.count == 2 { documents = [difference.common.old, difference.common.new] }
             } else if name == AddonIndex.objectName {
                 documents = documents.map(Self.withoutDigests)

@@ -90,6 +90,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     package var mounts: [String: String]?
     /// The digests of the add-ons that take effect only when the node is drained, by name; `nil` if there are none.
     package var addonDigests: [String: String]?
+    /// The chains of iptables that show that add-ons work; `nil` if there are none.
+    package var addonChains: [AddonChain]?
     /// What is laid over kubelet's configuration; `nil` if there is nothing.
     package var kubeletConfiguration: JSONValue?
     /// The operator's own tasks; `nil` if there are none.
