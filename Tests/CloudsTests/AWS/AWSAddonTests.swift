@@ -30,7 +30,10 @@ struct AWSAddonTests {
                     "create cluster --cloud aws --zones us-east-1a --networking kuberouter --set spec.assets.mirrors[0]=\(mirror)"
                 )
                 try await bench.converge()
-                #expect(try await policy(of: "masters.demo.example.com", in: bench).contains("ec2:CreateVolume"))
+                let granted = try await policy(of: "masters.demo.example.com", in: bench)
+                for action in ["CreateVolume", "CopyVolumes", "DeleteTags"] {
+                    #expect(granted.contains("ec2:\(action)"))
+                }
                 #expect(
                     try await bench.find("SecurityGroup", "masters.demo.example.com").first?.list("ipPermissions")
                         .contains { $0["ipProtocol"] == "4" } == true

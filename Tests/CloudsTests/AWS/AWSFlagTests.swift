@@ -133,6 +133,7 @@ struct AWSFlagTests {
         let tags = try #require(groups.first { $0.name == "nodes.demo.example.com" }).tags.values
         let described = [
             "taint/gpu": "yes:NoSchedule", "taint/a": ":NoExecute", "label/kops.k8s.io/instancegroup": "nodes",
+            "label/node-role.kubernetes.io/node": "",
         ]
         for (key, value) in described { #expect(tags["k8s.io/cluster-autoscaler/node-template/\(key)"] == value) }
     }

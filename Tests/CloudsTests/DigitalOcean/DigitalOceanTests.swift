@@ -105,6 +105,28 @@ struct DigitalOceanTests {
         }
     }
 
+    /// The controller makes load balancers and a firewall of its own, and the CSI driver attaches volumes.
+    @Test(.tier(.tickets)) func whatControllersHaveWrittenStays() async throws {
+        try await TicketBench.run(.digitalOcean) { bench in
+            try await bench.create("--node-count 1")
+            let account = try await bench.account()
+            let law = ControllersLaw(world: bench.world) { try await bench.all() }
+            try await law.check(changing: "set cluster spec.sshAccess=198.51.100.0/24") {
+                let volume = try await bench.use().volume
+                let droplets = try await bench.all().filter { $0.key.hasPrefix("droplets/") }
+                for worker in droplets.values where worker.text("name").hasPrefix("nodes-1") {
+                    let action: JSONValue = ["type": "attach", "droplet_id": .int(worker.number("id"))]
+                    try await account.call("POST", "volumes/\(volume)/actions", body: action)
+                }
+                let rule: JSONValue = ["protocol": "tcp", "ports": "30080", "sources": ["addresses": ["0.0.0.0/0"]]]
+                let firewall: JSONValue = [
+                    "name": "k8s-public-access", "tags": ["kopslite:demo_example_com:node"], "inbound_rules": [rule],
+                ]
+                try await account.call("POST", "firewalls", body: firewall)
+            }
+        }
+    }
+
     @Test(.tier(.tickets)) func anExistingVPCIsUsedAndStaysAsItIs() async throws {
         try await TicketBench.run(.digitalOcean) { bench in
             try await bench.declare()

@@ -117,6 +117,36 @@ struct GCETests {
         }
     }
 
+    /// The controller makes objects of its own that name the cluster's machines, and the CSI driver attaches disks.
+    @Test func whatControllersHaveWrittenStays() async throws {
+        try await GCEBench.run { bench in
+            try await bench.create()
+            let workers = try await bench.objects().keys.filter { $0.contains("/instances/nodes") }
+            let worker: String = try #require(workers.min())
+            let zone = "projects/demo-project/zones/us-central1-a"
+            let rule: JSONValue = [
+                "name": "k8s-fw-a1", "description": #"{"kubernetes.io/service-name":"shop/front"}"#,
+                "network": "global/networks/demo-example-com", "allowed": [["IPProtocol": "tcp"]],
+                "sourceRanges": ["0.0.0.0/0"], "targetTags": ["demo-example-com-k8s-io-role-node"],
+            ]
+            let pool: JSONValue = ["name": "a1", "instances": [.string(worker)]]
+            let group: JSONValue = ["name": "k8s-ig--00aa11bb22cc33dd"]
+            let disk: JSONValue = [
+                "name": "pvc-data", "sizeGb": "10", "labels": ["k8s-io-cluster-name": "demo-example-com"],
+            ]
+            let attachment: JSONValue = ["source": .string("\(zone)/disks/pvc-data"), "deviceName": "pvc-data"]
+            let writes: [(String, JSONValue)] = [
+                ("projects/demo-project/global/firewalls", rule),
+                ("projects/demo-project/regions/us-central1/targetPools", pool), ("\(zone)/instanceGroups", group),
+                ("\(zone)/disks", disk), ("\(worker)/attachDisk", attachment),
+            ]
+            let law = ControllersLaw(world: bench.world) { try await bench.objects() }
+            try await law.check(changing: "set cluster spec.sshAccess=198.51.100.0/24") {
+                for (path, body) in writes { try await bench.client.change("POST", path, body: body) }
+            }
+        }
+    }
+
     @Test("an operation that fails is made again") func failedOperations() async throws {
         try await GCEBench.run { bench in
             try await bench.fake(

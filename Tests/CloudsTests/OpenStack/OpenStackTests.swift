@@ -165,6 +165,54 @@ struct OpenStackTests {
         }
     }
 
+    /// The writes are those of `pkg/openstack` and `pkg/csi/cinder` in kubernetes/cloud-provider-openstack.
+    @Test(.tier(.tickets)) func whatControllersHaveWrittenStays() async throws {
+        try await TicketBench.run(.openStack) { bench in
+            try await bench.create("--node-count 1 --api-loadbalancer-type public --os-octavia")
+            let client = try await bench.project().client
+            let all = try await bench.all()
+            func found(_ collection: String, named start: String = "") throws -> JSONValue {
+                let matching = all.filter { $0.key.hasPrefix(collection) && $0.value.text("name").hasPrefix(start) }
+                return try #require(matching.values.first)
+            }
+            let port = try found("ports/", named: "port-nodes-1")
+            let router = try found("routers/").text("id")
+            let balancer = try found("loadbalancers/")
+            let law = ControllersLaw(world: bench.world) { try await bench.all() }
+            try await law.check(changing: "set cluster spec.sshAccess=198.51.100.0/24") {
+                let group: JSONValue = ["security_group": ["name": "lb-sg-1-shop-front"]]
+                let made = try await client.call(.network, "POST", "security-groups", body: group)
+                let groups = port.list("security_groups") + [JSONValue.string(made["security_group"]?.text("id") ?? "")]
+                let pairs: JSONValue = [["ip_address": "100.96.1.0/24"]]
+                let opened: JSONValue = ["security_groups": .array(groups), "allowed_address_pairs": pairs]
+                try await client.call(.network, "PUT", "ports/\(port.text("id"))", body: ["port": opened])
+                let address = port.list("fixed_ips")[0].text("ip_address")
+                let route: JSONValue = ["destination": "100.96.1.0/24", "nexthop": .string(address)]
+                try await client.call(.network, "PUT", "routers/\(router)", body: ["router": ["routes": [route]]])
+
+                let claim: JSONValue = ["volume": ["name": "pvc-data", "size": 1]]
+                let volume = try await client.call(.volume, "POST", "volumes", body: claim)
+                try await bench.fake("settle", [:])
+                let attachment: JSONValue = ["volumeId": .string(volume["volume"]?.text("id") ?? "")]
+                let attachments = "servers/\(port.text("device_id"))/os-volume_attachments"
+                try await client.call(.compute, "POST", attachments, body: ["volumeAttachment": attachment])
+
+                // A Service shares the API's load balancer, whose listeners Octavia lists in any order.
+                let listener: JSONValue = [
+                    "name": "listener_0_kube_service_kubernetes_shop_front", "protocol": "TCP", "protocol_port": 80,
+                    "loadbalancer_id": .string(balancer.text("id")),
+                ]
+                let added = try await client.call(.balancer, "POST", "listeners", body: ["listener": listener])
+                let link: JSONValue = ["id": .string(added["listener"]?.text("id") ?? "")]
+                let order: JSONValue = [
+                    "path": .string("loadbalancers/\(balancer.text("id"))"), "pointer": "/listeners",
+                    "value": .array([link] + balancer.list("listeners")),
+                ]
+                try await bench.fake("edit", order)
+            }
+        }
+    }
+
     @Test(.tier(.tickets)) func aRerunConvergesAfterAQuotaAndAnError() async throws {
         try await TicketBench.run(.openStack) { bench in
             try await bench.world.run(

@@ -116,6 +116,17 @@ struct VSphereTests {
         }
     }
 
+    /// The controller only reads, and the CSI driver attaches disks.
+    @Test func whatControllersHaveWrittenStays() async throws {
+        try await TicketBench.run(.vSphere) { bench in
+            try await bench.create("--node-count 1")
+            let law = ControllersLaw(world: bench.world) { try await bench.all() }
+            try await law.check(changing: "set instancegroup nodes spec.minSize=2 spec.maxSize=2") {
+                _ = try await bench.use()
+            }
+        }
+    }
+
     @Test func twoClonesWithOneAddressAreRefused() async throws {
         try await TicketBench.run(.vSphere) { bench in
             try await bench.fake("settings", ["oneLease": 10])

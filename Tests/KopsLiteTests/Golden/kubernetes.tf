@@ -197,6 +197,12 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
   }
 
   tag {
+    key                 = "k8s.io/cluster-autoscaler/node-template/label/node-role.kubernetes.io/node"
+    propagate_at_launch = true
+    value               = ""
+  }
+
+  tag {
     key                 = "k8s.io/role/node"
     propagate_at_launch = true
     value               = "1"

@@ -78,12 +78,22 @@ needs:
   workload: {kind: Deployment, name: ebs-csi-controller}
   permissions:
   - Action: [ec2:Describe*]
-  - Action: [ec2:CreateSnapshot, ec2:CreateVolume]
+  - Action: [ec2:CopyVolumes, ec2:CreateSnapshot, ec2:CreateVolume]
     Condition: {StringEquals: {"aws:RequestTag/KubernetesCluster": "${cluster.name}"}}
   - Action: [ec2:CreateTags]
-    Condition: {StringEquals: {"ec2:CreateAction": [CreateSnapshot, CreateVolume]}}
+    Condition: {StringEquals: {"ec2:CreateAction": [CopyVolumes, CreateSnapshot, CreateVolume]}}
   # etcd's volumes have the cluster's tag too, but not the driver's.
-  - Action: [ec2:AttachVolume, ec2:CreateSnapshot, ec2:CreateVolume, ec2:DeleteSnapshot, ec2:DeleteVolume, ec2:DetachVolume, ec2:ModifyVolume]
+  - Action:
+    - ec2:AttachVolume
+    - ec2:CopyVolumes
+    - ec2:CreateSnapshot
+    - ec2:CreateTags
+    - ec2:CreateVolume
+    - ec2:DeleteSnapshot
+    - ec2:DeleteTags
+    - ec2:DeleteVolume
+    - ec2:DetachVolume
+    - ec2:ModifyVolume
     Condition:
       StringEquals: {"aws:ResourceTag/KubernetesCluster": "${cluster.name}", "aws:ResourceTag/ebs.csi.aws.com/cluster": "true"}
   - Action: [ec2:AttachVolume, ec2:DetachVolume]

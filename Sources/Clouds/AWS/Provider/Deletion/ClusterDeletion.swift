@@ -10,6 +10,7 @@ import Core
 struct ClusterDeletion {
     private let found: AWSSnapshot
     private let objects: [AWSSnapshot.Target.Object]
+    private let interfaces: ForeignInterfaces
 
     /// Throws if others depend on the cluster's network.
     init(of found: AWSSnapshot) async throws {
@@ -21,7 +22,8 @@ struct ClusterDeletion {
             try await found.objects.filter { !lookalikes.contains("\($0.reference)") }
             + Self.controllersResources(in: found)
         for case let table as RouteTable in objects { try table.requireOwnSubnets() }
-        try await ForeignInterfaces(among: objects, in: found.account).requireNone()
+        interfaces = try await ForeignInterfaces(among: objects, in: found.account)
+        try interfaces.requireNone()
     }
 
     /// A line for each resource that stays.
@@ -57,6 +59,7 @@ struct ClusterDeletion {
     /// Reports each object once it is gone.
     func run(_ progress: (PlanEntry) -> Void) async throws {
         let account = found.account
+        try await interfaces.awaitLingering(in: account)
         try await Activity.counting(objects.count { DeletionStage(of: $0) != nil }) {
             for stage in DeletionStage.allCases {
                 let target = try AWSSnapshot.Target(

@@ -9,11 +9,14 @@ import Core
 /// Machines, databases, functions and load balancers all show as network interfaces.
 struct ForeignInterfaces {
     private static let shown = 10
+    private static let patience = Duration.seconds(600)
 
     private let cluster: String
     private var interfaces: [AWSAnswer] = []
+    /// Those of load balancers that the account does not list: just deleted, or another account's in a shared subnet.
+    private var lingering: [AWSAnswer] = []
 
-    /// Looks for them with two calls.
+    /// Looks for them with two calls, and with two more if a load balancer's is among them.
     init(among objects: [AWSSnapshot.Target.Object], in account: AWSAccount) async throws {
         cluster = account.names.cluster
         let networks = objects.compactMap { ($0 as? VPC)?.id }
@@ -27,16 +30,43 @@ struct ForeignInterfaces {
         // These outlive their load balancer by minutes.
         let balancers = BalancedService.allCases.map { "ELB net/\($0.balancer(of: account.names.cluster))/" }
         let services = objects.compactMap { $0 as? ControllerResource }
-        interfaces = all.filter { interface in
+        let others = all.filter { interface in
             !machines.contains(interface["attachment", "instanceId"])
                 && !gateways.contains(interface["networkInterfaceId"])
                 && !balancers.contains { interface["description"].hasPrefix($0) }
                 && !services.contains { $0.owns(interface: interface["description"]) }
         }
+        var unlisted = Set(others.map { $0["description"] }.filter { $0.hasPrefix("ELB ") })
+        if !unlisted.isEmpty {
+            let listed = try await ListedBalancer.all(in: account)
+            unlisted.subtract(listed.map(\.interfaceDescription))
+        }
+        for interface in others {
+            if unlisted.contains(interface["description"]) {
+                lingering.append(interface)
+            } else {
+                interfaces.append(interface)
+            }
+        }
     }
 
-    /// Throws `Failure` `aws-tenants` if there are any.
-    func requireNone() throws {
+    /// Throws `Failure` `aws-tenants` if there are any that will not go by themselves.
+    func requireNone() throws { try refuse(interfaces) }
+
+    /// Waits up to ten minutes for those of deleted load balancers to go, and throws the same for any that stay.
+    func awaitLingering(in account: AWSAccount) async throws {
+        let pauses = Wait(on: account.client.clock)
+        var left = lingering
+        while !left.isEmpty, pauses.elapsed() < Self.patience {
+            let names = left.map(Self.name).sorted().joined(separator: ", ")
+            try await pauses.pause(for: .seconds(10), because: "a deleted load balancer still has \(names)")
+            let query = JSONValue.ec2Filters(["network-interface-id": left.map { $0["networkInterfaceId"] }])
+            left = try await account.client.list("networkInterfaceSet", .ec2, "DescribeNetworkInterfaces", query)
+        }
+        try refuse(left)
+    }
+
+    private func refuse(_ interfaces: [AWSAnswer]) throws {
         guard !interfaces.isEmpty else { return }
         var names = interfaces.map(Self.name).sorted()
         if names.count > Self.shown { names = Array(names.prefix(Self.shown)) + ["\(names.count - Self.shown) more"] }

@@ -13,8 +13,10 @@ extension AutoscalingGroup {
             return ("\(prefix)taint/\(key)", String(taint.dropFirst(key.count).trimmingPrefix("=")))
         }
         let labels = spec.nodeLabels.sorted { $0.key < $1.key }.map { ("\(prefix)label/\($0.key)", $0.value) }
+        let role = [("\(prefix)label/node-role.kubernetes.io/node", "")]
+        let described: [(String, String)] = taints + labels + role
         var values = tags.values
-        for (key, value) in taints + labels
+        for (key, value) in described
         where values[key] == nil && values.count < TagRules.limit && TagRules.fits(key, value) {
             values[key] = value
         }

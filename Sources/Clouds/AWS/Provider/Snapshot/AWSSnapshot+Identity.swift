@@ -52,22 +52,6 @@ extension AWSSnapshot {
         return Set(untagged.filter { $0.kind != SecurityGroup.kind }.map { "\($0.kind)/\($0.identity ?? "")" })
     }
 
-    /// A declared object, with the incoming rules that Kubernetes' controllers have added to it.
-    func keepingControllersRules(in object: Target.Object) async -> Target.Object {
-        let groups = objects.compactMap { $0 as? SecurityGroup }
-        guard let ingress = object as? Ingress, let group = groups.first(where: { $0.name == ingress.name }) else {
-            return object
-        }
-        var rules = await Ingress.rules(in: group.permissions, in: account) { description in
-            ["kubernetes.io/rule/", "elbv2.k8s.aws/"].contains(where: description.hasPrefix)
-        }
-        let all = await Ingress.rules(in: group.permissions, in: account) { _ in true }
-        for other in controllersFirewalls where !groups.contains(where: { $0.marks.contains(other.id) }) {
-            rules.formUnion(all.filter { $0.source == .group(other.id) })
-        }
-        return Ingress(name: ingress.name, rules: ingress.rules.union(rules))
-    }
-
     /// The security groups that others have marked as owned by the cluster.
     var controllersFirewalls: [TaggedResource] {
         tagged.filter {

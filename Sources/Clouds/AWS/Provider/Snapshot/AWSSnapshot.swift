@@ -103,8 +103,9 @@ struct AWSSnapshot: CloudSnapshot {
         try await refuseOwnIDs(in: resources)
         if !account.adoptsFromKops { try refuseOthersRoutes(in: resources) }
         try model.overrides?.refuseNeighborsRules(in: resources)
+        let added = try await ControllersRules(besides: resources, of: declaration.cluster.cluster.spec, in: self)
         var declared: [Target.Object] = []
-        for resource in resources { declared.append(await keepingControllersRules(in: resource.erased)) }
+        for resource in resources { declared.append(added.adding(to: resource.erased)) }
         declared += model.untemplated
         try refuseDoubling(of: declared, namedIDs: declaration.cluster.cluster.document.texts)
         try await refuseForeignIssuer(in: model)

@@ -46,7 +46,12 @@ enum LoadBalancer: OpenStackKind {
         }
         var balancer = found
         var document = found.document
-        document["listener"] = try await part("listener", document["listeners"]?[0]?.text("id"))
+        var listeners: [JSONValue] = []
+        for listed in document.list("listeners") {
+            if let listener = try await part("listener", listed.text("id")) { listeners.append(listener) }
+        }
+        // The cloud controller adds listeners with such names for a Service that shares this load balancer.
+        document["listener"] = listeners.first { !$0.text("name").hasPrefix("listener_") }
         document["pool"] = try await part("pool", document["listener"]?.text("default_pool_id"))
         document["healthmonitor"] = try await part("healthmonitor", document["pool"]?.text("healthmonitor_id"))
         if let pool = document["pool"]?.text("id") {
