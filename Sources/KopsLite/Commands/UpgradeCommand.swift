@@ -19,8 +19,9 @@ struct UpgradeClusterCommand: ContextCommand {
         abstract: "Upgrade Kubernetes; without --yes, only show what would change.",
         discussion: """
             Without --to, only the spec changes: to the channel's next release, with the etcd release and the \
-            container runtime that it needs. From 1.32 on, the control plane first emulates the previous minor \
-            release, and the upgrade can be taken back until --finish.
+            container runtime that it needs, and to patch releases of containerd, runc, the CNI plugins and etcd. \
+            From 1.32 on, the control plane first emulates the previous minor release, and the upgrade can be \
+            taken back until --finish.
             """
     )
 
@@ -86,11 +87,15 @@ struct UpgradeClusterCommand: ContextCommand {
         let proposal = try await upgrade.proposal(for: release, finishing: finish)
         for line in proposal.notes + (proposal.changes.isEmpty ? proposal.advice : []) { console.note(line) }
         guard !proposal.changes.isEmpty else {
+            if proposal.unavailable.isEmpty, !proposal.unavailablePatches.isEmpty {
+                let patches = proposal.unavailablePatches.joined(separator: " or ")
+                return console.note("\nCannot upgrade until the files of \(patches) can be had")
+            }
             guard !proposal.unavailable.isEmpty else { return console.note("\nNo upgrade required") }
             let releases = proposal.unavailable.joined(separator: " or ")
             return console.note("\nCannot upgrade until the file repository has the files of Kubernetes \(releases)")
         }
-        let rows = proposal.changes.map { ["Cluster", $0.property, $0.old, $0.new] }
+        let rows = proposal.changes.map { [$0.item, $0.property, $0.old, $0.new] }
         console.output(Table(["ITEM", "PROPERTY", "OLD", "NEW"], rows: rows).text)
         paragraph(proposal.advice, console)
         guard yes else { return paragraph([Self.unconfirmed], console) }

@@ -9,13 +9,28 @@ package enum CurrentRelease: CaseIterable, Sendable {
 
     package static let firstMinor = 36
 
-    package var version: String {
+    /// The last patch release of each minor, beginning with the one for new clusters; `make check-pins` reads this table.
+    ///
+    /// etcd 3.4 is left out, since its official archives cannot restore a backup.
+    private var releases: [String] {
         switch self {
-        case .containerd: "2.3.4"
-        case .runc: "1.4.3"
-        case .cniPlugins: "1.9.1"
-        case .etcd: "3.5.34"
+        case .containerd: ["2.3.7", "2.2.10", "2.1.9", "2.0.14", "1.7.36", "1.6.39"]
+        case .runc: ["1.4.3", "1.5.1", "1.3.6", "1.2.9", "1.1.15"]
+        case .cniPlugins: ["1.9.1", "1.8.0", "1.7.1", "1.6.2", "1.5.1", "1.4.1", "1.1.1"]
+        case .etcd: ["3.5.35", "3.6.16", "3.7.3"]
         }
+    }
+
+    package var version: String { releases[0] }
+
+    /// The program's name in messages.
+    package var title: String { self == .cniPlugins ? "CNI plugins" : "\(self)" }
+
+    /// The last release of the same minor; `nil` unless it is later.
+    package func patch(after release: String) -> String? {
+        guard let old = KubernetesVersion(release) else { return nil }
+        let known: [KubernetesVersion] = releases.compactMap { KubernetesVersion($0) }
+        return known.first { $0.major == old.major && $0.minor == old.minor && $0 > old }?.description
     }
 
     /// Names the release in a cluster that leaves the choice open.

@@ -137,7 +137,7 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
         try await scene.declare("1.31.0")
         await scene.refused(update, saying: "needs etcd 3.5.11 or later, but demo.example.com has 3.4.23")
         let bench = try await Bench.withCluster("--kubernetes-version 1.36.1")
-        #expect(try await bench.repository.resolved(UpgradeScene.cluster).etcd.version == "3.5.34")
+        #expect(try await bench.repository.resolved(UpgradeScene.cluster).etcd.version == CurrentRelease.etcd.version)
     }
 
     @Test("validate names components outside the skew, by the emulated version") func validation() async throws {

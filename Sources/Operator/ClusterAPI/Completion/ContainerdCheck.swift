@@ -194,6 +194,24 @@ extension ContainerdSpec {
                 "has no effect without iam.allowContainerRegistry"
             ),
         ]
-        return unused.filter(\.1).map { SpecProblem(SpecPath("spec", "containerd", $0.0), $0.2, remedy: "remove it") }
+        let problems: [SpecProblem] = unused.filter(\.1).map {
+            SpecProblem(SpecPath("spec", "containerd", $0.0), $0.2, remedy: "remove it")
+        }
+        return problems + unknownReleaseWarnings(in: cluster)
+    }
+
+    /// containerd has announced that 2.4 drops `registry.configs` and `cni.bin_dir`, which nodeup writes.
+    private func unknownReleaseWarnings(in cluster: ClusterSpec) -> [SpecProblem] {
+        guard inheriting(cluster.containerd).configOverride == nil, let number = downloads["containerd"]?.number,
+            let named = KubernetesVersion(number), let known = KubernetesVersion(CurrentRelease.containerd.version),
+            (named.major, named.minor) > (known.major, known.minor)
+        else { return [] }
+        let problem = SpecProblem(
+            SpecPath("spec", "containerd", "version"),
+            "\(named) is newer than this kopslite knows, and may ignore parts of config.toml, such as the login for"
+                + " the sandbox image",
+            remedy: "use \(known), or a later kopslite"
+        )
+        return [problem]
     }
 }

@@ -8,13 +8,21 @@ import Core
 /// - Source: kops `cmd/kops/upgrade_cluster.go`.
 /// - Differs: kops proposes the channel's newest release, however many minor releases that skips.
 package struct UpgradeProposal {
-    /// The fields that change, under kops' names; empty if no upgrade is required.
-    package let changes: [(property: String, old: String, new: String)]
+    /// A field that changes, under kops' names.
+    package struct Change {
+        package let item, property, old, new: String
+    }
+
+    /// Empty if no upgrade is required.
+    package let changes: [Change]
     /// Whether and how the change can be taken back.
     package let advice: [String]
     /// What stands in the way of the channel's recommendations, and what is left to do.
     package let notes: [String]
     fileprivate let versions: ClusterVersions
+    fileprivate let patches: [PatchRelease]
+    /// The patch releases of other programs whose files were not found, such as `runc 1.4.3`.
+    package let unavailablePatches: [String]
     /// The recommended releases, if the file repository lacks files for every one of them.
     package fileprivate(set) var unavailable: [String] = []
 }
@@ -22,14 +30,19 @@ package struct UpgradeProposal {
 extension ClusterUpgrade {
     /// Proposes a release, with the etcd release and the container runtime that it needs.
     ///
+    /// A release that is left to the channel comes with the patch releases of containerd, runc, the CNI plugins and etcd.
+    ///
     /// - Parameters:
     ///   - target: The release; `nil` for the channel's next one, or with `finishing` for the declared one.
     ///   - finishing: Whether the control plane is not to emulate the previous release.
     /// - Returns: The changes, without making any.
     /// - Throws: If the release is older, lacks files or breaks a version rule.
     package func proposal(for target: UpgradeTarget?, finishing: Bool) async throws -> UpgradeProposal {
-        if let target { return try await proposal(of: release(for: target), finishing: finishing) }
-        if finishing { return try await proposal(of: declaration.versions.kubernetes, finishing: true) }
+        let patching = !finishing && target?.release == nil && location != Channel.disabled.name
+        if let target { return try await proposal(of: release(for: target), finishing: finishing, patching: patching) }
+        if finishing {
+            return try await proposal(of: declaration.versions.kubernetes, finishing: true, patching: false)
+        }
         let channel = try await channel()
         let current = start.kubernetes
         var notes: [String] = []
@@ -39,7 +52,7 @@ extension ClusterUpgrade {
         let releases = candidates(in: channel)
         for release in releases {
             do {
-                return try await proposal(of: release, finishing: false, notes: notes)
+                return try await proposal(of: release, finishing: false, patching: patching, notes: notes)
             } catch let failure as Failure where failure.code == Self.unavailable {
                 notes.append(
                     "warning: the channel \(channel.name) recommends Kubernetes \(release), but the file repository"
@@ -48,14 +61,14 @@ extension ClusterUpgrade {
             }
         }
         try await refuseUnpublishable(declaration.cluster)
-        var unchanged = proposal(of: declaration.versions, notes: notes)
+        var unchanged = try await proposal(declaring: declaration.versions, patching: patching, notes: notes)
         unchanged.unavailable = releases.map(\.description)
         return unchanged
     }
 
     /// Changes the spec, and nothing else.
     package func declare(_ proposal: UpgradeProposal) async throws {
-        try await declaration.declare(proposal.versions, channel: location, by: world.author)
+        try await declaration.declare(proposal.versions, patches: proposal.patches, channel: location, by: world.author)
     }
 
     /// The next minor release, unless an upgrade is unfinished, and then a patch release.
@@ -71,6 +84,7 @@ extension ClusterUpgrade {
     private func proposal(
         of release: KubernetesVersion,
         finishing: Bool,
+        patching: Bool,
         notes: [String] = []
     ) async throws -> UpgradeProposal {
         if let published, release.minor > published.served.minor + 1 { throw refusal(ofSkipTo: release) }
@@ -81,7 +95,7 @@ extension ClusterUpgrade {
         } else {
             try await refuseUnpublishable(verified(versions))
         }
-        return proposal(of: versions, notes: notes)
+        return try await proposal(declaring: versions, patching: patching, notes: notes)
     }
 
     /// Fails as the update would that a proposal recommends, with the same remedy.
@@ -98,8 +112,15 @@ extension ClusterUpgrade {
         )
     }
 
-    private func proposal(of new: ClusterVersions, notes: [String]) -> UpgradeProposal {
+    private func proposal(
+        declaring versions: ClusterVersions,
+        patching: Bool,
+        notes: [String]
+    ) async throws -> UpgradeProposal {
+        var selection = PatchSelection()
+        if patching { selection = try await PatchSelection(for: self, with: versions) }
         let old = declaration.versions
+        let new = selection.applied(to: versions)
         let fields: [(property: String, old: String, new: String)] = [
             ("Channel", declaration.cluster.cluster.spec.channel, location),
             ("ContainerRuntime", old.runtime.rawValue, new.runtime.rawValue),
@@ -112,12 +133,25 @@ extension ClusterUpgrade {
         let warnings: [String] = (removed + RuntimeAge.warnings(for: declaration.cluster, with: new)).map {
             "warning: \($0)"
         }
+        var changes: [UpgradeProposal.Change] = selection.patches.compactMap { $0.change }
+        for field in fields where field.old != field.new {
+            changes.append(
+                UpgradeProposal.Change(item: "Cluster", property: field.property, old: field.old, new: field.new)
+            )
+        }
+        var advice: [String] = published.map { UpgradeStep(old: $0, new: new).advice(for: name) } ?? []
+        if published != nil, selection.patches.contains(where: { $0.program == .containerd }) {
+            advice.insert("Machines take another containerd after a drain, so it needs a rolling update.", at: 0)
+        }
+        var lines: [String] = notes + selection.notes + warnings
+        if isPending { lines.append("The declared versions are not published yet: kopslite update cluster \(name)") }
         return UpgradeProposal(
-            changes: fields.filter { $0.old != $0.new },
-            advice: published.map { UpgradeStep(old: $0, new: new).advice(for: name) } ?? [],
-            notes: notes + warnings
-                + (isPending ? ["The declared versions are not published yet: kopslite update cluster \(name)"] : []),
-            versions: new
+            changes: changes,
+            advice: advice,
+            notes: lines,
+            versions: new,
+            patches: selection.patches,
+            unavailablePatches: selection.unavailable
         )
     }
 }

@@ -84,9 +84,14 @@ extension ClusterUpgrade {
         }
         let path = try await path(to: release, finishing: finishing)
         for step in path.steps { try await verified(step.new) }
-        let warnings =
+        var warnings: [String] =
             RuntimeAge.warnings(for: declaration.cluster, with: path.end)
             + RemovedSettings.warnings(for: declaration.cluster, in: path.end.kubernetes)
+        let patches = Set(PatchRelease.all(for: declaration.cluster, etcd: declaration.versions.etcd).map { $0.title })
+        if !patches.isEmpty, location != Channel.disabled.name {
+            let titles = patches.sorted().joined(separator: ", ")
+            warnings.append("upgrade cluster proposes these patch releases only without --to: \(titles)")
+        }
         return UpgradeWalk(steps: path.steps, advice: path.end.choices(for: name), warnings: warnings, upgrade: self)
     }
 }

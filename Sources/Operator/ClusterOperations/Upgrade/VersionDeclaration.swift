@@ -35,13 +35,23 @@ struct VersionDeclaration {
     }
 
     /// The cluster as it would be with other versions and another channel.
-    func cluster(with versions: ClusterVersions, channel: String) async throws -> ResolvedCluster {
-        try await Self.resolved(edited(versions, channel), cluster.name, in: repository)
+    func cluster(
+        with versions: ClusterVersions,
+        patches: [PatchRelease] = [],
+        channel: String
+    ) async throws -> ResolvedCluster {
+        try await Self.resolved(edited(versions, patches, channel), cluster.name, in: repository)
     }
 
     /// Writes versions and a channel, unless somebody has changed the spec since it was read.
-    func declare(_ versions: ClusterVersions, channel: String, by author: String) async throws {
-        let changes = try DeclarationEdit(of: cluster.name, from: specs, to: edited(versions, channel)).changes.changes
+    func declare(
+        _ versions: ClusterVersions,
+        patches: [PatchRelease] = [],
+        channel: String,
+        by author: String
+    ) async throws {
+        let declared = try edited(versions, patches, channel)
+        let changes = try DeclarationEdit(of: cluster.name, from: specs, to: declared).changes.changes
         let records = try await AppliedRecords(in: repository).records(ofEdits: changes, by: author)
         try await ObjectChanges(changes + records).apply(in: repository.store)
     }
@@ -54,8 +64,13 @@ struct VersionDeclaration {
         try await repository.withHosts(PastGeneration.resolved(specs, name, beside: repository))
     }
 
-    private func edited(_ new: ClusterVersions, _ channel: String) throws -> [String: [UInt8]] {
+    private func edited(
+        _ new: ClusterVersions,
+        _ patches: [PatchRelease],
+        _ channel: String
+    ) throws -> [String: [UInt8]] {
         var objects = specs.mapValues(\.bytes)
+        for patch in patches { try patch.declare(in: &objects) }
         let old = versions
         guard new != old || channel != cluster.cluster.spec.channel else { return objects }
         var written = try Cluster(document: JSONValue(parsing: objects[Self.clusterSpec] ?? []))
