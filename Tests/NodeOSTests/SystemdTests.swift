@@ -8,6 +8,14 @@ import Testing
 @testable import NodeProtocols
 
 @Suite struct SystemdTests {
+    @Test func onlyDeprecationsOfCtrAreLeftOutOfAFailure() {
+        let start = "time=\"2026-01-01T00:00:00Z\" level=warning msg="
+        #expect(UnitJournal.isNoise(start + "\"DEPRECATION: The support for cgroup v1 is deprecated\""))
+        for line in [start + "\"cannot mount\"", "ctr: image not found", "DEPRECATION: this hook has ended"] {
+            #expect(!UnitJournal.isNoise(line))
+        }
+    }
+
     @Test func aUnitsPropertiesBecomeItsStatus() async throws {
         var script = FakeSystemd.Script()
         let unit = "my_2dapp_40one_2eservice"

@@ -14,10 +14,15 @@ enum UnitJournal {
         else { return [] }
         var found: [String] = []
         while found.count < lines, sd_journal_previous(journal) > 0 {
-            if let line = message(journal) { found.append(line) }
+            if let line = message(journal), !isNoise(line) { found.append(line) }
         }
         return found.reversed()
     }
+
+    /// Whether a line is one of the warnings that `ctr` prints at every call, which would displace a hook's own error.
+    ///
+    /// Silencing them in the unit would change it, and thereby run every hook again.
+    static func isNoise(_ line: String) -> Bool { line.contains("level=warning msg=\"DEPRECATION: ") }
 
     private static func addThisBoot(_ journal: OpaquePointer) -> Bool {
         var boot = sd_id128_t()
