@@ -58,13 +58,15 @@ else
 $(error ARCH=$(ARCH) cannot be built on $(HOST_ARCH); use ARCH=arm64, or leave it out for this host)
 endif
 
+WITH_YAML = "$$(Tests/tools/python-environment corpus-venv PyYAML==6.0.3)/bin/python"
+
 SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 
 .PHONY: build release install deb apt-repo image dist draft-release test-image list-areas \
 	test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
 	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
-	all-assets check fuzz sim bench fmt demo demo-down assets prerequisites clean
+	all-assets check check-pins fuzz sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
 	@packaging/compile "kopslite, nodeup and protokube" $(DEBUG)
@@ -141,6 +143,7 @@ test-scripts: test-build test-servers
 	@Tests/packaging/user-data
 	@Tests/packaging/soak
 	@Tests/packaging/check-host
+	@$(WITH_YAML) Tests/packaging/pins
 	@Tests/packaging/demo-release .build/debug/kopslite
 	@Tests/packaging/alerts .build/debug/kopslite
 	@Tests/docs/kops-guides .build/debug
@@ -230,6 +233,10 @@ run-soak-packages: host test-packages assets
 
 check: prerequisites
 	@Tests/checks/run
+
+# It needs the internet.
+check-pins:
+	@$(WITH_YAML) Tests/checks/check-pins
 
 fuzz: prerequisites
 	@Tests/fuzz/run tasks

@@ -6,6 +6,12 @@ on:
 permissions:
   contents: read
 jobs:
+  pins:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - run: make check-pins
   list:
     runs-on: ubuntu-24.04
     outputs:
@@ -30,6 +36,12 @@ jobs:
         with:
           fetch-depth: 0
       - uses: ./.github/actions/prepare
+      # For Terraform and its providers, and for older releases of Kubernetes.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
       - run: make e2e AREA=${{ matrix.area }}
       - if: failure()
         uses: actions/upload-artifact@v6
