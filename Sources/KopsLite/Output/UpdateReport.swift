@@ -37,7 +37,7 @@ struct UpdateReport {
         guard !plan.isEmpty else {
             if isConfirmed {
                 try await update.confirmStore()
-                if let warning = await update.keepRecoveryCopy() { console.note("warning: \(warning)") }
+                if let warning = await update.keepRecoveryCopy(after: plan) { console.note("warning: \(warning)") }
                 printAcceptance()
             }
             console.line(plan.text)

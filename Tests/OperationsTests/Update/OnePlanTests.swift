@@ -43,7 +43,8 @@ import Testing
         let first = try await requestsOfUpdate()
         // For the plan, and for the next free number.
         #expect(first["\(name)/generations/"] == 2)
-        #expect(first["\(name)/generations/1/objects/assets.lock.json"] == nil)
+        // Only the copy for a recovery reads back what was published.
+        #expect(first["\(name)/generations/1/objects/assets.lock.json"] == 1)
         try await bench.report(.sample("nodes-1", .converged))
         let unchanged = try await requestsOfUpdate()
         #expect(unchanged["\(name)/private/control-plane/machines/addresses.json"] == 1)

@@ -91,7 +91,7 @@ package struct FileRestore {
         } catch let failure as Failure where failure.code.hasPrefix("backup-") {
             throw CommandFailure(
                 "\(path) is neither a sealed backup nor a whole snapshot of etcd: \(failure.message)",
-                remedy: "use a file from kopslite etcd export or etcdctl snapshot save"
+                remedy: "use a file from etcd export or from etcdctl snapshot save"
             )
         }
     }

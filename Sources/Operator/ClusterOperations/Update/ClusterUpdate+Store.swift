@@ -49,8 +49,9 @@ extension ClusterUpdate {
     }
 
     /// Writes the current generation's ``RecoveryCopy`` if it has none; returns a warning if that fails.
-    package func keepRecoveryCopy() async -> String? {
-        await RecoveryCopy(of: cluster.name, in: repository).renew(ifMissing: true, now: now)
+    package func keepRecoveryCopy(after plan: UpdatePlan, published: Int? = nil) async -> String? {
+        let head = published ?? plan.standing.place.number
+        return await RecoveryCopy(of: cluster.name, in: repository).renew(unlessOf: head, now: now)
     }
 
     /// Probes the store if it has no marker, and accepts it as it is if the request says so; part of ``apply(_:progress:)``.

@@ -127,7 +127,7 @@ public struct ClusterUpdate: Sendable {
             let accepted = try await repository.superseded(in: cluster.name).values
             try await repository.remember(of: cluster.name) { $0.superseded.subtract(accepted) }
         }
-        if let warning = await keepRecoveryCopy() { progress("warning: \(warning)") }
+        if let warning = await keepRecoveryCopy(after: plan, published: published) { progress("warning: \(warning)") }
         await ChangeMarker(store: store, layout: layout).touch()
         // If publishing fails, the specs must not change either.
         try await request.past?.declare(cluster.name, over: replaced, in: repository)

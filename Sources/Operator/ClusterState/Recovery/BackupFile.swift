@@ -150,7 +150,7 @@ package struct BackupFile {
         else {
             throw CommandFailure(
                 "\(name) is not a sealed backup, or its beginning is damaged",
-                remedy: "use a file that kopslite etcd export has written without --plain"
+                remedy: "use a file that etcd export has written without --plain"
             )
         }
         guard header.cluster == cluster else {

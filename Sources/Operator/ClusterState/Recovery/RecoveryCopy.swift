@@ -15,12 +15,12 @@ package struct RecoveryCopy {
 
     private var store: any StateStore { repository.store }
 
-    /// Writes a new copy, with `ifMissing` only if the current generation has none; returns a warning if that fails.
-    package func renew(ifMissing: Bool = false, now: Date) async -> String? {
+    /// Writes a new copy, unless the newest one is of a given generation; returns a warning if that fails.
+    package func renew(unlessOf generation: Int? = nil, now: Date) async -> String? {
         do {
             let former = try await RecoveryCopyName.all(of: layout, in: store)
-            guard let head = try await repository.generations(of: layout.clusterName).head()?.head.generation,
-                !ifMissing || former.last?.generation != head
+            if let generation, former.last?.generation == generation { return nil }
+            guard let head = try await repository.generations(of: layout.clusterName).head()?.head.generation
             else { return nil }
             // The name has to grow even if this clock is behind that of the last operator.
             let least = former.last(where: { $0.generation == head }).map {
