@@ -128,7 +128,8 @@ let staticEntryPoint =
 let commands: [Target.Dependency] =
     [
         "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterOperations",
-        "ClusterState", "Convergence", "Core", "Discovery", "EtcdManager", "EtcdRecords", "HTTP", "HostFiles",
+        "ClusterState", "Convergence", "Core", "Discovery", "EtcdManager", "EtcdRecords", "Eviction", "HTTP",
+        "HostFiles",
         "KopsLite", "KopsTakeover", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "Nodeup",
         "ObjectStores", "Operations", "PKI", "Platform", "Processes", "Protokube", "SpecTasks", "StateStore", "Toolbox",
         "Turns", argumentParser, subprocess, system,
@@ -370,7 +371,8 @@ let testTargets: [Target] = [
     tests(
         "Protokube",
         [
-            "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "EtcdRecords", "HTTP", "KubeAPI", "NodeAPI",
+            "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "EtcdRecords", "Eviction", "HTTP", "KubeAPI",
+            "NodeAPI",
             "NodeBuilders", "NodeOS", "ObjectStores", "Platform", "StateStore", "TurnTesting", "Turns", argumentParser,
             asn1, crypto, log, system, x509,
         ]

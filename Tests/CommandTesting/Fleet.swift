@@ -35,6 +35,7 @@ actor Fleet: MachineControl, KubernetesAPI {
         var isCordoned = false
         var needsReboot = false
         var annotations: [String: JSONValue] = [:]
+        var labels: [String: JSONValue] = [:]
     }
 
     static let cluster = "demo.example.com"
@@ -61,6 +62,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     private var followed: Int?
     private var system: TestSystem?
     private var volumes: [JSONValue] = []
+    private var services: [JSONValue] = []
     /// What protokube's live check finds.
     private var survey = JSONValue.null
 
@@ -69,6 +71,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     // MARK: Tests' controls
 
     func kill(after changes: Int) { (changesLeft, isKilled) = (changes, false) }
+    func addBalancer() { services = [["spec": ["type": "LoadBalancer"]]] }
     func require(available: Int) { minAvailable = available }
     func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
     func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.launchDigest[.image] = image }
@@ -237,6 +240,7 @@ actor Fleet: MachineControl, KubernetesAPI {
         if path == silentPath { throw Failure(.transient, code: "timeout", "no answer") }
         if TestSystem.serves(path) { return (system ?? TestSystem(nodes: nodes.keys.sorted())).list(at: path) }
         if path == "/api/v1/persistentvolumes" { return ["items": .array(volumes)] }
+        if path == "/api/v1/services" { return ["items": .array(services)] }
         if path == "/version" { return ["gitVersion": "v1.20.2"] }
         if path == "/api/v1/nodes" { return ["items": .array(nodes.keys.sorted().map(node))] }
         if path.contains("/kube-system/leases/") { return try leases.object(at: path) ?? .null }
@@ -259,9 +263,10 @@ actor Fleet: MachineControl, KubernetesAPI {
     private func node(_ name: String) -> JSONValue {
         guard let node = nodes[name] else { return .null }
         let isReady = machines[name].map { $0.isReady || $0.boot != node.boot } ?? true
-        let labels: JSONValue = name.hasPrefix("control-plane") ? ["node-role.kubernetes.io/control-plane": ""] : [:]
+        var labels = node.labels
+        if name.hasPrefix("control-plane") { labels["node-role.kubernetes.io/control-plane"] = "" }
         return [
-            "metadata": ["name": .string(name), "labels": labels, "annotations": .object(node.annotations)],
+            "metadata": ["name": .string(name), "labels": .object(labels), "annotations": .object(node.annotations)],
             "spec": ["unschedulable": .bool(node.isCordoned)],
             "status": [
                 "conditions": [
@@ -280,6 +285,9 @@ actor Fleet: MachineControl, KubernetesAPI {
         if let value = patch["spec"]?["unschedulable"] { nodes[name]?.isCordoned = value == .bool(true) }
         for (key, value) in patch["metadata"]?["annotations"]?.object ?? [:] {
             nodes[name]?.annotations[key] = value == .null ? .none : .some(value)
+        }
+        for (key, value) in patch["metadata"]?["labels"]?.object ?? [:] {
+            nodes[name]?.labels[key] = value == .null ? .none : .some(value)
         }
     }
 

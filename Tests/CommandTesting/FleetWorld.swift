@@ -83,7 +83,10 @@ struct FleetWorld: World {
         #expect(names.count == EtcdScene.controlPlanes.count + workers, "\(comment)")
         #expect(await Set(fleet.machines.keys) == Set(names), "\(comment)")
         #expect(await Set(fleet.nodes.keys) == Set(names), "\(comment)")
-        #expect(await fleet.nodes.values.allSatisfy { !$0.isCordoned && $0.annotations.isEmpty }, "\(comment)")
+        #expect(
+            await fleet.nodes.values.allSatisfy { !$0.isCordoned && $0.annotations.isEmpty && $0.labels.isEmpty },
+            "\(comment)"
+        )
         #expect(try await bench.repository.rollout(of: Fleet.cluster)?.record == nil, "\(comment)")
     }
 

@@ -151,6 +151,7 @@ struct TestKube: KubernetesAPI {
     var others: [String: [JSONValue]] = [
         "/api/v1/configmaps": [], "/api/v1/namespaces": [], "/api/v1/secrets": [], "/api/v1/services": [],
         "/api/v1/persistentvolumeclaims": [], "/apis/networking.k8s.io/v1/networkpolicies": [],
+        "/apis/networking.k8s.io/v1/ingresses": [],
     ]
     var leases: [JSONValue] = []
     /// The paths of deleted objects.

@@ -49,6 +49,15 @@ struct InstancesStepTests {
         #expect(InstancesStep.leftovers(among: nodes, beside: instances, in: Cloud()) == ["repaired"])
     }
 
+    @Test("a node stays while its kubelet can still report its volumes unmounted", arguments: ["True", "Unknown"])
+    func shuttingDown(ready: String) {
+        let node: JSONValue = [
+            "metadata": ["name": "gone"], "spec": ["providerID": "test:"],
+            "status": ["conditions": [["type": "Ready", "status": .string(ready)]], "volumesInUse": ["disk"]],
+        ]
+        #expect(InstancesStep.leftovers(among: [node], beside: [], in: Cloud()) == (ready == "True" ? [] : ["gone"]))
+    }
+
     @Test("a node is left over if its machine is gone, or a newer worker has its name") func leftovers() {
         let nodes = ["gone", "foreign", "reborn", "older", "undated", "control-plane"].map { name -> JSONValue in
             [

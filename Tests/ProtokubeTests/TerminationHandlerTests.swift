@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import Eviction
 import FoundationEssentials
 import HTTP
 import KubeAPI
@@ -69,8 +70,8 @@ import Testing
         let handler = TerminationHandler(
             source: account,
             cordon: { node, _ in if notingCordons { account.note("cordon \(node)") } },
-            drain: { node, _ in
-                account.note("drain \(node)")
+            drain: { machine, _ in
+                account.note("drain \(machine.id)")
                 return try drain()
             },
             uncordon: { node, _ in account.note("uncordon \(node)") },
@@ -181,8 +182,8 @@ import Testing
         let server = Server()
         let identity = TLSIdentity(authorities: "", certificate: "", privateKey: "")
         let client = KubeClient(endpoint: "https://api", identity: identity, http: server)
-        #expect(try await client.drain("gone", for: "a test") == nil)
-        #expect(try await client.drain("a", for: "a test") == "pod default/web on a is terminating")
+        #expect(try await client.drain(for: "a test").advance(["gone"]) == .done(warnings: []))
+        #expect(try await client.drain(for: "a test").advance(["a"]) == .blocked("pod default/web on a is terminating"))
         let eviction = "POST https://api/api/v1/namespaces/default/pods/web/eviction"
         #expect(server.written == ["PATCH https://api/api/v1/nodes/a", eviction])
     }
@@ -191,8 +192,8 @@ import Testing
         let server = Server()
         let identity = TLSIdentity(authorities: "", certificate: "", privateKey: "")
         let client = KubeClient(endpoint: "https://api", identity: identity, http: server)
-        try await client.uncordon("cordoned", after: "another")
-        for node in ["gone", "a", "cordoned"] { try await client.uncordon(node, after: "a test") }
+        try await client.drain(for: "another").takeBack("cordoned")
+        for node in ["gone", "a", "cordoned"] { try await client.drain(for: "a test").takeBack(node) }
         #expect(server.written == ["PATCH https://api/api/v1/nodes/cordoned"])
     }
 }

@@ -73,7 +73,13 @@ struct DeleteInstanceCommand: ContextCommand {
                 deletion = try await checked(among: cloud.inventory(of: cluster).machines)
             }
         }
-        for line in try await deletion.apply(in: cloud) { context.console.note("warning: \(line)") }
+        do {
+            for line in try await deletion.apply(in: cloud) { context.console.note("warning: \(line)") }
+        } catch let error where deletion.isThere && !draining.cloudonly {
+            // The cloud may be deleting it all the same.
+            context.console.note("warning: \(machine) stays drained; to keep it, run kubectl uncordon \(machine)")
+            throw error
+        }
         context.console.line("Deleted machine/\(machine)")
         try await draining.awaitSuccessor(in: cluster, in: repository, context)
         guard let host else { return }

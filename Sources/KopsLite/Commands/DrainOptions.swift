@@ -63,6 +63,7 @@ struct DrainOptions: ParsableArguments {
             await drain.empty(
                 within: drainTimeout?.duration ?? .seconds(120),
                 pausing: postDrainDelay?.duration,
+                takesBack: failOnDrainError,
                 progress: context.console.note
             ),
             stops: failOnDrainError

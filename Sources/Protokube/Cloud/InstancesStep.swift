@@ -88,6 +88,8 @@ struct InstancesStep: Step {
         return nodes.compactMap { node in
             guard let name = node["metadata"]?["name"]?.string else { return nil }
             guard let instance = byName[name] else {
+                // A machine that is shutting down may still report its volumes unmounted, which saves six minutes.
+                if node.isReady, node["status"]?["volumesInUse"]?.array?.isEmpty == false { return nil }
                 return cloud.hasLaunched(node: name, providerID: node["spec"]?["providerID"]?.string) ? name : nil
             }
             if instance.role == .node, let id = instance.id,

@@ -23,8 +23,8 @@ struct TerminationHandler: Sendable {
     let source: any NoticeSource
     /// Keeps new pods off a node, for a cause.
     let cordon: @Sendable (_ node: String, _ cause: String) async throws -> Void
-    /// Cordons a node for a cause and asks its pods to leave; returns why it is not empty yet.
-    let drain: @Sendable (_ node: String, _ cause: String) async throws -> String?
+    /// Takes the next step of a machine's drain for a cause; returns why it is not done.
+    let drain: @Sendable (_ machine: NoticedMachine, _ cause: String) async throws -> String?
     /// Uncordons a node, if it was cordoned for that cause.
     let uncordon: @Sendable (_ node: String, _ cause: String) async throws -> Void
     let now: @Sendable () -> Date
@@ -112,7 +112,7 @@ struct TerminationHandler: Sendable {
     private func empty(_ machines: [NoticedMachine], for notice: TerminationNotice) async throws -> String? {
         var obstacles: [String] = []
         for machine in machines {
-            guard let obstacle = try await drain(machine.id, notice.cause), machine.isRunning else { continue }
+            guard let obstacle = try await drain(machine, notice.cause), machine.isRunning else { continue }
             obstacles.append(obstacle)
         }
         return obstacles.first

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Eviction
 import FoundationEssentials
 import KnownPlatforms
 import Logging
@@ -31,9 +32,17 @@ extension Run {
         let api = LocalAPIServer(nodeState: NodeState(node: node), http: http)
         let handler = TerminationHandler(
             source: source,
-            cordon: { _ = try await api.client().cordon($0, for: $1, settings) },
-            drain: { try await api.client().drain($0, for: $1, settings) },
-            uncordon: { try await api.client().uncordon($0, after: $1) },
+            cordon: {
+                try await api.client().drain(for: $1).cordon($0, leavingBalancers: settings.leavesLoadBalancers)
+            },
+            drain: { [instance = boot.instance] machine, cause in
+                let client = try await api.client()
+                var drain = client.drain(for: cause)
+                drain.eviction.gracePeriod = settings.podGracePeriod
+                drain.isMachineRunning = machine.isRunning
+                return try await client.advance(drain, of: machine.id, from: instance)
+            },
+            uncordon: { try await api.client().drain(for: $1).takeBack($0) },
             now: { Date() },
             log: { [log] in log.notice("\($0)") },
             cordonsOnAdvice: settings.cordonsOnAdvice

@@ -91,7 +91,10 @@ struct LiveMaintenanceSite: MaintenanceSite {
 
     func drain(_ node: String, _ cordon: RebootCordon) async throws -> String? {
         let client = try await api.client()
-        guard let obstacle = try await client.drain(node, for: cordon.description) else { return nil }
+        let drain = client.drain(for: cordon.description)
+        guard let obstacle = try await client.advance(drain, of: node, from: clusterState.boot.instance) else {
+            return nil
+        }
         for pod in try await client.eviction.strandedDNS(on: [node], among: nodes) { try await client.delete(pod) }
         return obstacle
     }
@@ -103,7 +106,19 @@ struct LiveMaintenanceSite: MaintenanceSite {
     func release(_ node: String, _ cordon: RebootCordon) async throws {
         try await order(nil, on: node, cordon)
         try await turn.giveBack(.reboot, on: node)
-        try await api.client().uncordon(node, after: cordon.description)
+        try await api.client().drain(for: cordon.description).takeBack(node)
+    }
+
+    /// Puts the nodes back into load balancers that somebody has uncordoned during a drain.
+    func clearAbandonedDrains() async throws {
+        for watched in try await nodes() where Drain.leftovers(on: watched) != .none {
+            let path = "/api/v1/nodes/\(watched.objectName)"
+            let client = try await api.client()
+            guard let node = try await client.get(path), let patch = Drain.leftovers(on: node) else { continue }
+            do { try await client.merge(patch, into: path) } catch let error as KubeError where error.code == 409 {
+                // The next pass sees what has changed.
+            }
+        }
     }
 
     /// A control plane that has been slow changes nothing for a turn that is over.

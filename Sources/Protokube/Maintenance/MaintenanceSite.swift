@@ -21,7 +21,7 @@ protocol MaintenanceSite: Sendable {
 
     /// Takes the control planes' turn for a reboot, which ``release(_:_:)`` gives back; returns why it cannot be had.
     func takeTurn(for node: JSONValue) async throws -> String?
-    /// Cordons a node and asks its pods to leave; returns why it is not empty yet.
+    /// Takes the next step of a node's drain; returns why it is not done.
     func drain(_ node: String, _ cordon: RebootCordon) async throws -> String?
     func orderReboot(of node: String, _ cordon: RebootCordon) async throws
     /// Removes the order and then the cordon, if the node has that one.

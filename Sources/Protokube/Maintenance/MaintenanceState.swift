@@ -34,6 +34,8 @@ struct MaintenanceState: Codable, Equatable {
     var number = 0
     /// The machine that has vanished in its reboot, in a cloud that replaces one that does not boot.
     var lost: String?
+    /// When a machine has last come back from a reboot for which it had left load balancers.
+    var returnedToBalancers: Date?
     /// By machine.
     var failedDrains: [String: FailedDrain] = [:]
     /// When the machines of each instance group were replaced, in the last day.

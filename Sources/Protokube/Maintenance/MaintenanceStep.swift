@@ -24,6 +24,7 @@ struct MaintenanceStep: Step {
     func poll(after failure: Failure) -> Duration? { .seconds(15) }
 
     func converge(_ observer: any StepObserver) async throws {
+        if decides() { try await site.clearAbandonedDrains() }
         let config = try await site.nodeState.inputs().config.controlPlane?.maintenance
         if config == nil {
             memory.value = nil

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import Eviction
 import FoundationEssentials
 import KubeAPI
 import NodeAPI
@@ -35,6 +36,9 @@ struct Reboots {
             $0.needsReboot && !$0.isCordoned && $0.trueCondition(NodeConditionType.nodeupFailed) == nil
         }
         guard let window, !pending.isEmpty, try await isOpen() else { return nil }
+        // The node is released one pass later.
+        let registration = TimeInterval(Drain.registrationTime + 5)
+        if let time = pass.state.returnedToBalancers, abs(now.timeIntervalSince(time)) < registration { return nil }
         let failed = pass.state.failedDrains.filter { pass.node($0.key)?.needsReboot == true }
         var due = pending.filter { now.timeIntervalSince(failed[$0.objectName]?.time ?? .distantPast) >= Self.pause }
         var notice = failed.min { $0.key < $1.key }.map { machine, drain in
@@ -117,7 +121,11 @@ struct Reboots {
         let hasRebooted = node.bootID != cordon.boot
         let works = node.isWorking && !node.needsReboot || !pass.rules.contains(.proven)
         if works, hasRebooted {
-            try await pass.change { $0.turn = nil }
+            let returned = DrainRecord(of: node)?.concernsBalancers == true ? site.now : nil
+            try await pass.change { state in
+                state.turn = nil
+                state.returnedToBalancers = returned
+            }
             try await site.record(NodeEvent(on: turn.machine, "RebootDone", "the machine has rebooted, and works"))
             return nil
         }

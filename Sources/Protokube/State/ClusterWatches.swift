@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import Eviction
 import KubeAPI
 import NodeBuilders
 import Turns
@@ -16,7 +17,7 @@ struct ClusterWatches: Sendable {
     private static let annotations = FieldMask(
         members: Dictionary(
             uniqueKeysWithValues: ([NodeMarking.annotation, InstancesStep.idAnnotation, NodeAnnotation.reboot]
-                + TrialNode.annotations).map { ($0, .all) }
+                + [DrainRecord.annotation] + TrialNode.annotations).map { ($0, .all) }
         )
     )
     private static let nodeFields: FieldMask = [

@@ -13,13 +13,25 @@ struct DrainedPod {
     var uid: JSONValue { metadata["uid"] ?? .null }
     var isTerminating: Bool { metadata["deletionTimestamp"]?.string != .none }
 
-    /// Whether the drain waits for it; DaemonSets would put their pods back, and static pods belong to kubelet.
+    /// DaemonSets would put their pods back, and static pods belong to kubelet.
+    var stays: Bool {
+        isOwned(by: "DaemonSet") || metadata["annotations"]?["kubernetes.io/config.mirror"]?.string != .none
+    }
+
+    /// The names of its PersistentVolumeClaims, with those that Kubernetes makes for ephemeral volumes.
+    var claims: [String] {
+        (object["spec"]?["volumes"]?.array ?? []).compactMap { volume in
+            if volume["ephemeral"]?.object != nil { return "\(name)-\(volume["name"]?.string ?? "")" }
+            return volume["persistentVolumeClaim"]?["claimName"]?.string
+        }
+    }
+
+    /// Whether the drain waits for it.
     ///
     /// An evicted pod ends before kubelet has unmounted its volumes. One that a finalizer keeps after that has no grace
     /// period left.
     var hasToLeave: Bool {
-        guard !isOwned(by: "DaemonSet"), metadata["annotations"]?["kubernetes.io/config.mirror"]?.string == .none
-        else { return false }
+        guard !stays else { return false }
         if isTerminating { return metadata["deletionGracePeriodSeconds"] != 0 }
         return !["Succeeded", "Failed"].contains(object["status"]?["phase"]?.string)
     }

@@ -4,7 +4,7 @@ import KubeAPI
 
 /// Empties nodes through the API that respects PodDisruptionBudgets, for the CLI and for protokube.
 package struct PodEviction {
-    private let get: (String) async throws -> JSONValue
+    let get: (String) async throws -> JSONValue
     private let create: (JSONValue, String) async throws -> Void
     /// The seconds that each pod gets; `nil` for its own grace period.
     package var gracePeriod: Int?
@@ -20,13 +20,20 @@ package struct PodEviction {
         self.create = create
     }
 
+    /// The items of a collection; `nil` if this user may not list it.
+    func permittedList(_ path: String) async throws -> [JSONValue]? {
+        do { return try await get(path)["items"]?.array ?? [] } catch let error as KubeError where error.code == 403 {
+            return nil
+        }
+    }
+
     /// All pods of a node.
     package func pods(on name: String) async throws -> [JSONValue] {
         try await get("/api/v1/pods?fieldSelector=spec.nodeName%3D\(name)")["items"]?.array ?? []
     }
 
     /// Asks the pods of a cordoned node to leave; returns why it is not empty yet, or `nil` if it is, or is gone.
-    package func evict(from name: String) async throws -> String? {
+    func evict(from name: String) async throws -> String? {
         let node = try await get("/api/v1/nodes/\(name)")
         guard node.object != nil else { return nil }
         var (refusals, leaving) = ([String](), [String]())

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import Eviction
 import Operations
 import Testing
 
@@ -37,8 +38,19 @@ import Testing
             metadata["deletionGracePeriodSeconds"] = .int(grace)
         }
         let drain = NodeDrain(api: OnePod(pod: ["metadata": metadata, "status": ["phase": .string(phase)]]))
-        let reason = try await drain.empty(["nodes-1"])
+        let reason = try await drain.empty(["nodes-1"]).reason
         #expect(reason == (deletion.isAwaited ? "pod default/db-0 on nodes-1 is terminating" : nil))
+    }
+
+    @Test("the waits for load balancers do not count against the timeout, and all is taken back")
+    func balancers() async throws {
+        let world = try await FleetWorld(workers: 3)
+        await world.fleet.addBalancer()
+        let elapsed = world.stopwatch()
+        let roll = "rolling-update cluster demo.example.com --yes --force --instance-group-roles node"
+        try await world.succeed("\(roll) --drain-timeout 10s")
+        #expect(elapsed() >= .seconds(3 * Drain.connectionTime))
+        try await world.expectTidy(workers: 3)
     }
 
     @Test("a grace period is cut short only once nothing runs, and nobody needs the pod's name or its volumes")
@@ -54,7 +66,7 @@ import Testing
                     let spec: JSONValue = ["volumes": [.object(["name": "secret", volume: [:]])]]
                     let api = OnePod(pod: ["metadata": metadata, "spec": spec, "status": status])
                     let isSpent = owner == "ReplicaSet" && volume == "emptyDir" && running == nil
-                    #expect(try await (NodeDrain(api: api).empty(["nodes-1"]) == nil) == isSpent, "\(api.pod)")
+                    #expect(try await (NodeDrain(api: api).empty(["nodes-1"]).reason == nil) == isSpent, "\(api.pod)")
                     #expect(api.graces.all == (isSpent ? ["none"] : []), "\(api.pod)")
                 }
             }

@@ -1,33 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
+import Eviction
+import FoundationEssentials
 
 /// Empties nodes outside of a rolling update.
 struct DrainWait {
     enum Outcome {
         case drained
         case unanswered(String)
-        /// A pod has not left in time, and the nodes are back in service.
+        /// A pod has not left in time.
         case blocked(String)
     }
 
     let kubeAPI: () async throws -> any KubernetesAPI
     let world: any World
     var limit = RolloutOptions().drainTimeout
+    /// Whether nodes that could not be drained are put back into service.
+    var takesBack = true
     /// How long the API server may take to answer at all.
     private static let patience = Duration.seconds(30)
+    private static let interval = Duration.seconds(1)
 
     func run(_ machines: [String], progress: (String) -> Void) async throws -> Outcome {
         let elapsed = world.stopwatch()
         let names = machines.joined(separator: ", ")
+        let now = world.drainClock()
         var drain: NodeDrain?
         var said = ""
+        var deadline = limit
         progress("drain \(names)")
         repeat {
             do {
-                if drain == nil { drain = NodeDrain(api: try await kubeAPI()) }
-                guard let reason = try await drain?.empty(machines) else { return .drained }
-                if reason != said { progress("waiting: \(reason)") }
-                said = reason
+                let connected = if let drain { drain } else { NodeDrain(api: try await kubeAPI(), now: now) }
+                drain = connected
+                let state = try await connected.empty(machines)
+                if case .done(let warnings) = state {
+                    for warning in warnings { progress("warning: \(warning)") }
+                    return .drained
+                }
+                // The limit is for pods, and the drain's own waits do not count against it.
+                if case .waiting = state { deadline = elapsed() + Self.interval * 2 + limit }
+                if let reason = state.reason, reason != said {
+                    progress("waiting: \(reason)")
+                    said = reason
+                }
             } catch let error where !(error is CancellationError) {
                 drain = nil
                 // Once a pod has been seen, it has to leave.
@@ -36,10 +52,12 @@ struct DrainWait {
                     return .unanswered("\(names) cannot be drained, because the API server does not answer: \(reason)")
                 }
             }
-            try await world.clock.sleep(for: .seconds(1))
-        } while elapsed() < limit
-        for machine in machines {
-            do { try await drain?.uncordon(machine) } catch { progress(NodeDrain.stillCordoned(machine, after: error)) }
+            try await world.clock.sleep(for: Self.interval)
+        } while elapsed() < deadline
+        for machine in machines where takesBack {
+            do { try await NodeDrain(api: kubeAPI()).uncordon(machine) } catch {
+                progress(NodeDrain.stillCordoned(machine, after: error))
+            }
         }
         return .blocked("\(names) could not be drained within \(limit.components.seconds) s: \(said)")
     }

@@ -45,16 +45,15 @@ package struct MachineDrain {
         return "no successor of \(machine.name) has become ready within \(limit.components.seconds) s"
     }
 
-    /// Evicts the machine's pods, and returns what has gone wrong.
+    /// Drains the machine, and returns what has gone wrong; `takesBack` then puts it back into service.
     package func empty(
         within limit: Duration,
         pausing pause: Duration?,
+        takesBack: Bool,
         progress: (String) -> Void
     ) async throws -> String? {
-        switch try await DrainWait(kubeAPI: { drain.api }, world: world, limit: limit).run(
-            [machine.name],
-            progress: progress
-        ) {
+        let wait = DrainWait(kubeAPI: { drain.api }, world: world, limit: limit, takesBack: takesBack)
+        switch try await wait.run([machine.name], progress: progress) {
         case .unanswered(let message), .blocked(let message): return message
         case .drained:
             if let pause { try await world.clock.sleep(for: pause) }

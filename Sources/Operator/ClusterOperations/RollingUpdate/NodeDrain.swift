@@ -2,17 +2,19 @@
 import ClusterState
 import Core
 import Eviction
+import FoundationEssentials
 import KubeAPI
 import NodeBuilders
 import Turns
 
-/// Takes nodes out of service as `kubectl drain --ignore-daemonsets --delete-emptydir-data --force` does, and back.
+/// What the CLI does to Nodes, with its side of the ``Drain``.
 struct NodeDrain {
     static let annotation = NodeAnnotation.updateCordon
     /// What to do about a pod that has not left in time.
     static let remedy = "no machine was deleted; let the pod leave, for example by relaxing its PodDisruptionBudget"
 
     let api: any KubernetesAPI
+    var now: () -> Date = { Date() }
 
     static func isCordonedForUpdate(_ node: JSONValue) -> Bool {
         node["metadata"]?["annotations"]?.object?.keys.contains(annotation) == true
@@ -33,26 +35,17 @@ struct NodeDrain {
     func pods(on name: String) async throws -> [JSONValue] { try await eviction.pods(on: name) }
 
     /// Keeps new pods away from a node, if it exists.
-    func cordon(_ name: String) async throws {
-        guard let node = try await node(name), node["spec"]?["unschedulable"] != .bool(true) else { return }
-        let marks = JSONValue.object([Self.annotation: "true"])
-        try await api.merge(
-            ["metadata": ["annotations": marks], "spec": ["unschedulable": true]],
-            into: Self.path(name)
-        )
-    }
+    func cordon(_ name: String) async throws { try await drain.cordon(name) }
 
-    /// Undoes ``cordon(_:)``, and removes what was said about the former machine if there is a new one.
-    func uncordon(_ name: String, isReplaced: Bool = false) async throws {
-        guard let annotations = try await node(name)?["metadata"]?["annotations"]?.object else { return }
-        let names =
-            [Self.annotation, NodeAnnotation.reboot, TrialNode.holdAnnotation]
+    /// Takes a drain back, and removes what was said about the former machine if there is a new one.
+    ///
+    /// - Returns: Whether the node goes back into load balancers.
+    @discardableResult
+    func uncordon(_ name: String, isReplaced: Bool = false) async throws -> Bool {
+        let others =
+            [NodeAnnotation.reboot, TrialNode.holdAnnotation]
             + (isReplaced ? [RolloutPlanner.needsUpdate] + ReleasedHold.traces : [])
-        let removed = annotations.filter { names.contains($0.key) }.mapValues { _ in JSONValue.null }
-        guard !removed.isEmpty else { return }
-        var patch: [String: JSONValue] = ["metadata": ["annotations": .object(removed)]]
-        if removed.keys.contains(Self.annotation) { patch["spec"] = ["unschedulable": false] }
-        try await api.merge(.object(patch), into: Self.path(name))
+        return try await drain.takeBack(name, removing: others)
     }
 
     /// Names the kubelet settings that a node has to leave to a rolling update; `nil` for none.
@@ -76,19 +69,18 @@ struct NodeDrain {
 
     func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
 
-    /// Cordons nodes and asks their pods to leave, through the API that respects PodDisruptionBudgets.
-    ///
-    /// - Returns: Why the nodes are not empty yet; `nil` if they are.
-    func empty(_ names: [String]) async throws -> String? {
-        // All of them first, so that no pod moves from one to another.
-        for name in names { try await cordon(name) }
-        var reasons: [String?] = []
-        for name in names { reasons.append(try await eviction.evict(from: name)) }
-        guard let reason = reasons.compactMap(\.self).first else { return nil }
+    /// Takes the next step of the drain of some nodes.
+    func empty(_ names: [String]) async throws -> Drain.State {
+        let state = try await drain.advance(names)
+        guard case .blocked = state else { return state }
         for pod in try await eviction.strandedDNS(on: names, among: { try await Array(nodes().values) }) {
             try await api.delete(pod)
         }
-        return reason
+        return state
+    }
+
+    private var drain: Drain {
+        Drain(for: .update, at: now(), eviction: eviction) { [api] in try await api.merge($0, into: $1) }
     }
 
     private var eviction: PodEviction {
@@ -98,10 +90,20 @@ struct NodeDrain {
     private static func path(_ node: String) -> String { "/api/v1/nodes/\(node)" }
 }
 
+extension World {
+    /// The time for drains, which does not jump when this computer's clock is set.
+    func drainClock() -> () -> Date {
+        let start = now
+        let elapsed = stopwatch()
+        return { start.addingTimeInterval(elapsed() / .seconds(1)) }
+    }
+}
+
 extension NodeDrain {
     /// What to tell an operator if a drain could not be taken back.
     static func stillCordoned(_ machine: String, after error: any Error) -> String {
         let reason = CommandFailure.lines(of: error).joined(separator: "; ")
-        return "warning: \(machine) is still cordoned: \(reason); run kubectl uncordon \(machine)"
+        return
+            "warning: \(machine) is still cordoned, and out of load balancers: \(reason); run kubectl uncordon \(machine)"
     }
 }

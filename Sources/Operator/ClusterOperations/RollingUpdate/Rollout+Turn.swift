@@ -4,6 +4,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Eviction
 import KubeAPI
 
 /// What happens to machines when it is their turn.
@@ -56,16 +57,29 @@ extension Rollout {
     func drain(_ machines: [String]) -> RolloutStep {
         guard !update.options.isCloudOnly else { return .sequence([]) }
         let names = machines.joined(separator: ", ")
-        let eviction = watch.wait("\(names) could not be drained", within: update.options.drainTimeout) {
-            try await $0.empty(machines)
+        var state = Drain.State.done(warnings: [])
+        let evicting = { [self] () -> RolloutStep in
+            watch.wait("\(names) could not be drained", within: update.options.drainTimeout) { (drain: NodeDrain) in
+                state = try await drain.empty(machines)
+                guard case .blocked(let reason) = state else { return nil }
+                return reason
+            }
         }
+        var eviction = evicting()
         let guarded = RolloutStep { [self] in
             do {
-                return try await eviction.advance()
-            } catch let timeout as RolloutWatch.Timeout where !timeout.isUnanswered {
+                if let reason = try await eviction.advance() { return reason }
+            } catch let timeout as RolloutWatch.Timeout {
                 await takeBackDrain(of: machines)
+                if timeout.isUnanswered { throw timeout }
                 throw CommandFailure("\(timeout)", remedy: NodeDrain.remedy)
             }
+            // The timeout is for pods, and the drain's own waits do not count against it.
+            eviction = evicting()
+            if case .done(let warnings) = state {
+                for warning in warnings { observer.progress("warning: \(warning)") }
+            }
+            return state.reason
         }
         let volumes = RolloutStep.action { [self] in
             do { try await refuseVolumeLoss(on: machines.filter(watch.doomed.contains), isFinal: true) } catch {
@@ -73,7 +87,8 @@ extension Rollout {
                 throw error
             }
         }
-        return .sequence([.action { [self] in observer.progress("draining \(names)") }, guarded, volumes])
+        let announcement = RolloutStep.action { [self] in observer.progress("draining \(names)") }
+        return .sequence([watch.untilBalancersHaveSettled(), announcement, guarded, volumes])
     }
 
     private func takeBackDrain(of machines: [String]) async {
@@ -86,7 +101,9 @@ extension Rollout {
 
     func uncordon(_ machine: String) async throws {
         let isReplaced = lease.record.turns[machine]?.formerBoot != nil
-        try await watch.kubernetes("uncordoning \(machine)") { try await $0.uncordon(machine, isReplaced: isReplaced) }
+        try await watch.kubernetes("uncordoning \(machine)") { [watch] in
+            if try await $0.uncordon(machine, isReplaced: isReplaced) { watch.noticeReturnToBalancers() }
+        }
     }
 
     /// Deletes and launches the machines that are recorded as drained for that.

@@ -3,6 +3,8 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Eviction
+import FoundationEssentials
 import HTTP
 import KubeAPI
 import NodeBuilders
@@ -34,6 +36,9 @@ final class RolloutWatch {
     private var isUnanswered = false
     private let observer: any RolloutObserver
     private let elapsed: () -> Duration
+    private let drainClock: () -> Date
+    /// When a node has last gone back into load balancers.
+    private var lastReturn: Duration?
     private var lastRound = Duration.zero
     private var client: (drain: NodeDrain, since: Duration)?
     private var builtIn: Set<SystemWorkloads.Name>?
@@ -45,6 +50,7 @@ final class RolloutWatch {
     init(_ update: RollingUpdate, lease: RolloutLease, observer: any RolloutObserver) {
         (self.update, self.lease, self.observer) = (update, lease, observer)
         (cluster, elapsed) = (update.cluster, update.world.stopwatch())
+        drainClock = update.world.drainClock()
     }
 
     /// The machines in the cloud.
@@ -108,6 +114,16 @@ final class RolloutWatch {
         }
     }
 
+    func noticeReturnToBalancers() { lastReturn = elapsed() }
+
+    /// A step that gives load balancers the time to admit a node that is back, so that they are never without one.
+    func untilBalancersHaveSettled() -> RolloutStep {
+        RolloutStep { [self] in
+            guard let lastReturn, elapsed() - lastReturn < .seconds(Drain.registrationTime) else { return nil }
+            return "the last node is returning to the load balancers"
+        }
+    }
+
     /// Does something in Kubernetes as soon as it answers; nothing with `--cloudonly`.
     func kubernetes(_ attempt: String, _ body: @escaping (NodeDrain) async throws -> Void) async throws {
         let step = wait("\(attempt) did not succeed", within: update.options.validationTimeout) { drain in
@@ -132,7 +148,7 @@ final class RolloutWatch {
     /// Connects again before the client's certificate expires.
     func drain() async throws -> NodeDrain {
         if let client, elapsed() - client.since < .seconds(1800) { return client.drain }
-        let drain = NodeDrain(api: try await update.world.kubeAPI(of: cluster, in: update.repository))
+        let drain = NodeDrain(api: try await update.world.kubeAPI(of: cluster, in: update.repository), now: drainClock)
         client = (drain, elapsed())
         return drain
     }

@@ -3,7 +3,7 @@
 package struct TerminationSettings: Codable, Sendable, Equatable {
     /// Whether advice to move away only cordons the node, instead of draining it.
     package var cordonsOnAdvice = false
-    /// Whether the node is also taken out of the load balancers of Services.
+    /// Whether a node that is only cordoned also leaves the load balancers, as every drained one does.
     package var leavesLoadBalancers = false
     /// The seconds that each pod gets; `nil` for its own grace period.
     package var podGracePeriod: Int?

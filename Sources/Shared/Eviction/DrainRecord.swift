@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Core
+import FoundationEssentials
+import KubeAPI
+
+/// How far the drain of a node has come, so that whoever asks next can go on.
+///
+/// - Shape: JSON in the Node's annotation `kopslite.io/drain`, with times in seconds since 1970.
+package struct DrainRecord: Codable, Equatable {
+    package static let annotation = "kopslite.io/drain"
+
+    /// Whose drain it is; nobody else takes it back.
+    var owner: String
+    /// When the node has left the load balancers; `nil` if none has used it.
+    var leftBalancers: Int?
+    var hadVolumes: Bool
+    /// When the last pod has left, if a volume was still attached then.
+    var emptied: Int?
+
+    /// Whether load balancers will need time to use the node again.
+    package var concernsBalancers: Bool { leftBalancers != nil }
+
+    var text: JSONValue {
+        get throws {
+            let encoder = JSONEncoder()
+            encoder.outputFormatting = .sortedKeys
+            return .string(String(decoding: try encoder.encode(self), as: UTF8.self))
+        }
+    }
+}
+
+extension DrainRecord {
+    /// Returns `nil` if the node has none or a damaged one, so that the drain begins anew.
+    package init?(of node: JSONValue) {
+        guard let text = node.annotation(Self.annotation),
+            let record = try? JSONDecoder().decodeBounded(Self.self, from: Array(text.utf8))
+        else { return nil }
+        self = record
+    }
+}
