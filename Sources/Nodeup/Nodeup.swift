@@ -10,7 +10,7 @@ struct Nodeup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "nodeup",
         abstract: "Converge this machine to its declared state.",
-        discussion: "Exit status: 0 converged, 2 changes pending, 1 failed.",
+        discussion: "Exit status: 0 converged, 2 changes pending, 1 failed.\n\n" + Trace.help,
         version: Release.version,
         subcommands: [
             ApplyCommand.self, PlanCommand.self, FollowCommand.self, DriftCommand.self, RenewCommand.self,
@@ -25,12 +25,8 @@ struct Nodeup: AsyncParsableCommand {
         umask(0o022)
         EgressProxy.current = await MachineProxy.read(on: LiveNode())
         do {
-            var command = try parse(commandLine: Array(CommandLine.arguments.dropFirst()))
-            if var command = command as? any AsyncParsableCommand {
-                try await command.run()
-            } else {
-                try command.run()
-            }
+            let verbosity = try Verbosity(in: Array(CommandLine.arguments.dropFirst()))
+            try await Trace.$current.withValue(.ofAgent(verbosity)) { try await execute(verbosity.arguments) }
         } catch let exit as ExitCode {
             Self.exit(withError: exit)
         } catch {
@@ -39,6 +35,15 @@ struct Nodeup: AsyncParsableCommand {
                 ErrorReport(error).text(usage: exitCode(for: error) == .validationFailure ? message(for: error) : nil)
             )
             Self.exit(withError: ExitCode.failure)
+        }
+    }
+
+    private static func execute(_ arguments: [String]) async throws {
+        var command = try parse(commandLine: arguments)
+        if var command = command as? any AsyncParsableCommand {
+            try await command.run()
+        } else {
+            try command.run()
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Core
+import NodeOS
 
 /// Runs etcd, the API server and the add-ons of a control-plane machine.
 @main
@@ -8,15 +9,19 @@ struct Protokube: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "protokube",
         abstract: "Run etcd, the API server and the add-ons of a control-plane machine.",
+        discussion: Trace.help,
         version: Release.version,
         subcommands: [RunCommand.self, EtcdCommand.self, DiscoveryCommand.self, AddonsCommand.self],
         defaultSubcommand: RunCommand.self
     )
 
     static func main() async {
-        let arguments = Array(CommandLine.arguments.dropFirst())
-        if let unknown = unknownCommand(in: arguments) { exit(withError: unknown) }
-        await main(arguments)
+        let verbosity: Verbosity
+        do { verbosity = try Verbosity(in: Array(CommandLine.arguments.dropFirst())) } catch {
+            exit(withError: ValidationError("\(error.message); \(error.hint ?? "")"))
+        }
+        if let unknown = unknownCommand(in: verbosity.arguments) { exit(withError: unknown) }
+        await Trace.$current.withValue(.ofAgent(verbosity)) { await main(verbosity.arguments) }
     }
 
     /// The usage error for a command that does not exist; `nil` if there is none.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
+import Core
 import Subprocess
 import SystemPackage
 
@@ -7,6 +8,11 @@ import SystemPackage
 enum Program {
     /// Runs a program without a shell, and returns its exit status; 128 plus the signal's number if one has ended it.
     static func run(_ arguments: [String], _ variables: [String: String]) async throws -> Int32 {
+        let title = Secrets.hidden(inArguments: arguments)
+        return try await Trace.program(title, { try await execute(arguments, variables) }, status: { Int($0) })
+    }
+
+    private static func execute(_ arguments: [String], _ variables: [String: String]) async throws -> Int32 {
         let additions = variables.reduce(into: [Environment.Key: String?]()) {
             $0[Environment.Key(stringLiteral: $1.key)] = $1.value
         }

@@ -8,6 +8,7 @@ struct Root: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "kopslite",
         abstract: "Create and operate Kubernetes clusters from a state store.",
+        discussion: Trace.help,
         version: Release.version,
         subcommands: [
             CreateCommand.self, EditCommand.self, SetCommand.self, UnsetCommand.self, ReplaceCommand.self,
@@ -54,7 +55,11 @@ struct Runner: Sendable {
             if let command = command as? any ContextCommand {
                 let display = ActivityDisplay(on: context.console)
                 context.console = display.console
-                try await Activity.$listener.withValue(display) { try await command.run(in: context) }
+                let level = invocation.verbosity.level(or: context.world.environment[Trace.variable])
+                let trace = Trace(level: level) { [console = context.console] in console.note($0) }
+                try await Trace.$current.withValue(trace) {
+                    try await Activity.$listener.withValue(display) { try await command.run(in: context) }
+                }
             } else {
                 try command.run()
             }

@@ -6,9 +6,9 @@ extension CommandTable {
     /// - Source: kops v1.36.2 `docs/cli`, and for the older spellings that folder from 1.11 on.
     static let rows = """
         *
-          --name= --state= --config=
-          -v,--v= --alsologtostderrthreshold= --legacy_stderr_threshold_behavior ~ kopslite has no levels of logging
-          old --logtostderr --alsologtostderr --stderrthreshold= --vmodule= --log_backtrace_at= --one_output ~ kopslite has no levels of logging
+          --name= --state= --config= -v,--v=
+          --alsologtostderrthreshold= --legacy_stderr_threshold_behavior ~ only -v chooses what is logged
+          old --logtostderr --alsologtostderr --stderrthreshold= --vmodule= --log_backtrace_at= --one_output ~ only -v chooses what is logged
           old --log_dir= --log_file= --log_file_max_size= --add_dir_header --skip_headers --skip_log_headers ~ messages go to standard error
         completion bash > --generate-completion-script bash
           --no-descriptions = the completions for bash have none

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
+import Core
 
 /// A command line as kops' parser reads it, in the words that this program's parser takes.
 struct Invocation {
     /// The names of the command and of those above it, without aliases.
     private(set) var path: [String] = []
     private(set) var warnings: [String] = []
+    let verbosity: Verbosity
     private var rest: [String] = []
 
     var arguments: [String] { path + rest }
@@ -20,7 +22,9 @@ struct Invocation {
         ).commands[0].options + table.commands[0].options
 
     /// - Throws: ``CommandFailure`` for a command or an option that is refused.
-    init(_ typed: [String], in dialect: Dialect) throws {
+    init(_ line: [String], in dialect: Dialect) throws {
+        verbosity = try Verbosity(in: line)
+        let typed = verbosity.arguments
         let own = typed.prefix { $0 != "--" }
         var words = own.map(Word.init)
         var command: any ParsableCommand.Type = Root.self

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Synchronization
 public import SystemPackage
 
@@ -99,6 +100,19 @@ public final class CurlClient: HTTPClient {
     }
 
     private func perform(_ request: HTTPRequest, source: FilePath? = nil, sink: Sink) async throws -> HTTPResponse {
+        guard let trace = Trace.current else { return try await transfer(request, source: source, sink: sink) }
+        let traced = TracedRequest(request: request)
+        do {
+            let response = try await transfer(request, source: source, sink: sink)
+            traced.record(response, in: trace)
+            return response
+        } catch {
+            traced.record(error, in: trace)
+            throw error
+        }
+    }
+
+    private func transfer(_ request: HTTPRequest, source: FilePath?, sink: Sink) async throws -> HTTPResponse {
         let ticket = CancellationFlag()
         return try await withTaskCancellationHandler {
             try Task.checkCancellation()

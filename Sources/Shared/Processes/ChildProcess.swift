@@ -42,6 +42,7 @@ public final class ChildProcess: Sendable {
         let words = ["setpriv", "--pdeathsig", "KILL", "--", program.string] + arguments
         let variables = environment.merging(["PATH": SubprocessRunner.path]) { given, _ in given }
             .map { "\($0.key)=\($0.value)" }.sorted()
+        let start = ContinuousClock.now
         let error = await withCheckedContinuation { (started: CheckedContinuation<Int32, Never>) in
             BlockingThread.start {
                 let error = child.spawn(words, variables, log)
@@ -51,6 +52,8 @@ public final class ChildProcess: Sendable {
                 started.resume(returning: number)
             }
         }
+        let title = "run \(Secrets.hidden(inArguments: [program.string] + arguments))"
+        Trace.current?.record(Trace.Entry(title, error == 0 ? "started" : "not started", since: start))
         guard error == 0 else {
             throw Failure(
                 .transient,

@@ -16,7 +16,10 @@ public struct SubprocessRunner: CommandRunner {
 
     /// Runs a command to completion (``CommandRunner``).
     public func result(of command: Command) async throws -> CommandResult {
-        try await LongOperation.within(command.timeout) { try await limitedResult(of: command) }
+        let run = { try await LongOperation.within(command.timeout) { try await limitedResult(of: command) } }
+        guard Trace.current != nil else { return try await run() }
+        let title = Secrets.hidden(inArguments: [command.program] + command.arguments)
+        return try await Trace.program(title, run, status: { Int($0.code) }, errors: \.lastErrors)
     }
 
     private func limitedResult(of command: Command) async throws -> CommandResult {

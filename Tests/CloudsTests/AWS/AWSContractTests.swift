@@ -17,8 +17,9 @@ struct AWSContractTests {
 
         init(_ bench: AWSBench) {
             let wire = CloudWire { (AWSWire.action(of: $0), AWSWire.isWrite(AWSWire.action(of: $0))) }
+            let planted = ["AWS_SECRET_ACCESS_KEY": "planted-secret", "AWS_SESSION_TOKEN": "planted/token+1"]
             self.bench = bench
-            world = CloudWorld(wire: wire, store: bench.store, variables: bench.environment)
+            world = CloudWorld(wire: wire, store: bench.store, variables: bench.environment.merging(planted) { $1 })
         }
 
         func objects() async throws -> [String] { try await bench.left() }

@@ -41,6 +41,8 @@ enum CallFault: Sendable {
     case unanswered(String)
     /// Every call that writes is refused with a status, and with ``CloudWire/reason``.
     case refused(status: Int)
+    /// Every call goes to a server that rejects its credentials, and repeats them.
+    case rejected(by: String)
 }
 
 /// The laws that hold in every cloud. Each starts with a cloud in which the cluster has nothing.
@@ -55,6 +57,8 @@ struct CloudContract<Judge: CloudJudge> {
         #expect(try await judge.objects() == before, "the plan has changed something")
         // This host takes no calls, and no controller makes anything on it.
         let remote = (judge as? any CommandJudge).map(RemoteCloudLaws.init)
+        remote?.judge.world.wire.secrets.begin()
+        try await remote?.checkRejections()
         try await remote?.checkRefusals()
         try await converge()
         #expect(try await judge.objects().count > before.count)
@@ -62,6 +66,7 @@ struct CloudContract<Judge: CloudJudge> {
         try await checkDrifts()
         try await remote?.checkUnansweredListings()
         let volume = try await remote?.deleteAfterUse()
+        remote?.judge.world.wire.secrets.end()
         if remote == nil { try await judge.delete(with: nil) }
         #expect(try await judge.objects().filter { line in volume.map(line.contains) != true } == before)
         #expect(try await others() == theirs)

@@ -26,6 +26,7 @@ final class CloudWire: HTTPClient {
 
     private let state = Mutex(State())
     private let curl = CurlClient()
+    let secrets = TracedSecrets()
     let identify: @Sendable (HTTPRequest) -> (call: String, isWrite: Bool)
 
     /// `identify` tells the calls apart that each fail once.
@@ -43,6 +44,7 @@ final class CloudWire: HTTPClient {
             return try RepositoryHTTP.official(request) ?? RepositoryHTTP(lacking: ["/kopslite/"]).send(request)
         }
         let (call, isWrite) = identify(request)
+        secrets.note(request)
         let (fault, isFirst, earlier) = state.withLock { state in
             defer { state.writes += isWrite ? 1 : 0 }
             state.calls.append(call)
@@ -54,6 +56,10 @@ final class CloudWire: HTTPClient {
         case .failingOnce where isFirst: return HTTPResponse(status: 503)
         case .unanswered(call): return HTTPResponse(status: 503)
         case .refused(let status) where isWrite: return Self.refusal(of: request, with: status)
+        case .rejected(let url):
+            var echoed = request
+            echoed.url = url + "/" + request.url.trimmingPrefix(/http:..[^\/]+.?/)
+            return try await curl.send(echoed)
         case .lostOnce where isFirst:
             _ = try await curl.send(request)
             throw FetchError(.transient, code: "timeout", "\(call) timed out")
@@ -131,9 +137,12 @@ struct CloudWorld: World {
         let transcript = Transcript()
         let context = CommandContext(world: self, console: transcript.console()) { _ in Array(input.utf8) }
         let code = await Runner(context: context, parse: ParsedCommands.parse).run(
-            line.split(separator: " ").map(String.init)
+            line.split(separator: " ").map(String.init) + (wire.secrets.isTracing ? ["-v", "10"] : [])
         )
-        guard code == 0 else { throw Refusal(description: "\(line): \(transcript.notes)") }
+        wire.secrets.check(transcript.output + transcript.notes, of: line, in: environment)
+        let notes = transcript.notes.split(separator: "\n", omittingEmptySubsequences: false)
+            .filter { !$0.hasPrefix("trace: ") }.joined(separator: "\n")
+        guard code == 0 else { throw Refusal(description: "\(line): \(notes)") }
         return transcript.output
     }
 

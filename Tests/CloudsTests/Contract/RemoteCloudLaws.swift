@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import NodeTesting
+import TestSupport
 import Testing
 
 @testable import CommandTesting
@@ -26,6 +27,14 @@ struct RemoteCloudLaws {
             let said = refusal?.description ?? ""
             let lines = said.split(separator: "\n").filter { $0.contains(CloudWire.reason) }
             #expect(!lines.isEmpty && lines.contains { $0.contains("waiting: ") } == waits, "\(said)")
+        }
+    }
+
+    /// ``TracedSecrets`` judges what the command prints.
+    func checkRejections() async throws {
+        try await ServerProcess.run(TestPaths.server("rejecting")) { server in
+            let url = try server.url
+            await #expect(throws: CloudWorld.Refusal.self) { try await judge.update(with: .rejected(by: url)) }
         }
     }
 

@@ -20,7 +20,7 @@ extension TicketJudge {
     static let digitalOcean = TicketJudge(
         testDescription: "digitalocean",
         server: { python("Tests/servers/digitalocean") },
-        variables: { ["DIGITALOCEAN_API_URL": $0, "DIGITALOCEAN_ACCESS_TOKEN": "operator"] },
+        variables: { ["DIGITALOCEAN_API_URL": $0, "DIGITALOCEAN_ACCESS_TOKEN": "planted-token"] },
         options: "--cloud digitalocean --zones nyc1 --image debian-12-x64",
         everything:
             "--api-loadbalancer-type public --dns-zone example.com --ssh-public-key key --admin-access 192.0.2.0/24 --ssh-access ::/0",

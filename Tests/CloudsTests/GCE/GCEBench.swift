@@ -27,7 +27,7 @@ struct GCEBench: Sendable {
     var world: CloudWorld
 
     private init(endpoint: String) {
-        var variables = ["CLOUDSDK_AUTH_ACCESS_TOKEN": "operator"]
+        var variables = ["CLOUDSDK_AUTH_ACCESS_TOKEN": "planted-token"]
         for service in ["compute/v1", "storage/v1", "dns/v1", "iam", "cloudresourcemanager", "secretmanager", "oauth2"]
         {
             variables["CLOUDSDK_API_ENDPOINT_OVERRIDES_\(service.prefix { $0 != "/" }.uppercased())"] =

@@ -21,7 +21,7 @@ extension TicketJudge {
         server: { python("Tests/servers/openstack") },
         variables: {
             [
-                "OS_AUTH_URL": "\($0)/identity", "OS_USERNAME": "demo", "OS_PASSWORD": "secret",
+                "OS_AUTH_URL": "\($0)/identity", "OS_USERNAME": "demo", "OS_PASSWORD": "planted-password",
                 "OS_PROJECT_NAME": "demo", "OS_USER_DOMAIN_NAME": "Default", "OS_PROJECT_DOMAIN_NAME": "Default",
             ]
         },

@@ -25,7 +25,7 @@ extension TicketJudge {
         server: { [try await simulator.value] },
         variables: {
             [
-                "GOVC_URL": "\($0)/sdk", "GOVC_USERNAME": "operator", "GOVC_PASSWORD": "secret",
+                "GOVC_URL": "\($0)/sdk", "GOVC_USERNAME": "operator", "GOVC_PASSWORD": "planted-password",
                 "GOVC_DATACENTER": "dc", "GOVC_DATASTORE": "store",
             ]
         },

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
+import Core
 import TestSupport
 import Testing
 
@@ -33,7 +34,9 @@ struct CommandTableTests {
         }
         for option in command.options + inherited.flatMap(\.options) {
             for name in option.names {
-                let word = name + (option.value.map { $0.count < 2 ? "=1h" : "=\($0)" } ?? "")
+                let word =
+                    name
+                    + (option.value.map { $0.count < 2 ? (option.names.last == "--v" ? "=4" : "=1h") : "=\($0)" } ?? "")
                 if case .refused = option.treatment {
                     #expect(throws: CommandFailure.self) { try Invocation(line(of: command) + [word], in: .kops) }
                     continue
@@ -49,7 +52,9 @@ struct CommandTableTests {
                 case .ignored:
                     #expect(after.warnings.count == bare.warnings.count + 1 && after.arguments == bare.arguments)
                 case .implied: #expect(after.arguments == bare.arguments)
-                default: #expect(after.arguments != bare.arguments && after.warnings == bare.warnings, "\(word)")
+                default:
+                    let hasEffect = after.arguments != bare.arguments || after.verbosity.level != bare.verbosity.level
+                    #expect(hasEffect && after.warnings == bare.warnings, "\(word)")
                 }
             }
         }

@@ -15,13 +15,13 @@ struct AWSError: Error {
         (self.service, self.action, status) = (service, action, response.status)
         if let json = try? JSONValue(parsing: response.body) {
             code = String(json["__type"]?.string?.split(separator: "#").last ?? "")
-            message = (json["message"] ?? json["Message"])?.string ?? ""
+            message = Secrets.withoutEcho((json["message"] ?? json["Message"])?.string ?? "")
         } else {
             let answer = AWSAnswer(parsing: response.body)
             let error = answer.list("Errors").first ?? answer.part("Error")
             (code, message) =
                 answer.list("Messages").first.map { ("InvalidChangeBatch", $0.text) } ?? (
-                    error["Code"], error["Message"]
+                    error["Code"], Secrets.withoutEcho(error["Message"])
                 )
         }
     }

@@ -22,7 +22,12 @@ public struct OpenSSH: RemoteShell {
     ///
     /// - Throws: `Failure` `ssh-failed`.
     public func execute(_ arguments: [String], at login: SSHLogin, input: [UInt8]) async throws -> Execution {
-        let end = try await ssh(commandLine(arguments, at: login), input: input)
+        let end = try await Trace.program(
+            "ssh \(login.address) \(Secrets.hidden(inArguments: arguments))",
+            { try await ssh(commandLine(arguments, at: login), input: input) },
+            status: \.status,
+            errors: { $0.errorLines.suffix(3).joined(separator: " | ") }
+        )
         // ssh(1) reserves this status for its own errors.
         guard end.status == 255 else { return end }
         throw Failure(

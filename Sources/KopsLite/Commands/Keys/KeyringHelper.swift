@@ -33,14 +33,18 @@ struct KeyringHelper: KeyringVault {
     }
 
     private func run(_ verb: String, input: [UInt8], replacing digest: String? = nil) async throws -> [UInt8] {
-        let result = try await Subprocess.run(
-            .path("/bin/sh"),
-            arguments: ["-c", "\(command) \"$@\"", "sh", verb, cluster],
-            environment: .inherit.updating(["KOPSLITE_KEYRING_REPLACES": digest ?? ""]),
-            input: .array(input),
-            output: .bytes(limit: 1 << 20),
-            error: .currentStandardError
-        )
+        let result = try await Trace.program("\(place()) \(verb) \(cluster)") {
+            try await Subprocess.run(
+                .path("/bin/sh"),
+                arguments: ["-c", "\(command) \"$@\"", "sh", verb, cluster],
+                environment: .inherit.updating(["KOPSLITE_KEYRING_REPLACES": digest ?? ""]),
+                input: .array(input),
+                output: .bytes(limit: 1 << 20),
+                error: .currentStandardError
+            )
+        } status: {
+            if case .exited(let code) = $0.terminationStatus { Int(code) } else { 128 }
+        }
         guard result.terminationStatus.isSuccess else {
             throw CommandFailure(
                 "\(place()) has failed to \(verb) the keyring of \(cluster)",

@@ -40,14 +40,18 @@ struct CredentialProgram {
         }
         let (status, output): (TerminationStatus, [UInt8])
         do {
-            let result = try await Subprocess.run(
-                program.contains("/") ? .path(FilePath(program)) : .name(program),
-                arguments: Arguments(Array(arguments.dropFirst())),
-                environment: .custom(variables),
-                input: .currentStandardInput,
-                output: .bytes(limit: 1 << 20),
-                error: .currentStandardError
-            )
+            let result = try await Trace.program(program) {
+                try await Subprocess.run(
+                    program.contains("/") ? .path(FilePath(program)) : .name(program),
+                    arguments: Arguments(Array(arguments.dropFirst())),
+                    environment: .custom(variables),
+                    input: .currentStandardInput,
+                    output: .bytes(limit: 1 << 20),
+                    error: .currentStandardError
+                )
+            } status: {
+                if case .exited(let code) = $0.terminationStatus { Int(code) } else { 128 }
+            }
             (status, output) = (result.terminationStatus, result.standardOutput)
         } catch let error where !(error is CancellationError) {
             throw CredentialFailure("\(program) cannot be run", hint: hint)

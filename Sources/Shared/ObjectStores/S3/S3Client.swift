@@ -48,7 +48,7 @@ final class S3Client: Sendable {
             self.response = response
             guard response.status >= 300, let error = XMLElement(parsing: response.body)?.first("Error") else { return }
             code = error["Code"]
-            message = error["Message"]
+            message = error["Message"].map(Secrets.withoutEcho)
             serverTime = error["ServerTime"]
         }
 

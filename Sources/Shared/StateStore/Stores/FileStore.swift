@@ -45,16 +45,22 @@ public struct FileStore: StateStore {
     /// An object's bytes and version; `nil` if it does not exist.
     public func read(_ key: StoreKey) async throws -> StoredObject? {
         let place = try Place(key)
-        return try reporting(key) {
-            guard let parent = try StoreDirectory(root: directory).descend(place.parents, create: false) else {
-                return nil
+        return try await tracing("read", key) {
+            try reporting(key) {
+                guard let parent = try StoreDirectory(root: directory).descend(place.parents, create: false) else {
+                    return nil
+                }
+                return try stored(place.name, in: parent)
             }
-            return try stored(place.name, in: parent)
         }
     }
 
     /// The keys below a prefix, sorted, at any depth.
     public func list(_ prefix: StoreKey) async throws -> [StoreKey] {
+        try await tracing("list", prefix) { try keys(below: prefix) }
+    }
+
+    private func keys(below prefix: StoreKey) throws -> [StoreKey] {
         try reporting(prefix) {
             let root = try StoreDirectory(root: directory)
             guard let (last, before) = prefix.parts.last.map({ ($0, prefix.parts.dropLast()) }) else {
@@ -75,6 +81,10 @@ public struct FileStore: StateStore {
         to key: StoreKey,
         when condition: WriteCondition
     ) async throws -> ObjectVersion {
+        try await tracing("write", key) { try await put(bytes, at: key, when: condition) }
+    }
+
+    private func put(_ bytes: [UInt8], at key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
         let place = try Place(key)
         do {
             // Another writer may prune the directory at any moment before it has a file.
@@ -128,6 +138,10 @@ public struct FileStore: StateStore {
 
     /// Removes an object if the condition holds; a missing object is not an error.
     public func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
+        try await tracing("remove", key) { try await delete(key, when: condition) }
+    }
+
+    private func delete(_ key: StoreKey, when condition: WriteCondition) async throws {
         let place = try Place(key)
         let found = try reporting(key) { try StoreDirectory(root: directory).descend(place.parents, create: false) }
         guard let parent = found else { return }
@@ -201,6 +215,22 @@ public struct FileStore: StateStore {
                 url: url,
                 reason: "\(key.parts.isEmpty ? "" : "\(key): ")\(failure.call): \(failure.errno)"
             )
+        }
+    }
+
+    private func tracing<Value>(_ verb: String, _ key: StoreKey, _ body: () async throws -> Value) async throws -> Value
+    {
+        guard let trace = Trace.current else { return try await body() }
+        let start = ContinuousClock.now
+        do {
+            let value = try await body()
+            trace.record(Trace.Entry("\(verb) \(url)/\(key)", "done", since: start))
+            return value
+        } catch {
+            var entry = Trace.Entry("\(verb) \(url)/\(key)", "failed", since: start)
+            entry.hasFailed = true
+            trace.record(entry) { "\(error)" }
+            throw error
         }
     }
 }

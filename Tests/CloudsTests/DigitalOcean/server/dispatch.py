@@ -34,7 +34,7 @@ def parse_body(request):
 
 
 def admit(request):
-    if request.headers.get('Authorization') != 'Bearer operator':
+    if request.headers.get('Authorization') not in ('Bearer operator', 'Bearer planted-token'):
         raise Failure(401, 'Unable to authenticate you')
     every = world.settings['rateLimitEvery']
     if every and world.requests % every == 0:

@@ -61,7 +61,7 @@ def visible(path):
 
 def authenticate(call):
     scheme, _, token = call.request.headers.get('Authorization', '').partition(' ')
-    caller = (OPERATOR if token == 'operator' else world.tokens.get(token)) if scheme == 'Bearer' else None
+    caller = (OPERATOR if token in ('operator', 'planted-token') else world.tokens.get(token)) if scheme == 'Bearer' else None
     if not caller or 'scopes' in caller and not account_path(caller['email']):
         reason, problem = ('authError', 'had invalid authentication credentials') if token else ('required', 'is missing required authentication credential')
         message = f'Request {problem}. Expected OAuth 2 access token, login cookie or other valid authentication credential.'

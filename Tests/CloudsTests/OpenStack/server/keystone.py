@@ -43,7 +43,7 @@ def authenticate(auth):
     if identity['methods'] != ['password']:
         raise unauthorized()
     user = check(identity['password'], {'user': {'id': str, 'name': str, 'password': str, 'domain': dict}}, ['user'])['user']
-    if not is_demo(user, USER) or user.get('password') != 'secret':
+    if not is_demo(user, USER) or user.get('password') not in ('secret', 'planted-password'):
         raise unauthorized()
     if 'scope' in auth and not ('project' in auth['scope'] and is_demo(auth['scope']['project'], PROJECT)):
         raise unauthorized()

@@ -34,7 +34,7 @@ func createInventory() error {
 		return err
 	}
 	objects := simulator.Map
-	model.Service.Listen = &url.URL{User: url.UserPassword("operator", "secret")}
+	model.Service.Listen = &url.URL{User: url.UserPassword("operator", "planted-password")}
 	model.Service.RegisterSDK(objects)
 	objects.Put(relay)
 
