@@ -13,7 +13,8 @@ struct TraceTests {
         var all: [String] { lines.withLock { $0 } }
 
         func trace(_ level: Int) throws -> Trace {
-            try #require(Trace(level: level) { [self] line in lines.withLock { $0.append(line) } })
+            let trace = Trace(level: level) { [self] line in lines.withLock { $0.append(line) } }
+            return try #require(trace)
         }
     }
 

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import Platform
 import StateStore
 import TestSupport
 import Testing
@@ -81,8 +82,8 @@ struct AWSTerminationTests {
         let handler = TerminationHandler(
             source: TerminationQueue(Self.queue, of: Self.cluster, client: aws),
             cordon: { _, _ in },
-            drain: { node, _ in
-                drained.value = (drained.value ?? []) + [node]
+            drain: { machine, _ in
+                drained.value = (drained.value ?? []) + [machine.id]
                 return nil
             },
             uncordon: { _, _ in },
