@@ -41,6 +41,12 @@ struct SkippedMinorTests {
         #expect(skipped?.remedy.contains(remedy) == true)
     }
 
+    @Test(arguments: ["{}", "{version: 1.17.18}"]) func anUpgradeOfKubernetesSeesTheStep(settings: String) throws {
+        let old = try SampleSpecs.resolved("networking: {cilium: \(settings)}", kubernetes: "1.29.0")
+        let new = try SampleSpecs.resolved("networking: {cilium: \(settings)}", kubernetes: "1.30.0")
+        #expect((SkippedMinor.first(from: old, to: new) != nil) == (settings == "{}"))
+    }
+
     /// Clusters that do not state a version would move with an upgrade of kopslite alone.
     @Test(arguments: [("1.29.0", "1.16.19"), ("1.34.3", "1.18.6")])
     func furtherReleasesOfCiliumMoveNoCluster(kubernetes: String, version: String) throws {

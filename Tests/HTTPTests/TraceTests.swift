@@ -74,7 +74,8 @@ struct TraceTests {
     @Test func aRejectedSignatureIsCutBeforeItsBytes() throws {
         let bytes = Self.token.utf8.map { String($0, radix: 16) }.joined(separator: " ")
         let body = "<Error><Code>SignatureDoesNotMatch</Code><CanonicalRequestBytes>\(bytes)</CanonicalRequestBytes>"
-        let line = try shown(HTTPRequest(url: "https://a.test/"), answering: body)
+        let headers = [("Authorization", "AWS4-HMAC-SHA256 Credential=me/today, Signature=0123456789")]
+        let line = try shown(HTTPRequest(url: "https://a.test/", headers: headers), answering: body)
         #expect(line.hasSuffix("<Code>SignatureDoesNotMatch</Code>(hidden)"))
     }
 
@@ -88,6 +89,16 @@ struct TraceTests {
             Secrets.hidden(inArguments: words).replacing(Secrets.mask, with: "*")
                 == "ctr --user * --token=* --password * -c * https://* /x/y *"
         )
+    }
+
+    @Test(arguments: ["--user=me:hunter2", "--set-string=admin=hunter2", "PASSWORD=hunter2"])
+    func aValueInTheSameWordIsHiddenToo(word: String) {
+        #expect(!Secrets.hidden(inArguments: ["ctr", "images", "pull", word]).contains("hunter2"))
+    }
+
+    @Test func aKeyIsHiddenWhereverItHasItsSlashes() {
+        let text = "ZONE_RESOURCE_POOL_EXHAUSTED InvalidParameterCombination projects/demo/zones/us-central1-a/disks/a"
+        #expect(Secrets.hidden(in: "\(text) q8Zr+Kd93mXw/LpT4vBn7Ys+Hc2eGu/Wf5aJi1oN0xA=") == "\(text) (hidden)")
     }
 
     @Test(.tier(.integration)) func realRequestsAreTracedWithTheirRetries() async throws {

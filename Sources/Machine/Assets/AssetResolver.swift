@@ -179,6 +179,16 @@ package struct AssetResolver {
         let response = try await read(url, http: http)
         // Only a file repository says so of a missing file; GitHub does when it limits requests.
         guard response.status != 403 else { throw FetchError.status(403, method: "GET", url: url) }
+        // A list may lack a file, but a page without any digest comes from a proxy or a site in trouble.
+        let lines = String(decoding: response.body, as: UTF8.self).lowercased().split(whereSeparator: \.isNewline)
+        if response.status == 200, !lines.contains(where: { String($0.prefix(64)).isSHA256 }) {
+            throw FetchError(
+                .transient,
+                code: "digest-damaged",
+                "\(FetchError.shown(url)) contains no SHA-256",
+                hint: "try again"
+            )
+        }
         return digest(of: path, in: response)
     }
 
@@ -252,7 +262,7 @@ package struct AssetResolver {
                 .transient,
                 code: "repository-unavailable",
                 "\(FetchError.shown(url)) returned HTTP status \(response.status)",
-                hint: "try again, or use another --file-repository"
+                hint: "try again, or name another file repository in spec.assets.fileRepository"
             )
         }
     }

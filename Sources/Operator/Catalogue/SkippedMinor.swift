@@ -33,6 +33,19 @@ package struct SkippedMinor {
         return nil
     }
 
+    /// The same between what two specs ask for.
+    package static func first(from old: ResolvedCluster, to new: ResolvedCluster) -> Self? {
+        func index(of cluster: ResolvedCluster) -> AddonIndex {
+            var index = AddonIndex()
+            for addon in Catalogue.standard.addons(of: cluster, keepsDefault: { _ in false }) where addon.isManaged {
+                index.addons[Addon.Origin.catalogue.key(of: addon.name), default: AddonIndex.Entry()].version =
+                    addon.version
+            }
+            return index
+        }
+        return first(from: index(of: old), to: index(of: new), in: .standard, spec: new.cluster.spec)
+    }
+
     private static func version(_ text: String?) -> KubernetesVersion? {
         text.flatMap { KubernetesVersion(reported: $0) }
     }

@@ -23,6 +23,15 @@ package enum CurrentRelease: CaseIterable, Sendable {
 
     package var version: String { releases[0] }
 
+    /// What a new cluster tries in turn, since a file repository may have been filled for an earlier release of kopslite.
+    package var candidates: [String] {
+        switch self {
+        case .containerd: [version, "2.3.4"]
+        case .etcd: [version, "3.5.34"]
+        case .runc, .cniPlugins: [version]
+        }
+    }
+
     /// The program's name in messages.
     package var title: String { self == .cniPlugins ? "CNI plugins" : "\(self)" }
 
@@ -34,7 +43,8 @@ package enum CurrentRelease: CaseIterable, Sendable {
     }
 
     /// Names the release in a cluster that leaves the choice open.
-    package func declare(in cluster: inout Cluster) {
+    package func declare(in cluster: inout Cluster, version chosen: String? = nil) {
+        let version = chosen ?? self.version
         guard cluster.spec.kubernetesVersion.minor >= Self.firstMinor else { return }
         switch self {
         case .containerd, .runc:

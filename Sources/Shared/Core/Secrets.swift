@@ -44,9 +44,9 @@ package enum Secrets {
     package static func hidden(inArguments words: [String]) -> String {
         let shown = words.enumerated().map { index, word -> String in
             let before = index > 0 ? words[index - 1] : ""
-            let takesSecret = before == "--user" || before.hasPrefix("-") && !before.contains("=") && isName(before)
-            if takesSecret || word.contains(where: \.isWhitespace) { return mask }
-            if let sign = word.firstIndex(of: "="), isName(word[..<sign]) { return word[...sign] + mask }
+            let isValue = before.hasPrefix("-") && !before.contains("=") && takesSecret(before)
+            if isValue || word.contains(where: \.isWhitespace) { return mask }
+            if let sign = word.firstIndex(of: "="), takesSecret(String(word[..<sign])) { return word[...sign] + mask }
             // A URL may have a password or a signature.
             if let scheme = word.firstRange(of: "://"), word.contains(where: "@?".contains) {
                 return word[..<scheme.upperBound] + mask
@@ -56,15 +56,19 @@ package enum Secrets {
         return shown.joined(separator: " ")
     }
 
+    /// A user comes with a password, and a chart's values may be anything.
+    private static func takesSecret(_ option: String) -> Bool {
+        isName(option) || ["--user", "-u"].contains(option) || option.hasPrefix("--set")
+    }
+
     private static func isEncoding(_ character: Character) -> Bool {
         character.isASCII && (character.isLetter || character.isNumber || "+/=%_-".contains(character))
     }
 
     /// The IDs of resources are shorter or have dashes, and the names of errors have no digits and few capitals.
     private static func looksRandom(_ run: Substring) -> Bool {
-        run.split { !$0.isLetter && !$0.isNumber }.contains { piece in
-            piece.count >= 20
-                && (piece.contains(where: \.isNumber) || piece.count(where: \.isUppercase) * 3 > piece.count)
-        }
+        let hasBothCases = run.count(where: \.isUppercase) * 4 > run.count && run.contains(where: \.isLowercase)
+        if run.count >= 20, hasBothCases { return true }
+        return run.split { !$0.isLetter && !$0.isNumber }.contains { $0.count >= 20 && $0.contains(where: \.isNumber) }
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import FoundationEssentials
 import KubeAPI
 
 /// The load balancers of a cluster's Services and Ingresses, which go on using a node that is only cordoned.
@@ -14,18 +15,51 @@ struct Balancers {
     static func excludes(_ node: JSONValue) -> Bool { node["metadata"]?["labels"]?[label]?.string != .none }
     static func isExcludedByDrain(_ node: JSONValue) -> Bool { node["metadata"]?["labels"]?[label] == ourValue }
 
-    /// Whoever may not look has to assume so.
-    func exist() async throws -> Bool {
-        guard let services = try await eviction.permittedList("/api/v1/services") else { return true }
-        if services.contains(where: { $0["spec"]?["type"] == "LoadBalancer" }) { return true }
-        guard let ingresses = try await eviction.permittedList("/apis/networking.k8s.io/v1/ingresses") else {
-            return true
-        }
-        return ingresses.contains { $0["status"]?["loadBalancer"]?["ingress"]?.array?.isEmpty == false }
+    /// What the load balancers mean for the drain of some nodes.
+    enum Situation {
+        case unused
+        /// They are better off with a drained node than with none.
+        case noOtherNode
+        /// Their health checks have not admitted any other node yet.
+        case onlyNewNodes
+        /// A Service is only reached through these nodes, so it would be down while a budget holds up its pods.
+        case onlyEndpoints
+        case used
     }
 
-    func haveNode(besides names: [String]) async throws -> Bool {
-        guard let nodes = try await eviction.permittedList("/api/v1/nodes") else { return true }
-        return nodes.contains { $0.isReady && !Self.excludes($0) && !names.contains($0.objectName) }
+    /// Whoever may not look has to assume that there are some.
+    func situation(of names: [String], at now: Int) async throws -> Situation {
+        guard let all = try await eviction.permittedList("/api/v1/services") else { return .used }
+        let services = all.filter { $0["spec"]?["type"] == "LoadBalancer" }
+        if services.isEmpty, try await !hasIngress() { return .unused }
+        guard let nodes = try await eviction.permittedList("/api/v1/nodes") else { return .used }
+        let others = nodes.filter { $0.isReady && !Self.excludes($0) && !names.contains($0.objectName) }
+        if others.isEmpty { return .noOtherNode }
+        if others.allSatisfy({ Self.isNew($0, at: now) }) { return .onlyNewNodes }
+        for service in services where service["spec"]?["externalTrafficPolicy"] == "Local" {
+            let hosts = try await hosts(of: service)
+            if !hosts.isEmpty, !others.contains(where: { hosts.contains($0.objectName) }) { return .onlyEndpoints }
+        }
+        return .used
+    }
+
+    private func hasIngress() async throws -> Bool {
+        let ingresses = try await eviction.permittedList("/apis/networking.k8s.io/v1/ingresses")
+        return ingresses?.contains { $0["status"]?["loadBalancer"]?["ingress"]?.array?.isEmpty == false } ?? true
+    }
+
+    /// The nodes with ready pods of a Service; Kubernetes 1.20 has only this API for that.
+    private func hosts(of service: JSONValue) async throws -> Set<String> {
+        let namespace = service["metadata"]?["namespace"]?.string ?? ""
+        let path = "/api/v1/namespaces/\(namespace)/endpoints?fieldSelector=metadata.name%3D\(service.objectName)"
+        let subsets = (try await eviction.permittedList(path) ?? []).flatMap { $0["subsets"]?.array ?? [] }
+        return Set(subsets.flatMap { $0["addresses"]?.array ?? [] }.compactMap { $0["nodeName"]?.string })
+    }
+
+    private static func isNew(_ node: JSONValue, at now: Int) -> Bool {
+        guard let text = node.readyCondition?["lastTransitionTime"]?.string,
+            let ready = try? Date(text, strategy: .iso8601)
+        else { return false }
+        return abs(Double(now) - ready.timeIntervalSince1970) < Double(Drain.registrationTime)
     }
 }

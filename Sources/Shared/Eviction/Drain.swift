@@ -78,13 +78,19 @@ package struct Drain {
     /// Takes the next step for some nodes.
     package func advance(_ names: [String]) async throws -> State {
         // All of them first, so that no pod moves from one to another.
-        var begun: [(name: String, node: JSONValue, record: DrainRecord)] = []
+        var begun: [(name: String, node: JSONValue, record: DrainRecord?)] = []
         for name in names {
             guard let node = try await node(name) else { continue }
             begun.append((name, node, try await begin(name, node, among: names)))
         }
         var states: [State] = []
-        for (name, node, record) in begun { states.append(try await advance(name, node, record)) }
+        for (name, node, record) in begun {
+            if let record {
+                states.append(try await advance(name, node, record))
+            } else {
+                states.append(.waiting("the load balancers are admitting the nodes that take over from \(name)"))
+            }
+        }
         let warnings = states.flatMap { if case .done(let warnings) = $0 { warnings } else { [String]() } }
         let blocked = states.first { if case .blocked = $0 { true } else { false } }
         return blocked ?? states.first { $0.reason != nil } ?? .done(warnings: warnings)
@@ -116,17 +122,25 @@ package struct Drain {
         return patch
     }
 
-    private func begin(_ name: String, _ node: JSONValue, among names: [String]) async throws -> DrainRecord {
+    /// Returns `nil` if the node has to stay in the load balancers a little longer.
+    private func begin(_ name: String, _ node: JSONValue, among names: [String]) async throws -> DrainRecord? {
         if node.isCordoned, let record = DrainRecord(of: node) { return record }
         var change = cordoning(node)
         var record = DrainRecord(owner: owner.name, hadVolumes: !AttachedVolumes.reported(by: node).isEmpty)
         if !Balancers.excludes(node) || Balancers.isExcludedByDrain(node) {
-            let balancers = Balancers(eviction: eviction)
-            let areUsed = node.isReady ? try await balancers.exist() : false
-            // Load balancers are better off with a drained node than with none.
-            let isLast = areUsed ? try await !balancers.haveNode(besides: names) : false
-            if !isLast { change.labels[Balancers.label] = Balancers.ourValue }
-            if areUsed, !isLast { record.leftBalancers = now }
+            let isAlive = isMachineRunning && node.isReady
+            switch isAlive ? try await Balancers(eviction: eviction).situation(of: names, at: now) : .unused {
+            case .onlyNewNodes:
+                try await apply(change, to: name)
+                return nil
+            case .noOtherNode: break
+            case .onlyEndpoints: record.evictsFirst = true
+            // An operator's own load balancer may follow the label.
+            case .unused: change.labels[Balancers.label] = Balancers.ourValue
+            case .used:
+                change.labels[Balancers.label] = Balancers.ourValue
+                record.leftBalancers = now
+            }
         }
         change.annotations[DrainRecord.annotation] = try record.text
         try await apply(change, to: name)
@@ -139,6 +153,14 @@ package struct Drain {
             return .waiting("\(name) is leaving the load balancers")
         }
         if let reason = try await eviction.evict(from: name) { return .blocked(reason) }
+        if isAlive, record.evictsFirst == true, record.leftBalancers == nil {
+            var next = record
+            next.leftBalancers = now
+            var change = NodeChange(annotations: [DrainRecord.annotation: try next.text])
+            change.labels[Balancers.label] = Balancers.ourValue
+            try await apply(change, to: name)
+            return .waiting("\(name) is leaving the load balancers")
+        }
         let volumes = try await AttachedVolumes(eviction: eviction).names(on: name, node, record)
         let list = "\(volumes.count == 1 ? "volume" : "volumes") \(volumes.joined(separator: ", "))"
         if isAlive, !volumes.isEmpty, isWithin(Self.detachTimeout, of: record.emptied ?? now) {

@@ -13,6 +13,8 @@ package struct DrainRecord: Codable, Equatable {
     var owner: String
     /// When the node has left the load balancers; `nil` if none has used it.
     var leftBalancers: Int?
+    /// Whether it leaves them only after its pods.
+    var evictsFirst: Bool?
     var hadVolumes: Bool
     /// When the last pod has left, if a volume was still attached then.
     var emptied: Int?

@@ -73,7 +73,9 @@ struct TracedRequest {
     private var secrets: [String] {
         var values = query.filter { !Self.harmless.contains($0.name) }.map(\.value)
         for (name, value) in request.headers where Secrets.isName(name) {
-            values += [value[...]] + value.split { " ,;=\"".contains($0) }.filter { $0.count > 6 }
+            let words = value.split { " ,;".contains($0) }
+            let assigned = words.map { $0.drop { $0 != "=" }.dropFirst().filter { $0 != "\"" }[...] }
+            values += [value[...]] + (words + assigned).filter { $0.count > 6 }
         }
         if isForm {
             values += Self.fields(in: text).filter { Secrets.isName($0.name) }.map(\.value)

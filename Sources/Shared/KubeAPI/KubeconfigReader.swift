@@ -73,11 +73,12 @@ package struct KubeconfigReader {
         for variable in plugin["env"]?.array ?? [] {
             environment[variable["name"]?.string ?? ""] = variable["value"]?.string
         }
-        let command = Command(
+        var command = Command(
             program.contains("/") ? resolved(program) : program,
             plugin["args"]?.array?.compactMap(\.scalarText) ?? [],
             environment: environment
         )
+        command.isConfidential = true
         let result = try await SubprocessRunner().result(of: command)
         guard result.code == 0, let status = (try? JSONValue(parsing: result.output))?["status"] else {
             throw refusal(

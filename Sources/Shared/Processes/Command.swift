@@ -17,6 +17,8 @@ public struct Command: Sendable, Equatable, CustomStringConvertible {
     package var errorLimit = 8192
     /// Whether it stays in this process's group, so that Ctrl-C reaches it; a timeout then ends only the program itself.
     package var isInForeground = false
+    /// Whether its arguments or its errors may have any secret, so that a trace shows only its name.
+    package var isConfidential = false
 
     /// Creates a command; the defaults allow two minutes and 1 MiB of output.
     public init(

@@ -18,6 +18,7 @@ public struct SubprocessRunner: CommandRunner {
     public func result(of command: Command) async throws -> CommandResult {
         let run = { try await LongOperation.within(command.timeout) { try await limitedResult(of: command) } }
         guard Trace.current != nil else { return try await run() }
+        if command.isConfidential { return try await Trace.program(command.program, run, status: { Int($0.code) }) }
         let title = Secrets.hidden(inArguments: [command.program] + command.arguments)
         return try await Trace.program(title, run, status: { Int($0.code) }, errors: \.lastErrors)
     }

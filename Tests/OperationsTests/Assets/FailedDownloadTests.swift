@@ -181,9 +181,10 @@ import Testing
     @Test func aMissingHelmIsFoundBeforeAnythingIsWritten() async throws {
         let bench = Bench()
         let options = "--networking cilium --kubernetes-version 1.34.3 --file-repository \(RepositoryHTTP.url)"
+        let before = await Set(bench.store.objects.keys)
         let created = await bench.run("create cluster demo.example.com \(options) --yes")
         #expect(created.code == 1 && created.notes.contains("helm is not installed"), "\(created.text)")
-        #expect(await bench.store.objects.isEmpty)
+        #expect(await Set(bench.store.objects.keys) == before)
         try await bench.succeed("create cluster demo.example.com \(options)")
     }
 }

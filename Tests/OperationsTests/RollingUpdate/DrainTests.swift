@@ -93,6 +93,32 @@ struct DrainTests {
         #expect(result.seconds == Drain.connectionTime)
     }
 
+    @Test func aSuccessorGetsTheTimeToPassItsHealthChecks() async throws {
+        let cluster = Cluster(balancer: true)
+        let ready = Date(timeIntervalSince1970: Double(cluster.time)).formatted(.iso8601)
+        let condition: JSONValue = ["type": "Ready", "status": "True", "lastTransitionTime": .string(ready)]
+        cluster.objects["/api/v1/nodes/b"]?["status"] = ["conditions": [condition]]
+        let result = try await cluster.run { #expect(cluster.isExcluded == ($0 > Drain.registrationTime)) }
+        #expect(result.seconds == Drain.registrationTime + Drain.connectionTime)
+    }
+
+    @Test(arguments: [["a"], ["a", "b"]]) func theOnlyEndpointOfALocalServiceIsEvictedFirst(
+        hosts: [String]
+    ) async throws {
+        let cluster = Cluster()
+        let service: JSONValue = [
+            "metadata": ["name": "ingress", "namespace": "web"],
+            "spec": ["type": "LoadBalancer", "externalTrafficPolicy": "Local"],
+        ]
+        let addresses = JSONValue.array(hosts.map { ["nodeName": .string($0)] })
+        cluster.objects["/api/v1/services"] = ["items": [service]]
+        cluster.objects["/api/v1/namespaces/web/endpoints"] = ["items": [["subsets": [["addresses": addresses]]]]]
+        _ = try await cluster.drain().advance(["a"])
+        #expect(cluster.isExcluded == (hosts.count == 2) && (cluster.evicted == nil) == (hosts.count == 2))
+        #expect(try await cluster.run().seconds == Drain.connectionTime)
+        #expect(cluster.isExcluded)
+    }
+
     @Test func theLastNodeStaysInTheBalancers() async throws {
         let cluster = Cluster(balancer: true)
         cluster.objects["/api/v1/nodes/b"]?["status"] = [:]

@@ -41,6 +41,16 @@ struct CurrentReleaseTests {
         )
     }
 
+    @Test func aMirrorThatWasFilledForAnEarlierReleaseStillGivesItsContainerd() async {
+        var bench = Bench()
+        bench.fileRepository = RepositoryHTTP(lacking: [CurrentRelease.containerd.version])
+        let created = await bench.run(
+            "create cluster demo.example.com --cloud local --kubernetes-version 1.36.0 --file-repository \(RepositoryHTTP.url) --yes"
+        )
+        #expect(created.code == 0, "\(created.text)")
+        #expect(await bench.run("get cluster demo.example.com -o yaml").output.contains("2.3.4"))
+    }
+
     @Test(arguments: [[], ["/containerd/", "/runc/", "/v1.9.1/"]])
     func aMirrorGivesWhatItHasAndARunningClusterKeepsThat(lacking: [String]) async {
         var bench = Bench()
@@ -49,6 +59,7 @@ struct CurrentReleaseTests {
             "create cluster demo.example.com --cloud local --image trixie --kubernetes-version 1.36.0 --file-repository \(RepositoryHTTP.url) --yes"
         )
         #expect(created.code == 0, "\(created.text)")
+        #expect(created.notes.contains("the file repository lacks containerd") == !lacking.isEmpty)
         bench.fileRepository = RepositoryHTTP()
         let later = await bench.run("update cluster demo.example.com --yes")
         #expect(later.text.contains("set spec.containerd.version to") == !lacking.isEmpty, "\(later.text)")

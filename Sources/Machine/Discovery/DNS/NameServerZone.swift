@@ -90,9 +90,14 @@ public struct NameServerZone: DNSZone {
     private func run(_ program: String, _ arguments: [String], input: String = "") async throws -> String {
         let script = #"printf '%s\n' "$INPUT" | "$0" -k <(printf '%s\n' "$KEY") "$@""#
         let environment = ["KEY": String(decoding: key, as: UTF8.self), "INPUT": input]
-        let result = try await runner.result(
-            of: Command("bash", ["-c", script, program] + arguments, environment: environment, timeout: .seconds(10))
+        var command = Command(
+            "bash",
+            ["-c", script, program] + arguments,
+            environment: environment,
+            timeout: .seconds(10)
         )
+        command.isConfidential = true
+        let result = try await runner.result(of: command)
         // Errors about the key's file may quote it.
         let errors = String(decoding: result.errors, as: UTF8.self)
         if result.code == 127 {

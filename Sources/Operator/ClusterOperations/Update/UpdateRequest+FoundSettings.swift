@@ -67,21 +67,13 @@ extension UpdateRequest {
         }
         var changed = specs.mapValues(\.bytes)
         for release in isNew && isCurrent ? CurrentRelease.allCases : [] {
-            var written = try Cluster(document: document)
-            if release == .etcd, written.spec.etcdClusters.isEmpty {
-                written.spec.etcdClusters = cluster.cluster.spec.etcdClusters
-                for index in written.spec.etcdClusters.indices { written.spec.etcdClusters[index].version = nil }
-            }
-            let before = written.document
-            release.declare(in: &written)
-            guard written.document != before else { continue }
-            changed[name] = try written.document.encoded()
-            let candidate = try await repository.withHosts(
-                PastGeneration.resolved(changed, cluster.name, beside: repository)
-            )
-            let inventory = AssetInventory(cluster: candidate, world: world)
-            if try await inventory.hasFiles(beyond: AssetInventory(cluster: cluster, world: world)) {
-                document = written.document
+            if let next = try await declaring(release, in: document, among: changed, world) {
+                document = next
+            } else {
+                warnings.append(
+                    "the file repository lacks \(release.title) \(release.version), so the new cluster gets an older"
+                        + " release by default; to get that one, copy it there and name it in the spec"
+                )
             }
         }
         guard document != declared else { return warnings }
@@ -91,6 +83,35 @@ extension UpdateRequest {
             PastGeneration.resolved(changed, cluster.name, beside: repository)
         )
         return warnings
+    }
+
+    /// The spec with a release whose files can be had, or as it is if it has made its choice; `nil` if there is none.
+    private func declaring(
+        _ release: CurrentRelease,
+        in document: JSONValue,
+        among specs: [String: [UInt8]],
+        _ world: any World
+    ) async throws -> JSONValue? {
+        for version in release.candidates {
+            var written = try Cluster(document: document)
+            if release == .etcd, written.spec.etcdClusters.isEmpty {
+                written.spec.etcdClusters = cluster.cluster.spec.etcdClusters
+                for index in written.spec.etcdClusters.indices { written.spec.etcdClusters[index].version = nil }
+            }
+            let before = written.document
+            release.declare(in: &written, version: version)
+            guard written.document != before else { return document }
+            var changed = specs
+            changed["spec/cluster.json"] = try written.document.encoded()
+            let candidate = try await repository.withHosts(
+                PastGeneration.resolved(changed, cluster.name, beside: repository)
+            )
+            let inventory = AssetInventory(cluster: candidate, world: world)
+            if try await inventory.hasFiles(beyond: AssetInventory(cluster: cluster, world: world)) {
+                return written.document
+            }
+        }
+        return .none
     }
 
     /// The fields with the ranges of an existing network; none if the spec has them, or the default has served so far.

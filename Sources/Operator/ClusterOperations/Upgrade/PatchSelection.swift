@@ -48,7 +48,7 @@ struct PatchSelection {
         let new = try await inventory(of: upgrade, with: versions, patches: [patch])
         do {
             let isThere = try await new.hasFiles(beyond: old)
-            return isThere ? nil : "its files were not found; add them to the file repository"
+            return isThere ? nil : "the file repository lacks its files; add that release to it"
         } catch let failure as Failure {
             return CommandFailure.lines(of: failure).joined(separator: "; ")
         }

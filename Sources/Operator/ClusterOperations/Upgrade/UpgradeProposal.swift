@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Catalogue
 import ClusterAPI
 import ClusterState
 import Core
@@ -102,6 +103,9 @@ extension ClusterUpgrade {
     private func refuseUnpublishable(_ cluster: ResolvedCluster) async throws {
         let commands = UpdateCommands(clusterName: name)
         _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
+        if published != nil, let skipped = SkippedMinor.first(from: declaration.cluster, to: cluster) {
+            throw CommandFailure(skipped.message, remedy: skipped.remedy)
+        }
     }
 
     private func refusal(ofSkipTo release: KubernetesVersion) -> CommandFailure {

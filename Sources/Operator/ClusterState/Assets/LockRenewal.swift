@@ -36,7 +36,12 @@ package struct LockRenewal {
             let resolver = AssetResolver(recalling: known, base: base, mirrors: mirrors, http: Outage(failure: failure))
             // Whatever the signed lock lacks may well be in the repository, so the outage is the cause.
             guard let lock = try? await inventory.lock(from: resolver) else { throw failure }
-            return (lock, ["\(failure.chain); the files keep their published digests, but new machines may need it"])
+            return (
+                lock,
+                [
+                    "\(failure.chain); the update goes on with the published digests, but new machines may need that repository"
+                ]
+            )
         }
     }
 
