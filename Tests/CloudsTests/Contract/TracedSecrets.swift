@@ -39,7 +39,7 @@ final class TracedSecrets: Sendable {
 
     func check(_ printed: String, of command: String, in environment: [String: String]) {
         guard isTracing else { return }
-        let planted = environment.filter { name, _ in ["SECRET", "PASSWORD", "TOKEN"].contains(where: name.contains) }
+        let planted = environment.filter { name, _ in ["_KEY", "_PASSWORD", "_TOKEN"].contains(where: name.hasSuffix) }
         let secrets = state.withLock { $0.secrets }.union(planted.values)
         let bytes = Data(printed.utf8)
         let inHex = planted.values.map { $0.utf8.map { String($0, radix: 16) }.joined(separator: " ") }
