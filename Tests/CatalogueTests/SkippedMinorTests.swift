@@ -44,7 +44,7 @@ struct SkippedMinorTests {
     @Test(arguments: ["{}", "{version: 1.17.18}"]) func anUpgradeOfKubernetesSeesTheStep(settings: String) throws {
         let old = try SampleSpecs.resolved("networking: {cilium: \(settings)}", kubernetes: "1.29.0")
         let new = try SampleSpecs.resolved("networking: {cilium: \(settings)}", kubernetes: "1.30.0")
-        #expect((SkippedMinor.first(from: old, to: new) != nil) == (settings == "{}"))
+        #expect((SkippedMinor.first(from: old, to: new, in: .standard) != nil) == (settings == "{}"))
     }
 
     /// Clusters that do not state a version would move with an upgrade of kopslite alone.

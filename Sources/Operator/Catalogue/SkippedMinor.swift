@@ -34,16 +34,16 @@ package struct SkippedMinor {
     }
 
     /// The same between what two specs ask for.
-    package static func first(from old: ResolvedCluster, to new: ResolvedCluster) -> Self? {
+    package static func first(from old: ResolvedCluster, to new: ResolvedCluster, in catalogue: Catalogue) -> Self? {
         func index(of cluster: ResolvedCluster) -> AddonIndex {
             var index = AddonIndex()
-            for addon in Catalogue.standard.addons(of: cluster, keepsDefault: { _ in false }) where addon.isManaged {
+            for addon in catalogue.addons(of: cluster, keepsDefault: { _ in false }) where addon.isManaged {
                 index.addons[Addon.Origin.catalogue.key(of: addon.name), default: AddonIndex.Entry()].version =
                     addon.version
             }
             return index
         }
-        return first(from: index(of: old), to: index(of: new), in: .standard, spec: new.cluster.spec)
+        return first(from: index(of: old), to: index(of: new), in: catalogue, spec: new.cluster.spec)
     }
 
     private static func version(_ text: String?) -> KubernetesVersion? {

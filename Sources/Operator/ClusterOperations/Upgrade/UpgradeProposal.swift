@@ -103,7 +103,7 @@ extension ClusterUpgrade {
     private func refuseUnpublishable(_ cluster: ResolvedCluster) async throws {
         let commands = UpdateCommands(clusterName: name)
         _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
-        if published != nil, let skipped = SkippedMinor.first(from: declaration.cluster, to: cluster) {
+        if published != nil, let skipped = SkippedMinor.first(from: declaration.cluster, to: cluster, in: .standard) {
             throw CommandFailure(skipped.message, remedy: skipped.remedy)
         }
     }
