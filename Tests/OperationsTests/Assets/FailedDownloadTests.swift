@@ -114,7 +114,7 @@ import Testing
         bench.fileRepository.intercept = { _ in try Self.answer(fault) }
         try await bench.succeed(Self.change)
         let changed = await bench.run(Self.update)
-        #expect(changed.code == 0 && changed.notes.contains("keep their published digests"), "\(changed.text)")
+        #expect(changed.code == 0 && changed.notes.contains("goes on with the published digests"), "\(changed.text)")
         #expect(try await healthy.succeed(Self.update).contains("No changes"))
         try await bench.succeed("set cluster demo.example.com spec.kubernetesVersion=1.20.3")
         let refused = await bench.run(Self.update)
