@@ -4,7 +4,8 @@ extension Schema {
     /// The types for the cluster, its API access and its machines.
     static let clusterTypes = """
         cluster
-            bool DisableSubnetTags deletionProtection encryptionConfig isolateMasters useHostCertificates
+            bool DisableSubnetTags allowSchedulingOnControlPlanes deletionProtection encryptionConfig isolateMasters
+                useHostCertificates
             texts additionalNetworkCIDRs additionalSans kubernetesApiAccess nodePortAccess packages sshAccess
                 sysctlParameters
             map additionalPolicies cloudLabels
@@ -34,7 +35,9 @@ extension Schema {
             anys patches
             any values
         addon
-            text manifest
+            text chart manifest name namespace repository version
+            bool skipHooks
+            any values
         api
             any dns
             object loadBalancer:
