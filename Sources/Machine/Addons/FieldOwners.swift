@@ -9,6 +9,9 @@ package struct FieldOwners {
     /// The name under which add-ons are applied.
     package static let manager = "kopslite"
 
+    /// An object with this annotation is never pruned.
+    package static let sharedAnnotation = Adoption.annotation
+
     /// How the names of people's tools and of other installers begin; every other manager is taken for a controller.
     private static let tools = [
         "kubectl", "k9s", "curl", "dashboard", "mozilla", "node-fetch", "python", "openapi-generator", "unknown",

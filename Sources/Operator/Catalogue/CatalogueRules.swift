@@ -80,6 +80,9 @@ extension Catalogue: AddonRules {
             let entry = entries.first { $0.name == override.name && $0.suits(cloud: subject.rules.name) }
             let known = Self.builtInNames + names(in: subject.rules.name)
             let near = Spelling.nearest(to: override.name, in: known).map { "did you mean \($0)?" }
+            let isChart =
+                entry?.document["chart"] == .bool(true)
+                || subject.cluster.spec.charts.contains { $0.name == override.name }
             let rules: [(field: String, isBroken: Bool, message: String, remedy: String)] = [
                 (
                     "name", overrides[..<number].contains { $0.name == override.name },
@@ -101,7 +104,7 @@ extension Catalogue: AddonRules {
                     "remove it"
                 ),
                 (
-                    "values", override.values != nil && entry?.document["chart"] != .bool(true),
+                    "values", override.values != nil && !isChart,
                     "is only for add-ons that are charts", "use patches"
                 ),
             ]

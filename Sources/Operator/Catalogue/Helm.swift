@@ -1,11 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 import FoundationEssentials
 import Processes
 
 /// Renders charts with the program `helm`, without a cluster.
 package struct Helm: Sendable {
-    private let environment: [String: String]
+    /// A chart that is at hand.
+    package enum Chart: Sendable {
+        case archive([UInt8])
+        /// The absolute path of a folder or an archive.
+        case path(String)
+
+        fileprivate func location(in folder: ScratchFolder) throws -> String {
+            switch self {
+            case .archive(let bytes): try folder.write(bytes, to: "chart.tgz")
+            case .path(let path): path
+            }
+        }
+    }
+
+    /// All that a chart's objects depend on besides the chart.
+    package struct Rendering: Sendable {
+        let name: String
+        let namespace: String
+        /// Later ones override earlier ones.
+        let values: [JSONValue]
+        let kubernetes: String
+        /// What `Capabilities.APIVersions` has besides helm's own list.
+        package var apis: [String] = []
+        /// Tests are left out in any case.
+        package var includesHooks = false
+
+        package init(name: String, namespace: String, values: [JSONValue], kubernetes: String) {
+            self.name = name
+            self.namespace = namespace
+            self.values = values
+            self.kubernetes = kubernetes
+        }
+    }
+
+    let environment: [String: String]
 
     /// Looks for the program on the `PATH` of an environment, unless its `KOPSLITE_HELM` names it.
     package init(environment: [String: String]) { self.environment = environment }
@@ -20,50 +54,63 @@ package struct Helm: Sendable {
         values: [JSONValue],
         kubernetes: String
     ) async throws -> String {
-        let program = try program(since: "the add-on \(name) is a chart")
-        let folder = FileManager.default.temporaryDirectory.appending(path: "kopslite-chart-\(UUID())")
-        try FileManager.default.createDirectory(
-            at: folder,
-            withIntermediateDirectories: false,
-            attributes: [.posixPermissions: 0o700]
-        )
-        defer { try? FileManager.default.removeItem(at: folder) }
-        func file(_ name: String, _ bytes: [UInt8]) throws -> String {
-            try Data(bytes).write(to: folder.appending(path: name))
-            return folder.appending(path: name).path
-        }
-        var arguments = [
-            "template", name, try file("chart.tgz", chart), "--namespace", namespace, "--kube-version", kubernetes,
-        ]
-        arguments +=
-            try ["--include-crds", "--no-hooks"]
-            + values.enumerated().flatMap { ["--values", try file("\($0).json", $1.encoded())] }
-        // Neither the operator's plugins nor a cluster have a say.
-        let isolation = ["HELM_NO_PLUGINS": "1", "KUBECONFIG": try file("kubeconfig", [])]
-        let command = Command(program, arguments, environment: isolation, outputLimit: 32 << 20)
-        let first = try await SubprocessRunner().result(of: command)
+        let rendering = Rendering(name: name, namespace: namespace, values: values, kubernetes: kubernetes)
+        let first = try await template(.archive(chart), rendering)
         // A chart that makes up a key would change the add-on at every update, so it is rendered twice.
-        let second = try await SubprocessRunner().result(of: command)
-        guard first.code == 0 else {
-            let reason = String(decoding: first.errors, as: UTF8.self).split(whereSeparator: \.isWhitespace).joined(
-                separator: " "
+        let second = try await template(.archive(chart), rendering)
+        guard first == second else {
+            throw Failure(
+                .permanent,
+                code: "chart-unstable",
+                "the chart of \(name) renders differently each time, in \(Self.template(whereTheyDiffer: first, second))",
+                hint: "in spec.addonOverrides, give it values with which it makes up no keys or passwords"
             )
+        }
+        return first
+    }
+
+    /// What one run of `helm template` prints.
+    package func template(_ chart: Chart, _ rendering: Rendering) async throws -> String {
+        let name = rendering.name
+        let program = try program(since: "the add-on \(name) is a chart")
+        let folder = try ScratchFolder()
+        defer { folder.remove() }
+        var arguments = ["template", name, try chart.location(in: folder), "--namespace", rendering.namespace]
+        arguments += ["--kube-version", rendering.kubernetes, "--include-crds"]
+        arguments.append(rendering.includesHooks ? "--skip-tests" : "--no-hooks")
+        for api in rendering.apis { arguments += ["--api-versions", api] }
+        for (number, values) in rendering.values.enumerated() {
+            arguments += ["--values", try folder.write(values.encoded(), to: "\(number).json")]
+        }
+        // Neither the operator's plugins nor a cluster have a say.
+        let isolation = ["HELM_NO_PLUGINS": "1", "KUBECONFIG": try folder.write([], to: "kubeconfig")]
+        var command = Command(program, arguments, environment: isolation, outputLimit: 32 << 20)
+        // Its errors may repeat values.
+        command.isConfidential = true
+        let result = try await SubprocessRunner().result(of: command)
+        guard result.code == 0 else {
+            let secrets = rendering.values.flatMap { Self.secrets(in: $0, isSecret: false) }
+            let errors = String(decoding: result.errors, as: UTF8.self)
+            let reason = secrets.reduce(errors) { $0.replacing($1, with: Secrets.mask) }
+                .split(whereSeparator: \.isWhitespace).joined(separator: " ")
             throw Failure(
                 .permanent,
                 code: "chart-refused",
                 "helm cannot render the chart of \(name): \(reason)",
-                hint: "correct the add-on's settings, or its values in spec.addonOverrides"
+                hint: "correct the add-on's settings, or its values in spec.addons or spec.addonOverrides"
             )
         }
-        guard first.output == second.output else {
-            throw Failure(
-                .permanent,
-                code: "chart-unstable",
-                "the chart of \(name) renders differently each time, in \(Self.template(whereTheyDiffer: first.text, second.text))",
-                hint: "in spec.addonOverrides, give it values with which it makes up no keys or passwords"
-            )
+        return result.text
+    }
+
+    /// The texts below keys such as `password`.
+    private static func secrets(in values: JSONValue, isSecret: Bool) -> [String] {
+        switch values {
+        case .string(let text): isSecret && text.count >= 4 ? [text] : []
+        case .array(let elements): elements.flatMap { secrets(in: $0, isSecret: isSecret) }
+        case .object(let members): members.flatMap { secrets(in: $0.value, isSecret: Secrets.isName($0.key)) }
+        default: []
         }
-        return first.text
     }
 
     /// The difference itself is likely to be a key.

@@ -26,6 +26,9 @@ struct AddonExamples {
 
     /// Those with a single value, those that only get a warning, and those that only say which add-on is meant.
     static let invisible: Set<String> = [
+        // A chart is only rendered by an update.
+        "addons.[].chart", "addons.[].name", "addons.[].namespace", "addons.[].repository", "addons.[].skipHooks",
+        "addons.[].values", "addons.[].version",
         "addonOverrides.[].name", "cloudControllerManager.cloudProvider", "etcdClusters.[].manager.image",
         "etcdClusters.[].manager.env.[].name", "etcdClusters.[].manager.env.[].value",
         "etcdClusters.[].manager.logLevel", "externalDns.disable", "externalDns.provider",
@@ -38,7 +41,7 @@ struct AddonExamples {
     private static let values: [String: JSONValue] = [
         "addonOverrides.[].name": "kube-proxy", "addonOverrides.[].version": "1.16.19",
         "addonOverrides.[].patches": [["target": ["kind": "Service"], "patch": [:]]],
-        "addonOverrides.[].values": ["a": "b"],
+        "addonOverrides.[].values": ["a": "b"], "addons.[].repository": "https://example.com/other",
         "iam.serviceAccountExternalPermissions.[].aws.inlinePolicy":
             #"[{"Effect": "Allow", "Action": "*", "Resource": "*"}]"#,
         "iam.serviceAccountExternalPermissions.[].aws.policyARNs": ["arn:aws:iam::123456789012:policy/b"],
@@ -93,6 +96,9 @@ struct AddonExamples {
     func preparing(_ document: JSONValue, for field: SurfaceTests.Field) -> JSONValue {
         var steps = Self.needs.filter { field.name.hasPrefix($0.key) }.sorted { $0.key < $1.key }.map(\.value)
         if entry(of: field) == nil, !field.name.hasPrefix("addonOverrides") { steps = [] }
+        if field.name.hasPrefix("addons."), field.name != "addons.[].manifest" {
+            steps = [["addons": [["chart": "a", "repository": "https://example.com/charts", "version": "1.0.0"]]]]
+        }
         if let entry = entry(of: field) {
             steps.insert([entry.field: entry.defaults["enabled"] == nil ? [:] : ["enabled": true]], at: 0)
         }

@@ -19,7 +19,8 @@ struct AddonDifference {
         let (before, after) = (Self.objects(in: old), Self.objects(in: new))
         let (had, has) = (Set(before.map(\.id.identity)), Set(after.map(\.id.identity)))
         let gone = before.filter { !has.contains($0.id.identity) }.map { object in
-            let stays = isReleased || object.id.holdsData
+            let isShared = object.object["metadata"]?["annotations"]?[FieldOwners.sharedAnnotation]?.string != nil
+            let stays = isReleased || object.id.holdsData || isShared
             return Change("-", "\(object.id)\(stays ? " (stays in the cluster)" : "")".onOneLine)
         }
         objects = after.filter { !had.contains($0.id.identity) }.map { Change("+", $0.id.description.onOneLine) } + gone

@@ -93,6 +93,9 @@ package struct AddonResolver {
         for addon in addons where addon.isManaged && addon.recipe["chart"] == .bool(true) {
             _ = try Helm(environment: world.environment).program(since: "the add-on \(addon.name) is a chart")
         }
+        for chart in cluster.cluster.spec.charts where cluster.cluster.spec.override(of: chart.name)?.managed != false {
+            _ = try Helm(environment: world.environment).program(since: "the add-on \(chart.name) is a chart")
+        }
     }
 
     /// The earlier add-ons, without reading any source.

@@ -4,7 +4,7 @@ import Catalogue
 import ClusterAPI
 import Core
 
-/// Reads the channels and manifests of `spec.addons`; what a source that is down has given before is kept.
+/// Reads the channels, manifests and charts of `spec.addons`; what a source that is down has given before is kept.
 struct CustomAddons {
     let resolver: AddonResolver
 
@@ -20,6 +20,8 @@ struct CustomAddons {
             return
         }
         for url in spec.addons.compactMap({ ManifestURL($0.manifest) }) { try await add(from: url, to: &result) }
+        for chart in spec.charts { try await add(chart: chart, to: &result) }
+        try ChartNamespaces.declare(of: spec.charts, in: &result.published)
         // Its source may have left the spec already.
         for override in spec.addonOverrides where override.managed == false {
             let key = Addon.Origin.custom.key(of: override.name)
@@ -91,12 +93,30 @@ struct CustomAddons {
             entry.prune.isEmpty ? nil : entry.prune, entry.rolls.isEmpty ? nil : entry.rolls
         )
         let manifest = try resolver.manifest(of: objects, from: entry.manifest.description, &record)
-        try insert(record, named: entry.name, in: &result)
-        result.published.manifests[addon.key] = manifest
+        try publish(manifest, record, named: entry.name, in: &result)
+    }
+
+    private func add(chart: ChartRelease, to result: inout ResolvedAddons) async throws {
+        guard spec.override(of: chart.name)?.managed != false else {
+            return try release(chart.name, inputs: [:], in: &result)
+        }
+        let addon = try ChartAddon(chart, of: resolver, after: result.published)
+        let made = try await addon.resolve(warnings: &result.warnings)
+        try publish(made.manifest, made.record, named: chart.name, in: &result)
+    }
+
+    private func publish(
+        _ manifest: [UInt8],
+        _ record: AddonIndex.Entry,
+        named name: String,
+        in result: inout ResolvedAddons
+    ) throws {
+        try insert(record, named: name, in: &result)
+        result.published.manifests[Addon.Origin.custom.key(of: name)] = manifest
         let own = result.published.manifests.filter { Addon.Origin.split($0.key).origin == .custom }
         guard own.values.reduce(0, { $0 + $1.count }) <= AddonReader.sizeLimit else {
             throw CommandFailure(
-                "with \(addon.name), the add-ons of spec.addons are larger than \(AddonReader.sizeLimit >> 20) MiB",
+                "with \(name), the add-ons of spec.addons are larger than \(AddonReader.sizeLimit >> 20) MiB",
                 remedy: "apply the largest with kubectl instead"
             )
         }
@@ -118,7 +138,7 @@ struct CustomAddons {
         guard record.isManaged else { return }
         throw CommandFailure(
             "spec.addons has two add-ons with the name \(name)",
-            remedy: "rename a file, or list them in a channel under different names"
+            remedy: "rename a file or a chart's release, or list the files in a channel under different names"
         )
     }
 

@@ -1,0 +1,2 @@
+greeting: hello
+hasNotes: true
