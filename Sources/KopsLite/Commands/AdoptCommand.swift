@@ -74,7 +74,7 @@ struct AdoptClusterCommand: ContextCommand {
         let plan = takeover.standing == nil ? try await takeover.plan() : nil
         for warning in plan?.warnings ?? [] { console.note("warning: \(warning)") }
         if let plan, !yes {
-            console.line(plan.text + "\n\nMust specify --yes to switch")
+            console.line((context.plans.abridges ? plan.abridged : plan).text + "\n\nMust specify --yes to switch")
             return console.line(PlanOption.advice(for: plan.digest, arguments: context.arguments))
         }
         if plan != nil { console.note("warning: \(TakeoverPlan.caution)") }
@@ -98,11 +98,9 @@ struct AdoptClusterCommand: ContextCommand {
             console.line(" * replace kops' workers: kopslite rolling-update cluster \(name) --yes")
             console.line(" * remove what they have needed: kopslite update cluster \(name) --yes")
         } else if !yes, let (plan, others) = try await takeover.commitPlan() {
-            console.line(
-                ([plan.text] + others + ["Must specify --yes to commit, after which there is no way back"]).joined(
-                    separator: "\n\n"
-                )
-            )
+            for paragraph in [context.plans.text(of: plan)] + others { console.line(paragraph + "\n") }
+            if console.isTerminal { console.line(PlanSummary.objects(in: plan) + "\n") }
+            console.line("Must specify --yes to commit, after which there is no way back")
             console.line(PlanOption.advice(for: plan, arguments: context.arguments))
         } else {
             takeover.standing?.forEach(console.line)

@@ -21,6 +21,10 @@ struct CommandContext: Sendable {
     var dialect = Dialect.kopslite
     /// Whether kubectl's current context names the cluster if nothing else does.
     var usesKubectlContext = false
+    /// The command's `--full`; `nil` if it has no such option.
+    var showsFullPlans: Bool?
+
+    var plans: PlanPrinter { PlanPrinter(console: console, isFull: showsFullPlans) }
 
     var channels: ChannelReader {
         ChannelReader(in: world, readFile: readFile) { text, file in
@@ -62,7 +66,7 @@ struct CommandContext: Sendable {
         request.isPreview = !isConfirmed
         let update = try ClusterUpdate(request, in: world)
         let plan = try await update.plan()
-        try await UpdateReport(update: update, console: console).run(plan, isConfirmed: isConfirmed)
+        try await UpdateReport(update: update, printer: plans).run(plan, isConfirmed: isConfirmed)
         return plan
     }
 }

@@ -7,13 +7,14 @@ import ClusterState
 import Core
 import StateStore
 
-struct DeleteInstanceGroupCommand: ContextCommand {
+struct DeleteInstanceGroupCommand: PlanningCommand {
     static let configuration = CommandConfiguration(
         commandName: "instancegroup",
         abstract: "Delete instance groups and their machines; without --yes, only show what would be deleted.",
         discussion: """
             etcd members on the machines leave first, one at a time, so that etcd keeps its quorum. Volumes are kept \
-            until the cluster is deleted.
+            until the cluster is deleted. A control plane that leaves etcd with two or four members keeps its machine \
+            until the next update.
             """,
         aliases: ["ig", "instancegroups"]
     )
@@ -29,6 +30,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
     @OptionGroup var scope: TargetOption
     @OptionGroup var rollback: RollbackOption
     @OptionGroup var digests: DigestOption
+    @OptionGroup var detail: DetailOption
 
     func run(in context: CommandContext) async throws {
         try await delete(in: context)
@@ -50,6 +52,7 @@ struct DeleteInstanceGroupCommand: ContextCommand {
             try await undeclare(changes, in: view, context.console)
             guard yes else { return }
             try await AppliedRecords(in: repository).noteDeletion(ofGroups: groups, of: name, by: context.world.author)
+            await context.warnOfRemainingSteps(of: name, in: repository)
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
             request.skipsDrain = cloudonly

@@ -13,6 +13,7 @@ struct PlanOption: ParsableArguments {
         )
     )
     var expectPlan: String?
+    @OptionGroup var detail: DetailOption
 
     func check(isConfirmed: Bool) throws {
         guard let expectPlan else { return }

@@ -16,7 +16,7 @@ struct RecoverCommand: ParsableCommand {
     )
 }
 
-struct RecoverClusterCommand: ContextCommand {
+struct RecoverClusterCommand: PlanningCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
         abstract: "Recover a cluster into a state store that does not have it; without --yes, only show the plan.",
@@ -43,6 +43,7 @@ struct RecoverClusterCommand: ContextCommand {
     var withoutBackupStore = false
     @OptionGroup var scope: TargetOption
     @OptionGroup var digests: DigestOption
+    @OptionGroup var detail: DetailOption
     @Flag(name: [.short, .long], help: "Recover the cluster.")
     var yes = false
 

@@ -8,16 +8,33 @@ import ClusterState
 /// Runs an update and prints its progress as kops does.
 struct UpdateReport {
     let update: ClusterUpdate
-    let console: Console
+    let printer: PlanPrinter
 
-    /// Says what the changes cost the machines, if that is more than a reload.
-    private func printCosts(of plan: UpdatePlan) async throws -> Bool {
+    private var console: Console { printer.console }
+
+    /// Prints the changes, and what they cost the machines if that is more than a reload.
+    private func show(_ plan: UpdatePlan) async throws {
+        console.line(printer.text(of: plan))
+        console.line()
         let rollout = try await update.rollout(after: plan)
         for line in rollout.warnings { console.note("warning: \(line)") }
-        guard rollout.groups.contains(where: { $0.cost >= .restart }) else { return false }
-        console.line("What it costs the machines:")
-        for step in rollout.steps { console.line("  \(step)") }
-        return true
+        if rollout.groups.contains(where: { $0.cost >= .restart }) {
+            console.line("What it costs the machines:")
+            for step in rollout.steps { console.line("  \(step)") }
+            console.line()
+        }
+        printer.summarize(plan, rollout, of: update.cluster)
+    }
+
+    /// An update that works through a pipe must not fail on a terminal, only because its cost cannot be shown.
+    private func showBeforeApplying(_ plan: UpdatePlan) async throws {
+        do {
+            try await show(plan)
+        } catch let error where !(error is CancellationError) {
+            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            console.note("warning: the cost to the machines is not known: \(reason)")
+            printer.summarize(plan, nil, of: update.cluster)
+        }
     }
 
     private func printAcceptance() {
@@ -48,11 +65,10 @@ struct UpdateReport {
         }
         guard isConfirmed else {
             for line in plan.acceptedDigests { console.note("warning: \(line)") }
-            console.line(plan.text)
-            console.line()
-            if try await printCosts(of: plan) { console.line() }
+            try await show(plan)
             return console.line("Must specify --yes to apply changes")
         }
+        if console.isTerminal { try await showBeforeApplying(plan) }
         let console = console
         let head = try await update.apply(plan) { console.line($0) }
         printAcceptance()
@@ -77,6 +93,7 @@ struct UpdateReport {
             return
         }
         console.line("Cluster changes have been \(isEnrolled ? "published" : "applied to the cloud").")
+        guard !update.cluster.isParked else { return }
         console.line()
         console.line("Suggestions:")
         for group in update.cluster.incompleteGroups {

@@ -50,11 +50,12 @@ struct ReconcileClusterCommand: ContextCommand {
         try await context.declareFoundSettings(in: &request)
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let console = context.console
-        console.line(reconciliation.changes.text)
+        console.line(context.plans.text(of: reconciliation.changes))
         // Even without changes, --yes promises a valid cluster.
         guard yes || !reconciliation.isEmpty else { return }
         if !reconciliation.rollout.isEmpty { console.line("\n" + reconciliation.rollout.text) }
         console.line()
+        context.plans.summarize(reconciliation.changes, reconciliation.rollout, of: request.cluster)
         guard yes else {
             console.line("Must specify --yes to apply changes")
             return console.line(PlanOption.advice(for: reconciliation.changes, arguments: context.arguments))

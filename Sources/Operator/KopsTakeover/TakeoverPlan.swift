@@ -73,6 +73,14 @@ package struct TakeoverPlan {
 
     func require(digest: String) throws { try complete.require(digest: digest) }
 
+    /// The plan for people, with one line for each new object; it is only for showing, and has another digest.
+    package var abridged: TakeoverPlan {
+        var plan = self
+        plan.switching = switching.map(\.abridged)
+        plan.committing = committing.map(\.abridged)
+        return plan
+    }
+
     package var text: String {
         let references = specs.compactMap { try? APIObject(tolerating: $0).reference }
         let workers = Count.of(machines.count - controlPlanes.count, "worker")

@@ -4,7 +4,7 @@ import ClusterAPI
 import ClusterOperations
 import StateStore
 
-struct RevertCommand: ContextCommand {
+struct RevertCommand: PlanningCommand {
     static let configuration = CommandConfiguration(
         commandName: "revert",
         abstract: "Go back to an earlier generation; without --yes, only show what would change.",
@@ -22,6 +22,7 @@ struct RevertCommand: ContextCommand {
     var yes = false
     @OptionGroup var scope: TargetOption
     @OptionGroup var rollback: RollbackOption
+    @OptionGroup var detail: DetailOption
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
