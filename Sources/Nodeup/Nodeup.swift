@@ -30,7 +30,9 @@ struct Nodeup: AsyncParsableCommand {
         } catch let exit as ExitCode {
             Self.exit(withError: exit)
         } catch {
-            guard exitCode(for: error) != .success else { exit(withError: error) }
+            guard exitCode(for: error) != .success else {
+                exit(withError: CleanExit.message(examples.prepended(to: fullMessage(for: error))))
+            }
             Console.error(
                 ErrorReport(error).text(usage: exitCode(for: error) == .validationFailure ? message(for: error) : nil)
             )

@@ -21,7 +21,21 @@ struct Protokube: AsyncParsableCommand {
             exit(withError: ValidationError("\(error.message); \(error.hint ?? "")"))
         }
         if let unknown = unknownCommand(in: verbosity.arguments) { exit(withError: unknown) }
-        await Trace.$current.withValue(.ofAgent(verbosity)) { await main(verbosity.arguments) }
+        await Trace.$current.withValue(.ofAgent(verbosity)) { await execute(verbosity.arguments) }
+    }
+
+    private static func execute(_ arguments: [String]) async {
+        do {
+            var command = try parseAsRoot(arguments)
+            if var command = command as? any AsyncParsableCommand {
+                try await command.run()
+            } else {
+                try command.run()
+            }
+        } catch {
+            guard exitCode(for: error) == .success else { exit(withError: error) }
+            exit(withError: CleanExit.message(examples.prepended(to: fullMessage(for: error))))
+        }
     }
 
     /// The usage error for a command that does not exist; `nil` if there is none.

@@ -11,8 +11,9 @@ struct Root: ParsableCommand {
         discussion: Trace.help,
         version: Release.version,
         subcommands: [
-            CreateCommand.self, EditCommand.self, SetCommand.self, UnsetCommand.self, ReplaceCommand.self,
-            GetCommand.self, UpdateCommand.self, RollingUpdateCommand.self, ReconcileCommand.self,
+            CreateCommand.self, InitCommand.self, EditCommand.self, SetCommand.self, UnsetCommand.self,
+            ReplaceCommand.self,
+            GetCommand.self, ExplainCommand.self, UpdateCommand.self, RollingUpdateCommand.self, ReconcileCommand.self,
             UpgradeCommand.self, PreflightCommand.self,
             BundleCommand.self,
             LogCommand.self,
@@ -46,15 +47,22 @@ struct Runner: Sendable {
             let invocation = try Invocation(typed, in: context.dialect)
             context.usesKubectlContext = context.dialect.usesKubectlContext(for: invocation)
             for line in invocation.warnings { context.console.note("warning: \(line)") }
+            if invocation.path.first != "helpers" {
+                for line in FeatureFlags(in: context).warnings { context.console.note("warning: \(line)") }
+            }
             let arguments = ProviderOptions.expanding(invocation.arguments, environment: context.world.environment)
             let unknown = Spelling.unknownCommand(in: arguments, of: Root.self as any ParsableCommand.Type) {
                 ([$0._commandName] + $0.configuration.aliases, $0.configuration.subcommands)
             }
             if let unknown { throw CommandFailure(unknown.message, remedy: unknown.remedy) }
             var command = try parse(arguments)
+            for line in IdleOptions(in: invocation, typed: typed, dialect: context.dialect).warnings {
+                context.console.note("warning: \(line)")
+            }
             if let command = command as? any ContextCommand {
                 let display = ActivityDisplay(on: context.console)
                 context.console = display.console
+                context.showsFullPlans = (command as? any PlanningCommand)?.detail.full
                 let level = invocation.verbosity.level(or: context.world.environment[Trace.variable])
                 let trace = Trace(level: level) { [console = context.console] in console.note($0) }
                 try await Trace.$current.withValue(trace) {
@@ -65,18 +73,19 @@ struct Runner: Sendable {
             }
             return 0
         } catch {
-            return report(error)
+            return report(error, in: context.dialect)
         }
     }
 
-    private func report(_ error: any Error) -> Int32 {
+    private func report(_ error: any Error, in dialect: Dialect) -> Int32 {
         if let failure = error as? CommandFailure {
             failure.reasons.forEach(complain)
             failure.details.forEach(context.console.note)
             return failure.exitCode
         }
         if Root.exitCode(for: error) == .success {
-            context.console.output(Root.fullMessage(for: error).withFinalNewline)
+            let text = HelpWriter(dialect: dialect, program: program).completed(Root.fullMessage(for: error))
+            context.console.output(text.withFinalNewline)
             return 0
         }
         // On a bad command line the parser would print its usage and exit with 64; here every error is one line and
