@@ -58,13 +58,14 @@ struct StateOption: ParsableArguments {
 
     /// The store's URL as the operator has written it.
     func url(in context: CommandContext) throws -> String {
-        let given = try state ?? context.world.environment["KOPS_STATE_STORE"] ?? configured(in: context) ?? ""
+        let named: String? = try state ?? context.world.environment["KOPS_STATE_STORE"] ?? configured(in: context)
+        let given = named ?? OwnCluster.store(in: context) ?? ""
         var url = given
         while url.hasSuffix("/"), !url.hasSuffix("//") { url.removeLast() }
         guard !url.isEmpty else {
             throw CommandFailure("no state store given", remedy: "pass --state URL, or export KOPS_STATE_STORE")
         }
-        return url
+        return context.dialect == .kops && url.hasPrefix("/") ? "file://" + url : url
     }
 
     private func configured(in context: CommandContext) throws -> String? {
@@ -97,6 +98,7 @@ struct NameOption: ParsableArguments {
             throw CommandFailure("two clusters given, \(argument) and --name \(name)", remedy: "name one")
         }
         let found = argument ?? name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
+        if found.isEmpty, let own = OwnCluster.impliedName(in: context) { return own }
         if found.isEmpty, context.usesKubectlContext,
             let current = KubectlConfiguration(environment: context.world.environment)?.currentContext,
             DNSName.isClusterName(current)
