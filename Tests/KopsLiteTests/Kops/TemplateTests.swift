@@ -34,6 +34,9 @@ struct TemplateTests {
         (#"{{ if and (hasKey . "gone") .gone }}a{{ else }}{{ default "b" .nothing }}{{ end }}"#, "", "b"),
         (#"{{ $v := semver "1.2.3" }}{{ $v.Minor }}{{ $v.Compare $v }}{{ (dict "k" .a).k.c }}"#, "", "20x"),
         (#"{{ default "d" .gone.too }} {{ .gone }}"#, "--fail-on-missing=false", "d <no value>"),
+        (#"{{ (index (list .a) 0).c }}{{ (dict "k" (dict "l" .a).l).k.b }}{{ (semver "1.2.3").Minor }}"#, "", "x12"),
+        (#"{{ (semver "1.2.3").Compare (semver "1.2.3") }}{{ (dict "é" 1 "k" 2).k | add 1 }}"#, "", "03"),
+        (#"{{ default "d" (index (list .a) 0).gone.too }}"#, "--fail-on-missing=false", "d"),
         (#"{{ env "TEAM" }} {{ "${TEAM}-$NONE" | expandenv }}"#, "", "a\"{{b a\"{{b-"),
         (
             #"{{ ChannelRecommendedKubernetesUpgradeVersion "1.30.1" }} {{ trunc 2 ChannelRecommendedKopsKubernetesVersion }}"#,
@@ -51,6 +54,9 @@ struct TemplateTests {
 
     @Test(arguments: [
         ("\n{{ if\n true }}{{ .a.gone }}{{ end }}", "", "a.tpl:3: there is no value a.gone"),
+        ("{{ (index (list .a) 0).gone }}", "", "a.tpl:1: there is no value gone"),
+        (#"{{ upper (dict "k" .a).k.gone }}"#, "", "a.tpl:1: there is no value k.gone"),
+        (#"{{ if (index .a "gone").too }}{{ end }}"#, "", "a.tpl:1: there is no value too"),
         (#"{{ include "broken" . }}"#, "", "s/broken:2: there is no value gone"),
         ("\n\n{{ bogus }}", "", "a.tpl:3: function \"bogus\" not defined"), ("\n{{ .a ) ) }}", "", "a.tpl:2: "),
         ("\n{{ .a", "", "a.tpl:2: "),

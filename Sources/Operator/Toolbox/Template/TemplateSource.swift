@@ -47,19 +47,31 @@ package struct TemplateSource: Sendable {
         var result = ""
         // For each open parenthesis, what follows its present command.
         var endings = [""]
+        // For each open parenthesis, its token and the bytes of the result before it.
+        var openings: [(index: Int, offset: Int)] = []
+        var closed: (index: Int, offset: Int)?
         for (index, token) in tokens.enumerated() {
             if closers.contains(token) {
                 result += endings.popLast() ?? ""
-                if token != ")" { endings.append("") }
+                if token != ")" { endings.append("") } else { closed = openings.popLast() }
             } else if token == "(" {
                 endings.append("")
+                openings.append((index, result.utf8.count))
             }
             if functions.contains(token), !endings.isEmpty {
                 result += "list \(place)"
                 endings[endings.count - 1] = " | include \"kopslite.\(token)\" "
             } else if token == constant {
                 result += "(include \"kopslite.\(token)\" .)"
-            } else if isField(at: index, in: tokens) {
+            } else if index > 0, tokens[index - 1] == ")" {
+                if let closed, token.hasPrefix("."), isField(at: index, from: closed.index, in: tokens) {
+                    let operand = String(decoding: result.utf8.dropFirst(closed.offset), as: UTF8.self)
+                    result = String(decoding: result.utf8.prefix(closed.offset), as: UTF8.self)
+                    result += field(token, of: operand, at: place, failsOnMissing: failsOnMissing)
+                } else {
+                    result += token
+                }
+            } else if isField(at: index, from: index, in: tokens) {
                 result += field(token, at: place, failsOnMissing: failsOnMissing)
             } else {
                 result += token
@@ -69,13 +81,21 @@ package struct TemplateSource: Sendable {
     }
 
     /// Whether a token such as `.a.b` or `$x.a` names a value, and not a method with arguments.
-    private static func isField(at index: Int, in tokens: [Substring]) -> Bool {
-        guard tokens[index].wholeMatch(of: /(\$\w*)?(\.[^\W\d]\w*)+/) != nil, tokens[index - 1] != ")" else {
-            return false
-        }
-        let before = tokens[..<index].last { !$0.allSatisfy(\.isWhitespace) } ?? ""
+    ///
+    /// Its operand begins at `start`, which is an earlier token for `(index .list 0).a`.
+    private static func isField(at index: Int, from start: Int, in tokens: [Substring]) -> Bool {
+        guard tokens[index].wholeMatch(of: /(\$\w*)?(\.[^\W\d]\w*)+/) != nil else { return false }
+        let before = tokens[..<start].last { !$0.allSatisfy(\.isWhitespace) } ?? ""
         let after = tokens[(index + 1)...].first { !$0.allSatisfy(\.isWhitespace) } ?? ""
         return before != "|" && (!openers.contains(before) || closers.contains(after))
+    }
+
+    /// The field of an expression in parentheses, which a variable keeps so that it is evaluated once.
+    private static func field(_ token: Substring, of operand: String, at place: String, failsOnMissing: Bool) -> String
+    {
+        guard failsOnMissing else { return token.split(separator: ".").reduce(operand) { "(\($0).\($1))" } }
+        let arguments = "\(place) ($kopslite := \(operand)) \"\(token.dropFirst())\""
+        return "(and (include \"kopslite.require\" (list \(arguments))) $kopslite\(token))"
     }
 
     private static func field(_ token: Substring, at place: String, failsOnMissing: Bool) -> String {

@@ -10,6 +10,8 @@ kopslite.data gives the channel and the environment. */}}
         {{- fail (printf "<%s> there is no value %s" (first $) (index $ 2)) -}}
       {{- end -}}
       {{- $value = index $value $key -}}
+    {{- else if kindIs "invalid" $value -}}
+      {{- fail (printf "<%s> there is no value %s" (first $) (index $ 2)) -}}
     {{- end -}}
   {{- end -}}
   present
