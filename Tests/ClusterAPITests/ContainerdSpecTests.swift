@@ -52,11 +52,29 @@ struct ContainerdSpecTests {
         ("a]\n[b", "is not a key"), ("a..b", "is not a key"), ("a.\"b", "is not a key"),
         ("plugins.io.containerd.grpc.v1.cri.a", "is not a key"),
         ("plugins.\"io.containerd.cri.v1.images\".a", "version 3"), ("\"root\"", "is reserved"),
+        ("plugins.\"io.containerd.cri.v1.runtime\".cni.conf_dir", "is reserved"),
         ("plugins", "is reserved"), ("plugins.\"io.containerd.grpc.v1.cri\".registry.configs.a.auth", "dockerconfig"),
         ("metrics", "conflicts with metrics.address"), ("\"metrics\".address", "conflicts with metrics.address"),
     ])
     func badAdditions(key: String, words: String) {
         #expect(refusal(["configAdditions": .object([key: "x", "metrics.address": "y"])]).contains(words))
+    }
+
+    @Test(arguments: [
+        ("runtime", "containerd.runtimes.a.runtime_type", "containerd.runtimes.a.runtime_type"),
+        ("runtime", "containerd.runtimes.a.sandboxer", "containerd.runtimes.a.sandbox_mode"),
+        ("images", "max_concurrent_downloads", "max_concurrent_downloads"),
+        ("images", "snapshotter", "containerd.snapshotter"),
+    ])
+    func aKeyOfVersion3IsPublishedAsItsTwin(plugin: String, key: String, twin: String) throws {
+        let newer = "plugins.\"io.containerd.cri.v1.\(plugin)\".\(key)"
+        let older = "\(Self.cri).\(twin)"
+        let stated: [[String: JSONValue]] = [[older: "x"], [newer: "x"], [newer: "x", older: "x"]]
+        for additions in stated {
+            let merged = try resolved(["configAdditions": .object(additions)], ["logLevel": "warn"])
+            #expect(merged?.configAdditions == stated[0])
+        }
+        #expect(refusal(["configAdditions": .object([newer: "x", older: "y"])]).contains("conflicts with"))
     }
 
     @Test func otherRefusals() {

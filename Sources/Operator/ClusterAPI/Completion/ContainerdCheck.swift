@@ -113,15 +113,15 @@ struct ContainerdCheck {
 
     private func problem(ofAddition key: String) -> SpecProblem? {
         let path = self.path.key("configAdditions").key(key)
-        let parts = ContainerdSpec.parts(of: key)
+        let parts = ContainerdKey.partsInVersion2(of: key)
         let plugin: String? = parts.count > 1 && parts[0] == "plugins" ? parts[1] : nil
         let example = "plugins.\"io.containerd.grpc.v1.cri\".max_concurrent_downloads"
         guard parts.allSatisfy({ FlagRule.consists($0, of: "-_./:") }), plugin?.contains(".") != false else {
             return SpecProblem(path, "is not a key of config.toml", remedy: "write it like \(example)")
         }
         if plugin?.hasPrefix("io.containerd.cri.v1.") == true {
-            let remedy = "use its key in version 2, which every containerd reads, such as \(example)"
-            return SpecProblem(path, "is a key of version 3 of config.toml", remedy: remedy)
+            let remedy = "remove it, or write the whole file in configOverride"
+            return SpecProblem(path, "is only in version 3 of config.toml, but machines get version 2", remedy: remedy)
         }
         func overlaps(_ other: [String]) -> Bool { other.starts(with: parts) || parts.starts(with: other) }
         // This lets other programs, or fileAssets, add their own hosts.toml.
@@ -130,7 +130,14 @@ struct ContainerdCheck {
         if !isHostsDirectory, let found = Self.reserved.first(where: { overlaps($0.key) }) {
             return SpecProblem(path, "is reserved", remedy: found.remedy)
         }
-        let other = merged.configAdditions.keys.sorted().first { $0 != key && overlaps(ContainerdSpec.parts(of: $0)) }
+        // A file for several releases of containerd has the same value under the keys of both versions.
+        func isTwin(_ other: String) -> Bool {
+            ContainerdKey.partsInVersion2(of: other) == parts
+                && merged.configAdditions[other] == own.configAdditions[key]
+        }
+        let other = merged.configAdditions.keys.sorted().first {
+            !isTwin($0) && overlaps(ContainerdKey.partsInVersion2(of: $0))
+        }
         return other.map { SpecProblem(path, "conflicts with \($0)", remedy: "remove one of them") }
     }
 
