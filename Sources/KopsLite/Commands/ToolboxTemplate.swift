@@ -42,6 +42,12 @@ struct ToolboxTemplate: ContextCommand {
         if template.items.isEmpty, configValue == nil { throw ValidationError("name a template with --template FILE") }
     }
 
+    private func formatted(_ text: String, file: String, _ console: Console) throws -> [String] {
+        let unique = try RepeatedKey.keepingLast(in: text, file: file)
+        for warning in unique.warnings { console.note("warning: \(warning)") }
+        return try YamlDocument.all(in: unique.text, file: file).map { try YamlText.document($0.value) }
+    }
+
     func run(in context: CommandContext) async throws {
         let environment = context.world.environment
         var renderer = TemplateRenderer(
@@ -64,10 +70,7 @@ struct ToolboxTemplate: ContextCommand {
             )
         }
         let documents = try zip(renderer.templates, result.texts).filter { !$1.isEmpty }.flatMap { source, text in
-            formatYaml
-                ? try YamlDocument.all(in: text, file: "the result of \(source.path)").map {
-                    try YamlText.document($0.value)
-                } : [text]
+            formatYaml ? try formatted(text, file: "the result of \(source.path)", context.console) : [text]
         }
         let text = documents.map { $0.hasSuffix("\n") || documents.count == 1 ? $0 : $0 + "\n" }.joined(
             separator: "---\n"

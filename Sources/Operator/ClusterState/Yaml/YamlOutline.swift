@@ -26,7 +26,9 @@ struct YamlOutline {
         let anchor: String?
         var size = Size()
         var children = 0
-        var keys: Set<String> = []
+        /// The number of each key, and where each begins.
+        var keys: [String: Int] = [:]
+        var starts: [RepeatedKey.Position] = []
         var key = ""
 
         var awaitsKey: Bool { isMap && children.isMultiple(of: 2) }
@@ -37,9 +39,24 @@ struct YamlOutline {
     private var open: [Level] = []
     private var anchors: [String: Size] = [:]
     private var (line, documents, values, bytes) = (1, 0, 0, 0)
+    private var column = 0
 
     /// Throws ``CommandFailure`` with the line and the limit; errors of syntax are left to the parser.
     static func check(_ text: String, file: String) throws {
+        if let key = try firstRepeatedKey(in: text, file: file) { throw key.refusal }
+    }
+
+    /// The same, but returns a repeated key whose earlier entry could be left out.
+    static func firstRepeatedKey(in text: String, file: String) throws -> RepeatedKey? {
+        do {
+            try read(text, file: file)
+            return nil
+        } catch let key as RepeatedKey {
+            return key
+        }
+    }
+
+    private static func read(_ text: String, file: String) throws {
         var outline = Self(file: file, byteLimit: 2 * text.utf8.count + (1 << 20))
         // The parser keeps pointers to itself and to its input.
         let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
@@ -62,6 +79,7 @@ struct YamlOutline {
 
     private mutating func take(_ event: yaml_event_t) throws {
         line = event.start_mark.line + 1
+        column = event.start_mark.column
         switch event.type {
         case YAML_DOCUMENT_START_EVENT: try beginDocument()
         case YAML_MAPPING_START_EVENT:
@@ -128,7 +146,11 @@ struct YamlOutline {
         guard let last = open.indices.last else { return }
         if open[last].awaitsKey, let key = size.text {
             open[last].key = key
-            guard open[last].keys.insert(key).inserted else { throw duplicate(key) }
+            let number = open[last].starts.count
+            open[last].starts.append(RepeatedKey.Position(line: line - 1, column: column))
+            if let earlier = open[last].keys.updateValue(number, forKey: key) {
+                throw duplicate(key, from: open[last].starts[earlier], to: open[last].starts[earlier + 1])
+            }
         } else {
             open[last].size.values += size.values
         }
@@ -137,12 +159,20 @@ struct YamlOutline {
         open[last].children += 1
     }
 
-    private func duplicate(_ key: String) -> CommandFailure {
+    private func duplicate(_ key: String, from start: RepeatedKey.Position, to end: RepeatedKey.Position) -> any Error {
         let path = SpecPath(open.map { $0.isMap ? .key($0.key) : .index($0.children) })
         let isSecondObject = open.count == 1 && ["apiVersion", "kind"].contains(key)
-        return refusal(
+        let failure = refusal(
             "\(path): is given twice",
             isSecondObject ? "put a line with --- before each further object" : "keep one"
+        )
+        // Leaving out the earlier one would lose a whole object, or what is merged.
+        if isSecondObject || key == "<<" { return failure }
+        return RepeatedKey(
+            message: "\(file):\(line): \(path): is given twice",
+            refusal: failure,
+            start: start,
+            end: end
         )
     }
 
