@@ -10,6 +10,8 @@ public struct RollingUpdateSpec: Sendable, Equatable {
     public var maxSurge: MachineCount?
     /// How many of the group's machines may be out of service; a percentage is rounded down.
     public var maxUnavailable: MachineCount?
+    /// Whether rolling updates may drain and replace the machines; `nil` for yes.
+    package var drainAndTerminate: Bool?
 
     /// Creates a specification without any field set.
     public init() {}
@@ -39,7 +41,7 @@ public struct RollingUpdateSpec: Sendable, Equatable {
 
 extension RollingUpdateSpec: SpecObject {
     package mutating func walk(_ fields: inout FieldWalker) {
-        fields.fixed("drainAndTerminate", true)
+        fields.field("drainAndTerminate", &drainAndTerminate)
         fields.field("maxSurge", &maxSurge)
         fields.field("maxUnavailable", &maxUnavailable)
     }

@@ -62,7 +62,11 @@ package struct RolloutPlanner {
     }
 
     func plan() throws -> RolloutPlan {
-        let groups = try options.select(from: target.cluster).map(plan)
+        let selected: [RolloutPlan.Group] = try options.select(from: target.cluster).map(plan)
+        let groups = selected.filter { !isSpared($0) }
+        let spared = selected.filter(isSpared).map {
+            "\($0.name) needs an update, but is left out, because rollingUpdate.drainAndTerminate is false"
+        }
         // Each control plane is a group, and the others cannot be spared while one is out of service.
         let isFirst = { (group: RolloutPlan.Group) in
             group.spec.spec.role.role == .controlPlane && group.outdated.contains(where: isUrgent)
@@ -70,8 +74,15 @@ package struct RolloutPlanner {
         return RolloutPlan(
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state,
-            warnings: (options.reboots ? unaware(among: groups) : []) + packaged(among: groups)
+            warnings: (options.reboots ? unaware(among: groups) : []) + packaged(among: groups) + spared
         )
+    }
+
+    /// Whether the group needs a drain that its operator has ruled out.
+    private func isSpared(_ group: RolloutPlan.Group) -> Bool {
+        let shared = target.cluster.cluster.spec.rollingUpdate?.drainAndTerminate
+        let isAllowed = group.spec.spec.rollingUpdate?.drainAndTerminate ?? shared ?? true
+        return !isAllowed && group.machines.contains { $0.cost >= .drain }
     }
 
     private func unaware(among groups: [RolloutPlan.Group]) -> [String] {
