@@ -23,6 +23,25 @@ package struct BalancerAddresses {
         return first...last
     }
 
+    /// The ranges for which nobody would ask by ARP, or which leave no address to the machines.
+    func warnings() -> [SpecProblem] {
+        guard let network = spec.networkCIDR else { return [] }
+        return texts.enumerated().compactMap { number, text -> SpecProblem? in
+            guard let range = Self.range(text) else { return nil }
+            let message: String
+            if range.contains(network.address(at: 1) ?? network.base),
+                range.contains(network.lastUsable ?? network.last)
+            {
+                message = "\(text) is all of the machines' network \(network), so a Service may get an address in use"
+            } else if !network.contains(range.lowerBound) || !network.contains(range.upperBound) {
+                message = "\(text) is not within the machines' network \(network), so its addresses may be unreachable"
+            } else {
+                return nil
+            }
+            return SpecProblem(Self.path.index(number), message, remedy: "choose an unused part of that network")
+        }
+    }
+
     /// The ranges that are malformed, or hold an address that is in use; those are given by their users.
     package func problems(beside used: [String: String]) -> [SpecProblem] {
         texts.enumerated().compactMap { number, text in
@@ -47,6 +66,9 @@ package struct BalancerAddresses {
 }
 
 extension ResolvedCluster {
+    /// The warnings about the ranges of MetalLB.
+    package var balancerWarnings: [SpecProblem] { BalancerAddresses(of: cluster.spec).warnings() }
+
     /// Throws if MetalLB could give away the API's address, or one of some machines', which are given by name.
     package func refuseBalancerAddresses(of machines: [String: String]) throws {
         var used = machines
