@@ -165,8 +165,12 @@ struct TopologyOptions: ParsableArguments {
                 isPrivate: true
             )
         } catch {
-            // The cluster's check then asks for the zone.
             context.console.note("warning: the private zones cannot be listed: \(error)")
+        }
+        if draft.topology.dnsZone == nil, draft.cloud.has(.balancerNames) {
+            context.console.note(
+                "warning: spec.dnsZone: is missing; create the private zone before the first update, or set that field"
+            )
         }
     }
 

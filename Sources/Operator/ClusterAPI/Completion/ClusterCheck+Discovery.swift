@@ -11,10 +11,10 @@ extension Cluster {
 
     package var dnsServer: String? { metadata.annotations[Self.dnsServerAnnotation] }
 
-    /// Whether its names belong in a public zone of the cloud that the spec does not name.
+    /// Whether its names belong in a zone of the cloud that the spec does not name.
     package var wantsHostedZone: Bool {
         spec.dnsZone == nil && dnsServer == nil && !metadata.name.hasSuffix(".k8s.local")
-            && spec.topology != nil && spec.topology?.dns?.type ?? .public == .public
+            && spec.topology != nil && spec.topology?.dns?.type != .unpublished
     }
 
     /// The zone in which control planes keep the names; a load balancer's name does not change, so an update sets that.

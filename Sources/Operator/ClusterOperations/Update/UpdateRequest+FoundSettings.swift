@@ -33,13 +33,23 @@ extension UpdateRequest {
             cluster.cluster.spec.topology?.bastion?.bastionPublicName != nil && finder != nil
             && !cluster.bastions.isEmpty
         let ranges = try await networkRanges(in: world, isNew: isNew)
-        guard isNew || namesBastions || !ranges.isEmpty else { return [] }
+        let needsPrivateZone = finder != nil && cluster.cluster.spec.topology?.dns?.type == .private
+        guard isNew || namesBastions || needsPrivateZone || !ranges.isEmpty else { return [] }
         let specs = try await repository.pinned(cluster.name).authenticSpecs(cluster.name)
         let name = "spec/cluster.json"
         let declared = try JSONValue(parsing: specs[name]?.bytes ?? [])
         var document = declared.overlaid(with: ["spec": .object(ranges)])
         var warnings: [String] = []
-        if let finder, namesBastions || isNew && declared.member(at: "spec.topology.dns.type") == "Public" {
+        if let finder, needsPrivateZone {
+            try repository.requireStore(for: cluster.rules)
+            guard let zone = try await finder.zone(containing: cluster.name, isPrivate: true) else {
+                throw CommandFailure(
+                    "spec.dnsZone: is missing, and no private hosted zone was found that contains \(cluster.name)",
+                    remedy: "create that zone, or set the field to its name or ID"
+                )
+            }
+            document["spec"]?["dnsZone"] = .string(zone)
+        } else if let finder, namesBastions || isNew && declared.member(at: "spec.topology.dns.type") == "Public" {
             try repository.requireStore(for: cluster.rules)
             let zone = try await finder.zone(containing: cluster.name, isPrivate: false)
             if let zone, !requiringDNS, !namesBastions, let taken = try await takenName(in: zone, of: finder) {

@@ -104,9 +104,6 @@ extension ClusterCheck {
             }
         }
         switch (full.dnsZone, full.topology?.dns?.type) {
-        // As in kops, the names below k8s.local are private by being only in the machines' hosts files.
-        case (nil, .private) where cluster.metadata.name.hasSuffix(".k8s.local"): break
-        case (nil, .private): refuse(zone, "is missing", "name the private hosted zone")
         case (nil, _): break
         case (_, .unpublished): break
         case (let name?, _):
