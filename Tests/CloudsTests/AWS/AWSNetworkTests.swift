@@ -279,7 +279,6 @@ struct AWSNetworkTests {
             ("cluster", "type: Utility", "type: Private"),
             ("cluster", "type: Private", "type: Private\n    egress: vgw-1"),
             ("cluster", "172.20.64.0/19", "172.20.32.0/20"),
-            ("cluster", "nodes: private", "nodes: public"),
             ("ig control-plane-us-east-1a", "  - us-east-1a", "  - us-east-1a\n  - us-east-1b"),
             ("ig control-plane-us-east-1a", "maxSize: 1", "maxSize: 1\n  maxInstanceLifetime: 48h"),
             ("ig control-plane-us-east-1a", "maxSize: 1", "maxSize: 1\n  mixedInstancesPolicy: {onDemandAboveBase: 0}"),

@@ -201,8 +201,6 @@ struct AWSTests {
         for (object, old, new) in [
             ("ig nodes", "role: Node", "role: Node\n  spotDurationInMinutes: 60"),
             ("ig nodes", "role: Node", "role: Node\n  cloudLabels: {Name: a}"),
-
-            ("cluster", "nodes: public", "nodes: private"),
         ] {
             text += "# \(new)\n" + (try await bench.edit(object, old, new).text)
         }

@@ -16,7 +16,6 @@ struct SurfaceExamples {
             "etcdClusters.[].enableEtcdTLS",
             "etcdClusters.[].enableTLSAuth", "etcdClusters.[].etcdMembers.[].instanceGroup", "etcdClusters.[].name",
             "etcdClusters.[].provider", "iam.legacy", "manager", "role",
-            "rollingUpdate.drainAndTerminate", "topology.masters", "topology.nodes",
         ]
         return cloud.name == "aws"
             ? all.union(AddonExamples.fixed)
@@ -35,7 +34,9 @@ struct SurfaceExamples {
         // These steer commands that need servers, so the tests of those commands have to show their effect.
         names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
         names.formUnion(AddonExamples.invisible)
-        names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"])
+        names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable", "rollingUpdate.drainAndTerminate"])
+        // They only get a warning if the subnets say otherwise.
+        names.formUnion(["topology.masters", "topology.nodes"])
         if let own = CloudSurface.all[cloud.name] { return names.union(own.invisible) }
         // A hosted zone is looked up in the account.
         if cloud.name == "aws" { return names.union(["dnsZone", "topology.bastion.bastionPublicName"]) }

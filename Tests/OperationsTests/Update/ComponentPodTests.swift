@@ -63,7 +63,7 @@ struct ComponentPodTests {
         #expect(
             addons(["enabled": false], with: ["kubenet": [:]]).contains("spec.kubeProxy.enabled: can be false only")
         )
-        #expect(addons(["enabled": false, "cpuLimit": "1"]).contains("spec.kubeProxy.cpuLimit: has no effect"))
+        #expect(addons(["enabled": false, "cpuLimit": "1"]) == "bootstrap kube-dns")
     }
 
     @Test func aStaticPodRestartsForItsResources() throws {

@@ -45,7 +45,7 @@ package struct DigitalOceanProvider: TicketProvider {
     package func problems(in check: ClusterCheck) -> [SpecProblem] {
         let spec = check.full
         let top = SpecPath("spec")
-        var problems = commonProblems(in: check) + refusal(ofLabels: spec.cloudLabels)
+        var problems = commonProblems(in: check)
         if let other = spec.subnets.firstIndex(where: { $0.zone != spec.subnets[0].zone }) {
             problems.append(
                 SpecProblem(
@@ -72,13 +72,21 @@ package struct DigitalOceanProvider: TicketProvider {
         return problems
     }
 
-    package func problems(in check: GroupCheck) -> [SpecProblem] {
-        let disk = SpecProblem(
-            SpecPath("spec", "rootVolumeSize"),
-            "is not supported",
-            remedy: "remove it, and choose a machineType with a disk of that size"
-        )
-        return refusal(ofLabels: check.group.spec.cloudLabels) + (check.group.spec.rootVolumeSize == nil ? [] : [disk])
+    package func problems(in check: GroupCheck) -> [SpecProblem] { [] }
+
+    /// kops ignores these fields in this cloud too.
+    package func warnings(in check: ClusterCheck) -> [SpecProblem] {
+        var warnings: [SpecProblem] = []
+        if !check.cluster.spec.cloudLabels.isEmpty || check.groups.contains(where: { !$0.spec.cloudLabels.isEmpty }) {
+            let message = "has no effect on DigitalOcean, in the cluster or in a group"
+            warnings.append(SpecProblem(SpecPath("spec", "cloudLabels"), message, remedy: "use nodeLabels"))
+        }
+        for group in check.groups where group.spec.rootVolumeSize != nil {
+            let message = "has no effect on DigitalOcean, in the group \(group.metadata.name)"
+            let remedy = "remove it, and choose a machineType with a disk of that size"
+            warnings.append(SpecProblem(SpecPath("spec", "rootVolumeSize"), message, remedy: remedy))
+        }
+        return warnings
     }
 
     package func cloud(in context: CloudContext) -> any Cloud { DigitalOceanCloud(context: context) }

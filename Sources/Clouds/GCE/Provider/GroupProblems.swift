@@ -26,15 +26,6 @@ extension GCEProvider {
                 SpecProblem(SpecPath("metadata", "name"), "cannot be the name of a group on GCE", remedy: remedy)
             )
         }
-        let (field, exposure) =
-            group.role.role == .controlPlane
-            ? ("masters", cluster.topology?.masters) : ("nodes", cluster.topology?.nodes)
-        if let exposure, cluster.hasPrivateSubnets != (exposure == .private) {
-            let message = "are not \(exposure.rawValue), as the cluster's spec.topology.\(field) demands"
-            problems.append(
-                SpecProblem(Self.spec.key("subnets"), message, remedy: "change the subnet's type, or remove that field")
-            )
-        }
         return problems
     }
 

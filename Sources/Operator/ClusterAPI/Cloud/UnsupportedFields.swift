@@ -77,8 +77,6 @@ struct UnsupportedFields {
             (top.key("nodePortAccess"), !spec.nodePortAccess.isEmpty, .firewall),
             (topology.key("bastion"), spec.topology?.bastion != nil, .bastion),
             (topology.key("dns").key("type"), spec.topology?.dns?.type == .private, .privateTopology),
-            (topology.key("masters"), spec.topology?.masters == .private, .privateTopology),
-            (topology.key("nodes"), spec.topology?.nodes == .private, .privateTopology),
         ]
         for (number, subnet) in spec.subnets.enumerated() {
             let path = top.key("subnets").index(number)

@@ -25,9 +25,7 @@ extension ClusterSpec {
                 )
             ]
         }
-        return kubeProxy.keys.filter { $0 != "enabled" }.sorted().map {
-            SpecProblem(path.key($0), "has no effect with enabled: false", remedy: "remove it")
-        }
+        return []
     }
 
     /// Kubernetes refuses a pod that requests more than its limit.

@@ -28,14 +28,6 @@ extension GroupCheck {
             let message = "\(plain.name) has no ipv6CIDR, unlike the others"
             problems.append(SpecProblem(path, message, remedy: "give one to all of the group's subnets, or to none"))
         }
-        let (field, wanted) =
-            role.role == .controlPlane ? ("masters", full.topology?.masters) : ("nodes", full.topology?.nodes)
-        if !role.isBastion, let wanted,
-            let other = subnets.first(where: { ($0.type == .private) != (wanted == .private) })
-        {
-            let message = "\(other.name) is not \(wanted.rawValue), as the cluster's spec.topology.\(field) demands"
-            problems.append(SpecProblem(path, message, remedy: "use another subnet, or remove that field"))
-        }
         let balancer =
             role.isBastion
             ? full.topology?.bastion?.loadBalancer ?? LoadBalancerSpec()

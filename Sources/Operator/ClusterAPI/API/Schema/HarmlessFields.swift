@@ -7,6 +7,13 @@ package enum HarmlessFields {
     private static let gossip = "gossip needs no settings here"
     private static let networkBalancer = "a Network load balancer has no such setting"
     private static let controller = "the cloud's controller needs no such setting"
+    private static let unread = "kops does not read it either"
+
+    /// The fields that kops ignores, with the values that are true here, which stay and need no warning.
+    private static let truths: [String: [JSONValue]] = [
+        "calico.majorVersion": ["v3"], "cilium.enableRemoteNodeIdentity": [true],
+        "etcdCluster.enableEtcdTLS": [true], "etcdCluster.enableTLSAuth": [true],
+    ]
 
     /// The reasons by `TYPE.FIELD`.
     package static let reasons = families.reduce(into: single) { reasons, family in
@@ -16,8 +23,8 @@ package enum HarmlessFields {
     }
 
     private static let families: [(type: String, fields: String, reason: String)] = [
-        ("cilium", formerCiliumFields, "kops does not read it either"),
-        ("flannel", "disableTxChecksumOffloading", "kops does not read it either"),
+        ("cilium", formerCiliumFields, unread),
+        ("flannel", "disableTxChecksumOffloading", unread), ("cloudConfig", "vSphereCoreDNSServer", unread),
         ("cloudConfig", "spotinstOrientation spotinstProduct", "no group is handed to Spot"),
         (
             "cloudControllerManager", "allocateNodeCIDRs cidrAllocatorType clusterCIDR",
@@ -43,6 +50,7 @@ package enum HarmlessFields {
         keepBpfTemplates keepConfig labelPrefixFile labels lb libDir logDriver logOpt logstash logstashAgent
         logstashProbeTimer nat46Range nodeInitBootstrapFile pprof prefilterDevice prometheusServeAddr
         reconfigureKubelet removeCbrBridge restartPods restore singleClusterRoute socketPath stateDir tracePayloadlen
+        disableCNPStatusUpdates enableHostReachableServices sidecarIstioProxyImage toFqdnsEnablePoller
         """
 
     private static let single: [String: String] = [
@@ -91,13 +99,31 @@ package enum HarmlessFields {
                 SpecProblem(kind, "the cluster gets a Network load balancer instead", remedy: "use Network")
             )
         }
+        if let proxy = spec["kubeProxy"]?.object, proxy["enabled"] == .bool(false) {
+            for name in proxy.keys.sorted() where name != "enabled" && proxy[name] != JSONValue.null {
+                warnings.append(warning(at: SpecPath("spec", "kubeProxy", name), "kube-proxy is not enabled"))
+            }
+        }
+        warnings += exposureWarnings(in: spec)
         return (warnings.reduce(spec) { $0.removing(SpecPath(Array($1.path.parts.dropFirst()))) }, warnings)
+    }
+
+    /// `topology.masters` and `topology.nodes`, unless the cluster has such a subnet.
+    private static func exposureWarnings(in spec: JSONValue) -> [SpecProblem] {
+        let arePrivate: [Bool] = (spec["subnets"]?.array ?? []).map { $0["type"]?.string == "Private" }
+        var fitting: [JSONValue] = [.null]
+        if arePrivate.isEmpty || arePrivate.contains(false) { fitting.append("public") }
+        if arePrivate.contains(true) { fitting.append("private") }
+        return ["masters", "nodes"].filter { !fitting.contains(spec["topology"]?[$0] ?? .null) }.map {
+            warning(at: SpecPath("spec", "topology", $0), "a group's subnets say whether it is private, as in kops")
+        }
     }
 
     private static func warnings(in value: JSONValue, _ type: String, at path: SpecPath) -> [SpecProblem] {
         (value.object ?? [:]).sorted { $0.key < $1.key }.flatMap { name, member -> [SpecProblem] in
             guard let field = Schema.kops.types[type]?[name], member != .null else { return [] }
             if let reason = reasons["\(type).\(name)"] { return [warning(at: path.key(name), reason)] }
+            if truths["\(type).\(name)"]?.contains(member) == false { return [warning(at: path.key(name), unread)] }
             guard field.kind == .list else { return warnings(in: member, field.type, at: path.key(name)) }
             return (member.array ?? []).enumerated().flatMap {
                 warnings(in: $1, field.type, at: path.key(name).index($0))
