@@ -65,8 +65,9 @@ struct KubeconfigTests {
             let path = folder + "/config"
             let update = "update cluster demo.example.com --admin=1h --kubeconfig \(path)"
             #expect(await bench.run(update).code == 0)
-            #expect(await bench.run(update, "--yes --target store").text.contains("--admin requires --target direct"))
             bench.hasEndpoint = { false }
+            let published = await bench.run(update, "--yes --target store")
+            #expect(published.code == 0 && published.notes.contains("no kubeconfig was written"))
             #expect(await bench.run(update, "--yes").code == 1)
             #expect(!FileManager.default.fileExists(atPath: path))
 

@@ -48,7 +48,10 @@ struct SoftwareOptions: ParsableArguments {
             throw CommandFailure("--authorization: \"\(authorization)\" is not supported", remedy: "use RBAC")
         }
         let networking = networking ?? "kubenet"
-        let version = kubernetesVersion.flatMap { KubernetesVersion($0) }
+        // kubetest2-kops names a release by its folder at the official site.
+        let version = kubernetesVersion.flatMap {
+            KubernetesVersion(String($0.trimmingPrefix("https://dl.k8s.io/release/")))
+        }
         if let kubernetesVersion, version == nil {
             throw CommandFailure(
                 "--kubernetes-version: \"\(kubernetesVersion)\" is not a release",

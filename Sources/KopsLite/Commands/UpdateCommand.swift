@@ -50,11 +50,6 @@ struct UpdateClusterCommand: ContextCommand {
             throw ValidationError("\(option) is for a plan, and not valid with --yes")
         }
         if wait != nil, !yes { throw ValidationError("--wait requires --yes") }
-        if kubeconfig.hasUser, scope.target != .direct {
-            throw ValidationError(
-                "\(kubeconfig.admin ? "--admin" : "--user") requires --target direct; export a kubeconfig once the machines run"
-            )
-        }
     }
 
     func run(in context: CommandContext) async throws {
@@ -89,10 +84,15 @@ struct UpdateClusterCommand: ContextCommand {
         if yes, !self.yes { try await refuseChangesInPlace(by: request, context) }
         let isAskedFor = kubeconfig.hasUser || kubeconfig.isInternal
         let isWritten = isAskedFor || createKubeConfig ?? (context.dialect == .kops && scope.target == .direct)
-        let export = isWritten ? try kubeconfig.export(in: context) : nil
+        var export = isWritten ? try kubeconfig.export(in: context) : nil
+        export?.precedesResources = scope.cloudTarget != nil
+        if kubeconfig.kubeconfig != nil, !isWritten {
+            context.console.note("warning: --kubeconfig has no effect without --admin, --user or --create-kube-config")
+        }
         guard yes else { return try await preview(request, context) }
         try await context.update(request, isConfirmed: true)
-        if isAskedFor {
+        // With another target, no machine is launched that could be waited for.
+        if isAskedFor, scope.target == .direct {
             try await export?.runWhenPossible(for: request.cluster, in: repository, context)
         } else {
             try await export?.runIfPossible(for: request.cluster, in: repository, context)

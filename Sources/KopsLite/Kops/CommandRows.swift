@@ -34,7 +34,7 @@ extension CommandTable {
           --associate-public-ip=false > --no-associate-public-ip
           --bastion-image= > --set-group=bastion:spec.image=$
           --control-plane-volume-type= > --set-group=control-plane:spec.rootVolumeType=$
-          --disable-subnet-tags = existing subnets are never tagged
+          --disable-subnet-tags ~ existing subnets are never tagged, and the cluster's own always are
           --discovery-store= > --discovery-store=$ --set=spec.serviceAccountIssuerDiscovery.enableAWSOIDCProvider=true --set=spec.iam.useServiceAccountExternalPermissions=true
           --encrypt-etcd-storage=false > --no-encrypt-etcd-storage
           --etcd-clusters=
@@ -68,7 +68,8 @@ extension CommandTable {
           -f,--filename= --force
         create secret dockerconfig
           -f,--filename= --force
-        create secret encryptionconfig ! set spec.encryptionConfig to true, and rotate its key with kopslite create keypair control-plane-reader --name NAME
+        create secret encryptionconfig
+          -f,--filename= --force
         create secret keypair ca > create keypair kubernetes-ca --primary
           old --cert= --key=
         create secret sshpublickey * > create sshpublickey
@@ -92,6 +93,7 @@ extension CommandTable {
         delete secret keypair * ! rotate keys with kopslite create keypair all --name NAME, and then promote and distrust
         delete secret sshpublickey * > delete sshpublickey
         delete sshpublickey
+        delete sshpublickey sshpublickey > delete sshpublickey
         describe ! use the commands get keypairs and get secrets
         distrust keypair
         edit cluster
@@ -163,8 +165,9 @@ extension CommandTable {
           --allow-kops-downgrade = an older kopslite may update a cluster whose formats it knows
           --create-kube-config=false > --no-create-kube-config
           --ignore-kubelet-version-skew = a new release is published for all groups
-          --lifecycle-overrides= ! leave it out, and name your own roles, security groups and networks in the spec, since those are never changed
-          --phase= ! leave it out; to create the resources in stages, use --target terraform
+          --lifecycle-overrides= ~ the roles and networks that the spec names are never changed, but a securityGroupOverride gets the rules that the cluster needs
+          --phase= ~ an update has all phases, and so launches the machines too; to create the resources in stages, use --target terraform
+          old --phase=assets ! use kopslite get assets NAME --copy
           --prune = resources that are no longer needed are deleted
           --target=dryrun ! leave out both it and --yes
           old --model= ~ there are no models to choose from

@@ -9,7 +9,7 @@
 /// | End | Meaning |
 /// |---|---|
 /// | `> WORDS` | It is short for these words, in which `$` is its value. |
-/// | `= REASON` | It asks for what is the case anyway. |
+/// | `= REASON` | It asks for what is the case anyway, and gets a note. |
 /// | `~ REASON` | It is harmless, and gets a warning. |
 /// | `! REMEDY` | It is refused. |
 struct CommandTable: Sendable {

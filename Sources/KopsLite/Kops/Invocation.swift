@@ -126,7 +126,8 @@ struct Invocation {
     /// Warns or refuses, or returns the words to use instead.
     private mutating func outcome(of treatment: CommandTable.Treatment, for subject: String) throws -> [String]? {
         switch treatment {
-        case .same, .implied: break
+        case .same: break
+        case .implied(let reason): warnings.append("\(subject) is not needed: \(reason)")
         case .rewritten(let words): return words
         case .ignored(let reason): warnings.append("\(subject) has no effect: \(reason)")
         case .refused(let remedy): throw CommandFailure("\(subject) is not supported", remedy: remedy)

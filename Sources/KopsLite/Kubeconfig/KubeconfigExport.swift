@@ -14,6 +14,8 @@ struct KubeconfigExport {
     let isInternal: Bool
     /// Who gets the certificate instead of an administrator.
     var identity: UserIdentity?
+    /// Whether a template is still to be applied, so that there may be no load balancer yet.
+    var precedesResources = false
 
     func run(for cluster: ResolvedCluster, in repository: ClusterRepository, _ context: CommandContext) async throws {
         let spec = cluster.cluster.spec
@@ -23,8 +25,11 @@ struct KubeconfigExport {
             world.server = (try await internalHost(of: cluster, in: repository, world), cluster.network.apiPort)
         }
         // kops writes a kubeconfig before any machine runs, which a name in DNS allows.
-        if world.server == nil, context.dialect == .kops, spec.dnsZone != nil, spec.api?.loadBalancer == nil {
-            world.server = spec.masterPublicName.map { ($0, cluster.network.apiPort) }
+        if world.server == nil, context.dialect == .kops, spec.dnsZone != nil,
+            spec.api?.loadBalancer == nil || precedesResources
+        {
+            let port = spec.api?.loadBalancer?.passthroughPort ?? cluster.network.apiPort
+            world.server = spec.masterPublicName.map { ($0, port) }
         }
         var credentials = try await world.adminCredentials(of: cluster, in: repository, lifetime: lifetime)
         if let pair = try await identity?.issue(in: cluster.name, of: repository, lifetime: lifetime, now: world.now) {
@@ -82,7 +87,7 @@ struct KubeconfigExport {
             try await run(for: cluster, in: repository, context)
         } catch let failure as Failure where failure.kind == .waiting {
             context.console.note(
-                "warning: no kubeconfig was written: \(failure.message); later, run kopslite export kubeconfig \(cluster.name)"
+                "warning: no kubeconfig was written: \(failure.message); later, run kopslite export kubeconfig \(cluster.name) --admin"
             )
         }
     }

@@ -27,6 +27,13 @@ private func remainder(of secret: String) -> String {
     secret == registryLogin ? "" : "; existing copies remain until nodeup runs with --prune"
 }
 
+/// The name under which a secret is stored; `nil` for one that kops demands and this cluster does not need.
+private func storedName(_ secret: String, of cluster: String, in repository: ClusterRepository) async throws -> String?
+{
+    guard secret == FileSecret.encryptionConfig else { return secret }
+    return try await FileSecret.importedEncryptionConfig(of: cluster, in: repository)
+}
+
 struct CreateSecretCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "secret",
@@ -81,8 +88,17 @@ struct CreateSecretCommand: ContextCommand {
                 remedy: "a secret must have between 1 byte and 1 MiB"
             )
         }
-        let (held, former) = try await FileSecret(secret, of: cluster, in: repository.pinned(cluster))
-            .write(bytes, for: audience.readers, isForced: force)
+        let pinned = try await repository.pinned(cluster)
+        guard let secret = try await storedName(secret, of: cluster, in: pinned) else {
+            return context.console.note(
+                "warning: the keys and providers in \(filename) are not used, and it is not stored:"
+                    + " spec.encryptionConfig encrypts Secrets with a key from the keyring; to rotate that key, run"
+                    + " kopslite create keypair control-plane-reader --name \(cluster)"
+            )
+        }
+        let readers: [SecretReader] = self.secret == FileSecret.encryptionConfig ? [.controlPlane] : audience.readers
+        let (held, former) = try await FileSecret(secret, of: cluster, in: pinned)
+            .write(bytes, for: readers, isForced: force)
         context.console.line((held.isEmpty ? "Created" : "Replaced") + " secret/\(secret)")
         if secret == registryLogin, !Self.hasCredentials(bytes) {
             context.console.note(
@@ -101,16 +117,23 @@ struct CreateSecretCommand: ContextCommand {
 struct GetSecrets: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "secrets",
-        abstract: "Show the names of secrets and which machines can read them, but not their contents.",
+        abstract: "Show the names of secrets and which machines can read them, or their contents.",
         aliases: ["secret"]
     )
+
+    enum Format: String, ExpressibleByArgument, CaseIterable {
+        case table, yaml, json, plaintext
+    }
+
+    /// kops makes these tokens for every cluster, and older guides sign in with them.
+    private static let kopsTokens = ["admin", "kube"]
 
     @Argument(help: "The cluster's name, or the secrets to show.")
     var names: [String] = []
     @OptionGroup var nameOption: NameOption
     @OptionGroup var state: StateOption
-    @Option(name: [.short, .long], help: "table, yaml or json.")
-    var output: OutputFormat = .table
+    @Option(name: [.short, .long], help: "table, yaml or json; plaintext prints the contents, and needs the keyring.")
+    var output: Format = .table
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
@@ -124,13 +147,20 @@ struct GetSecrets: ContextCommand {
         for reader in SecretAudience.all.readers {
             for name in try await secrets.files(for: reader) { readers[name, default: []].append(reader.rawValue) }
         }
-        guard !readers.isEmpty else {
+        let chosen = names.filter { $0 != clusterName }
+        if let token = chosen.first(where: { Self.kopsTokens.contains($0) && readers[$0] == nil }) {
+            throw CommandFailure(
+                "\(cluster) has no secret \(token), since it has no static passwords or tokens",
+                remedy: "get a certificate with kopslite export kubeconfig \(cluster) --admin"
+            )
+        }
+        // Under kops every cluster has some, so its scripts expect a list.
+        guard !readers.isEmpty || context.dialect == .kops && chosen.isEmpty else {
             throw CommandFailure(
                 "\(cluster) has no secrets",
                 remedy: "create one with kopslite create secret NAME -f FILE --name \(cluster)"
             )
         }
-        let chosen = names.filter { $0 != clusterName }
         if let unknown = chosen.first(where: { readers[$0] == nil }) {
             throw CommandFailure(
                 "\(cluster) has no secret \(unknown)",
@@ -138,8 +168,22 @@ struct GetSecrets: ContextCommand {
             )
         }
         if !chosen.isEmpty { readers = readers.filter { chosen.contains($0.key) } }
-        guard output == .table else {
-            return try ObjectPrinter(console: context.console).value(readers, format: output)
+        guard let format = OutputFormat(rawValue: output.rawValue) else {
+            let pinned = try await repository.pinned(cluster)
+            for name in readers.keys.sorted() {
+                let bytes = try await FileSecret(name, of: cluster, in: pinned).contents()
+                guard let text = String(validating: bytes, as: UTF8.self) else {
+                    throw CommandFailure(
+                        "the secret \(name) is not text",
+                        remedy: "read /etc/kopslite/secrets/\(name) on a machine"
+                    )
+                }
+                context.console.rawOutput(context.console.isTerminal ? text.withoutControls + "\n" : text + "\n")
+            }
+            return
+        }
+        guard format == .table else {
+            return try ObjectPrinter(console: context.console).value(readers, format: format)
         }
         let rows = readers.map { [$0.key, $0.value.joined(separator: ",")] }
         context.console.output(Table(["NAME", "READERS"], rows: rows).text)
@@ -164,7 +208,14 @@ struct DeleteSecretCommand: ContextCommand {
         let cluster = try nameOption.resolve(nil, in: context)
         _ = try await repository.existing(cluster)
         // Older releases of kops name the kind first.
-        let names = secrets.dropFirst(secrets.count > 1 && secrets[0] == "secret" ? 1 : 0)
+        var names: [String] = []
+        for secret in secrets.dropFirst(secrets.count > 1 && secrets[0] == "secret" ? 1 : 0) {
+            if let name = try await storedName(secret, of: cluster, in: repository) {
+                names.append(name)
+            } else {
+                context.console.note("warning: \(secret) is never stored, so there is nothing to delete")
+            }
+        }
         for name in names.dropFirst() { _ = try await FileSecret(name, of: cluster, in: repository).existingReaders() }
         for name in names { try await delete(name, of: cluster, in: repository, context) }
     }

@@ -14,18 +14,32 @@ package struct FileSecret {
         self.repository = repository
     }
 
+    /// kops' name for the secret with the API servers' keys.
+    package static let encryptionConfig = "encryptionconfig"
+
+    /// The name under which a cluster has that secret; `nil` unless it has brought one from kops.
+    package static func importedEncryptionConfig(
+        of cluster: String,
+        in repository: ClusterRepository
+    ) async throws -> String? {
+        let name = WellKnownName.kopsEncryptionSecret
+        return try await FileSecret(name, of: cluster, in: repository).holders().isEmpty ? nil : name
+    }
+
+    /// Opens the secret with the keyring.
+    package func contents() async throws -> [UInt8] {
+        let key = try await repository.currentKeyring(of: cluster).key(of: .admin)
+        guard let reader = try await holders().first, let found = try await secrets.read(name, of: reader, with: key)
+        else { throw CommandFailure("\(cluster) has no secret \(secret)") }
+        return found.bytes
+    }
+
     /// Seals the secret to some roles; returns those that had it before, and those among them that have lost it.
     package func write(
         _ bytes: [UInt8],
         for readers: [SecretReader],
         isForced: Bool
     ) async throws -> (held: [SecretReader], former: [SecretReader]) {
-        guard secret != "encryptionconfig" else {
-            throw CommandFailure(
-                "an EncryptionConfiguration of your own is not supported",
-                remedy: "set spec.encryptionConfig to true, which takes its key from the keyring"
-            )
-        }
         let keyring = try await repository.currentKeyring(of: cluster)
         let held = try await holders()
         if secret == WellKnownName.kopsEncryptionSecret {

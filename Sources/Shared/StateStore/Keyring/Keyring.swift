@@ -127,7 +127,7 @@ public enum KeyringError: Error, Sendable, Equatable, CustomStringConvertible {
         switch self {
         case .missing:
             "pass the file it is kept in with --keyring FILE or KOPSLITE_KEYRING, or restore it from a copy; if all"
-                + " copies are lost, use the recovery keyring as the threat model describes"
+                + " copies are lost, use the recovery keyring as docs/operate/keys.md#if-the-keyring-is-lost describes"
         case .unmade(let cluster):
             "create it, without creating machines: kopslite update cluster \(cluster) --target store --yes"
         case .damaged: "restore it from a copy; without it nothing can be published that machines accept"
