@@ -65,6 +65,7 @@ final class TerminationQueue: NoticeSource {
         return reservations.flatMap { $0.list("instancesSet") }.compactMap { found -> NoticedMachine? in
             let (id, tags) = (found["instanceId"], found.tags)
             guard instances.contains(id), names.owns(tags), let group = tags[AWSNames.groupTag] else { return nil }
+            guard tags[AWSNames.bastionTag] == nil else { return nil }
             let role: InstanceRole = tags[AWSNames.controlPlaneTag] == nil ? .node : .controlPlane
             return NoticedMachine(
                 id: id,

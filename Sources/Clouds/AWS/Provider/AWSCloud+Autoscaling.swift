@@ -26,7 +26,7 @@ extension AWSCloud: Autoscaling {
         var found = AutoscaledGroups(machines: machines.filter { !warmed.contains($0.name) })
         found.warmed = machines.filter { warmed.contains($0.name) }
         for group in groups {
-            guard let name = group.tags[AWSNames.groupTag] else { continue }
+            guard let name = group.tags[AWSNames.groupTag], group.tags[AWSNames.bastionTag] == nil else { continue }
             found.capacities[name] = Int(group["DesiredCapacity"])
             found.launchDigests[name] = LaunchTag.digest(in: group.tags)
             found.launchFailures[name] = await client.launchFailure(of: group)

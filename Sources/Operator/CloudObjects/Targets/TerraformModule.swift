@@ -16,6 +16,32 @@ package struct TerraformModule {
         ]
     }
 
+    /// Names the resources as kops does, given its names by type and by ours where more than punctuation differs.
+    package mutating func renameAsInKops(_ names: [String: [String: String]]) {
+        let renamed = resources.map { TerraformResource.kopsIdentifier(names[$0.type]?[$0.label] ?? $0.label) }
+        var replacements: [(old: String, new: String)] = []
+        for (resource, name) in zip(resources, renamed) where name != resource.name {
+            // An address is followed by an attribute, or ends the list of `depends_on`.
+            for end in [".", "]"] {
+                replacements.append(("\(resource.type).\(resource.name)\(end)", "\(resource.type).\(name)\(end)"))
+            }
+        }
+        resources = zip(resources, renamed).map { resource, name in
+            resource.renamed(name) { Self.replacing(replacements, in: $0) }
+        }
+        outputs = outputs.mapValues { Self.replacing(replacements, in: $0) }
+    }
+
+    private static func replacing(_ replacements: [(old: String, new: String)], in value: HCL) -> HCL {
+        switch value {
+        case .expression(let text) where text.hasPrefix("\""): return value
+        case .expression(let text): return .expression(replacements.reduce(text) { $0.replacing($1.old, with: $1.new) })
+        case .object(let members): return .object(members.mapValues { replacing(replacements, in: $0) })
+        case .blocks(let bodies):
+            return .blocks(bodies.map { body in body.mapValues { replacing(replacements, in: $0) } })
+        }
+    }
+
     /// The text of the main file, with the resources sorted.
     package func text(mark: String) throws -> String {
         let blocks = try resources.keyed { ("\($0.mode) \"\($0.type)\" \"\($0.name)\"", $0.body) }

@@ -3,7 +3,9 @@
 /// A resource in a module of Terraform.
 package struct TerraformResource {
     let type: String
-    let name: String
+    private(set) var name: String
+    /// What the name was made from.
+    let label: String
     /// `resource`, or `data` for what is only read.
     let mode: String
     private(set) var body: [String: HCL]
@@ -13,12 +15,33 @@ package struct TerraformResource {
         self.mode = mode
         self.type = type
         self.name = Self.identifier(name)
+        label = name
         self.body = body
     }
 
     /// An attribute of another resource.
     package static func reference(_ type: String, _ name: String, _ attribute: String = "id") -> HCL {
         .expression("\(type).\(identifier(name)).\(attribute)")
+    }
+
+    /// One of its own attributes.
+    package func reference(_ attribute: String) -> HCL { .expression("\(type).\(name).\(attribute)") }
+
+    /// The resource under another name, and with its references changed likewise.
+    func renamed(_ name: String, referring change: (HCL) -> HCL) -> Self {
+        var resource = self
+        resource.name = name
+        resource.body = body.mapValues(change)
+        return resource
+    }
+
+    /// The name that kops makes of a text, which tells slashes and colons from dots.
+    package static func kopsIdentifier(_ text: String) -> String {
+        let name = text.replacing("/", with: "--").replacing(":", with: "_")
+        let plain = name.map { character -> Character in
+            character.isLetter || character.isNumber || character == "_" ? character : "-"
+        }
+        return (name.first?.isNumber == true ? "prefix_" : "") + String(plain)
     }
 
     /// The resource with an argument that a function reads from a file beside the template.

@@ -77,21 +77,24 @@ struct GroupLauncher: Launcher {
     /// By instance group.
     private func userData(from renderer: MachineRenderer) throws -> [String: String] {
         let cluster = renderer.cluster
+        let hasUbuntu = cluster.cluster.hasKopsConventions
         var userData: [String: String] = [:]
         for group in cluster.groups {
-            let script = try renderer.script(
+            var script = try renderer.script(
                 for: group.metadata.name,
                 keepsTrying: true,
                 hasWarmPool: WarmPool(of: group.spec, in: cluster.cluster.spec) != nil
             )
+            if hasUbuntu { script = UbuntuLogin.adding(to: script) }
             userData[group.metadata.name] = UserData.combining(
                 try fetchingNodeup(before: script, of: group.metadata.name, renderer),
                 with: group.spec.additionalUserData,
                 compressing: group.spec.compressUserData
             )
         }
-        for group in cluster.bastions where !group.spec.additionalUserData.isEmpty {
-            userData[group.metadata.name] = UserData.combining("#!/bin/sh\n", with: group.spec.additionalUserData)
+        for group in cluster.bastions where hasUbuntu || !group.spec.additionalUserData.isEmpty {
+            let script = hasUbuntu ? UbuntuLogin.adding(to: "#!/bin/sh\n") : "#!/bin/sh\n"
+            userData[group.metadata.name] = UserData.combining(script, with: group.spec.additionalUserData)
         }
         return userData
     }

@@ -55,9 +55,10 @@ package struct Replacement {
         self.repository = repository
         let source = files.source ?? "FILE"
         var conflicts: [String] = []
-        for object in files.all {
-            let key = try files.key(of: object)
+        for stated in files.all {
+            let key = try files.key(of: stated)
             let found = try await repository.store.read(key)
+            let object = KopsConventions.keeping(in: stated, from: found.flatMap(Self.document))
             let record = try await AppliedRecord(of: key, in: repository.store)
             if force != .everything {
                 if found == nil, case .cluster = object { throw files.missingCluster(in: repository.store) }
@@ -100,7 +101,8 @@ package struct Replacement {
         clusterName = original.clusterName ?? ""
         self.repository = repository
         try changed.refuse(unlessNamedLike: original)
-        let declaration = Declaration(clusterName: clusterName, objects: [changed])
+        let kept = KopsConventions.keeping(in: changed, from: original.document)
+        let declaration = Declaration(clusterName: clusterName, objects: [kept])
         let key = try declaration.key(of: changed)
         guard let found = try await repository.store.read(key) else {
             throw CommandFailure("somebody else has deleted \(original.reference); nothing was written")

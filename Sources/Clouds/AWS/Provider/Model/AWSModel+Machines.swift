@@ -7,6 +7,8 @@ import Core
 
 extension AWSModel {
     private static let userDataLimit = 16384
+    /// kops' newer tag for the role; during a takeover, its etcd-manager would take a volume with it for its own.
+    private static let kopsRoleTags = [("k8s.io/role/control-plane", "1")]
 
     var volumes: [any AWSResource] {
         spec.etcdClusters.flatMap { etcd in
@@ -21,12 +23,13 @@ extension AWSModel {
                 ]
                 own[EBSVolume.keyTag] = settings.key
                 let group = cluster.groups.first { $0.metadata.name == member.instanceGroup }
+                let hasKopsTags = cluster.cluster.hasKopsConventions && cluster.takeover == nil
                 return EBSVolume(
                     name: name,
                     zone: group.flatMap { spec.zones(of: $0).first } ?? "",
                     size: member.volumeSize ?? Cluster.standardVolumeSize,
                     settings: settings,
-                    tags: identifyingTags(name).adding(own)
+                    tags: identifyingTags(name).adding(own).filling(with: hasKopsTags ? Self.kopsRoleTags : [])
                 )
             }
         }
@@ -35,7 +38,7 @@ extension AWSModel {
     var keyPair: KeyPair? {
         guard let credential = cluster.sshCredential else { return nil }
         let name = KeyPair.name(of: credential, names)
-        var tags = tags(name)
+        var tags = tags(cluster.cluster.hasKopsConventions ? cluster.name : name)
         // CloudFormation changes a key pair's tags by replacing it, which fails since the name is taken.
         if case .cloudFormation = target {
             tags = Tags(tags.values.filter { spec.cloudLabels[$0.key] == nil || $0.key == names.ownershipTag })
@@ -50,14 +53,29 @@ extension AWSModel {
             role == .controlPlane ? AWSNames.controlPlaneTag : "k8s.io/role/node": "1",
             AWSNames.groupTag: group.metadata.name,
         ]
-        // Without the tag of a group, nobody waits for a bastion to become a node.
+        // By its tag, nobody waits for a bastion to become a node.
         let tags = tags(name).adding(group.spec.cloudLabels.filter { $0.key != names.ownershipTag })
             .adding(group.spec.role.isBastion ? [AWSNames.bastionTag: "1"] : own)
-        var template = try launchTemplate(name, of: group, tags)
-        template.awaitsUserData = declaration.unknown.contains(.userData) && !group.spec.role.isBastion
         var scaling = addingWarmPool(of: group, to: try autoscalingGroup(name, of: group, tags))
         scaling.awaitsKeys = declaration.unknown.contains(.keys)
-        return [template, draining(scaling, of: group).describingNodes(of: group.spec)]
+        scaling = draining(scaling, of: group)
+        scaling.tags = addingKopsTags(of: group, to: scaling.tags)
+        if group.spec.role.role == .node { scaling.tags = scaling.tags.describingNodes(of: group.spec) }
+        // A machine gets the tags of both, which together have to stay within the limit.
+        let common = addingKopsTags(of: group, to: tags).values.filter { scaling.tags.values[$0.key] != nil }
+        var template = try launchTemplate(name, of: group, Tags(common))
+        template.awaitsUserData = declaration.unknown.contains(.userData) && !group.spec.role.isBastion
+        return [template, scaling]
+    }
+
+    private func addingKopsTags(of group: InstanceGroup, to tags: Tags) -> Tags {
+        guard cluster.cluster.hasKopsConventions else { return tags }
+        var others: [(String, String)] = [(AWSNames.groupTag, group.metadata.name)]
+        if group.spec.role.role == .controlPlane { others += Self.kopsRoleTags }
+        if let handler = spec.terminationHandler {
+            others.append((handler.text("managedASGTag") ?? "aws-node-termination-handler/managed", ""))
+        }
+        return tags.filling(with: others).describingNodes(of: group.spec)
     }
 
     private func launchTemplate(_ name: String, of group: InstanceGroup, _ tags: Tags) throws -> LaunchTemplate {

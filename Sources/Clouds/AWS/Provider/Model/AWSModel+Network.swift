@@ -60,9 +60,8 @@ extension AWSModel {
 
     private func subnet(_ subnet: SubnetSpec) -> (any AWSResource)? {
         guard subnet.id == nil, let cidr = subnet.cidr else { return nil }
-        // By these, controllers choose the subnets for the load balancers of Services.
-        let role = "kubernetes.io/role/\(subnet.type == .private ? "internal-elb" : "elb")"
-        let tags = identifyingTags(name(of: subnet)).adding([Subnet.typeTag: subnet.type.rawValue, role: "1"])
+        let tags = identifyingTags(name(of: subnet)).adding([Subnet.typeTag: subnet.type.rawValue])
+            .adding(Subnet.roleTags(of: subnet, in: cluster.cluster))
         return Subnet(
             name: name(of: subnet),
             vpc: vpc,

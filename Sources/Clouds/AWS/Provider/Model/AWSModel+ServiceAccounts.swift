@@ -43,6 +43,10 @@ extension AWSModel {
                 ])
             )
             role.provider = provider
+            if cluster.cluster.hasKopsConventions {
+                let namespace = identity.namespace.replacing("*", with: "wildcard")
+                role.tags = role.tags.adding([IAMRole.namespaceTag: namespace])
+            }
             return role
         }
     }

@@ -29,7 +29,8 @@ struct AWSSnapshot: CloudSnapshot {
             networks: found.network.vpcs.map(\.id)
         )
         // A template is deleted after its autoscaling group.
-        inventory.groups = found.scaling.templates.compactMap { $0.tags.values[AWSNames.groupTag] }
+        inventory.groups = found.scaling.templates.filter { $0.tags.values[AWSNames.bastionTag] == nil }
+            .compactMap { $0.tags.values[AWSNames.groupTag] }
         tagged = await account.taggedResources
         self.cloud = cloud
         self.account = account

@@ -17,6 +17,9 @@ extension CloudTarget {
             (module.resources, module.outputs) = (
                 resources.flatMap { $0.terraform(in: region) } + outputs.sources, outputs.values
             )
+            if model.cluster.cluster.hasKopsConventions {
+                KopsTerraformNames(of: model, among: resources).apply(to: &module)
+            }
             return try module.files(in: directory, mark: mark)
         case .cloudFormation(let directory):
             let members = try resources.flatMap { $0.cloudFormation(in: region) }.keyed { ($0.name, $0.document) }

@@ -131,7 +131,10 @@ extension GCEModel {
         }
         // Ubuntu has a group admin, so its guest agent cannot create a user of that name.
         let user = images[group.spec.image ?? ""]?.path.contains("ubuntu") == true ? "ubuntu" : "admin"
-        metadata["ssh-keys"] = cluster.sshCredential.map { .text("\(user):\($0.line)") }
+        let users = user == "admin" && cluster.cluster.hasKopsConventions ? [user, "ubuntu"] : [user]
+        if let key = cluster.sshCredential?.line {
+            metadata["ssh-keys"] = .text(users.map { "\($0):\(key)" }.joined(separator: "\n"))
+        }
         return metadata
     }
 }

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+import NodeAPI
+
+/// Whose tags, names in Terraform and login a cluster has; that is chosen when it is created.
+extension Cluster {
+    /// `kops`, or `kopslite`, which is also what a cluster without the annotation has.
+    package static let conventionsAnnotation = "kopslite.io/conventions"
+
+    package var hasKopsConventions: Bool { metadata.annotations[Self.conventionsAnnotation] == "kops" }
+
+    var conventionProblems: [SpecProblem] {
+        guard let text = metadata.annotations[Self.conventionsAnnotation], !["kops", "kopslite"].contains(text) else {
+            return []
+        }
+        let path = SpecPath("metadata", "annotations").key(Self.conventionsAnnotation)
+        return [SpecProblem(path, "\"\(text)\" is not known", remedy: "use kops or kopslite")]
+    }
+}
