@@ -87,11 +87,12 @@ struct CreateClusterCommand: ContextCommand {
         await topology.findZone(for: &draft, in: repository, context)
         var preset = try specOptions.edits(of: name)
         if context.dialect == .kops {
-            let defaults = KopsDefaults(command: self)
+            let defaults = KopsDefaults(command: self, flags: FeatureFlags(in: context))
             defaults.apply(to: &draft)
             preset += try defaults.assignments(for: draft).map(FieldEdit.init(setting:))
         }
         scope.warn(on: context.console)
+        for line in try specOptions.warnings(for: draft.groups) { context.console.note("warning: \(line)") }
         if topology.asksForClassicBalancer {
             context.console.note("warning: --api-loadbalancer-class: the cluster gets a Network load balancer instead")
         }
@@ -108,15 +109,22 @@ struct CreateClusterCommand: ContextCommand {
                 try await DeclaredNetworks(in: repository).networks(besides: name)
                 + context.world.networksOfAccount(in: draft.cloud, for: repository)
         }
-        let objects = try specs(of: draft, with: preset, in: repository).objects + credentials
-        if dryRun { return try ObjectPrinter(console: context.console).documents(objects, format: output ?? .yaml) }
-        let declaration = Declaration(clusterName: name, objects: objects)
+        var objects = try specs(of: draft, with: preset, in: repository).objects + credentials
+        if context.dialect == .kops { objects = try objects.map(KopsShapes.newGroup) }
+        if dryRun {
+            return try ObjectPrinter(in: context, hasBrackets: false).documents(objects, format: output ?? .yaml)
+        }
+        let stated = Declaration(clusterName: name, objects: objects)
+        let declaration = try await context.dialect.completing(stated, in: repository, context.world)
         try await context.beginKeyring(for: declaration, in: repository, isShared: sharing.shareKeyring)
         _ = try await declaration.create(in: repository.store, now: context.world.now)
         context.console.line("Cluster configuration has been created.")
         guard isBuilding else {
             for line in UnsupportedImage.warnings(for: resolved) { context.console.note("warning: \(line)") }
-            for problem in resolved.bastionWarnings { context.console.note("warning: \(problem)") }
+            for problem in resolved.bastionWarnings + resolved.balancerWarnings {
+                context.console.note("warning: \(problem)")
+            }
+            for line in resolved.schedulingOffer { context.console.note("warning: \(line)") }
             return suggest(name, context.console)
         }
         context.console.line()

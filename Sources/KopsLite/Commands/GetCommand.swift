@@ -38,7 +38,7 @@ struct GetClusters: ContextCommand {
     @OptionGroup var shape: ListOption
 
     func run(in context: CommandContext) async throws {
-        let printer = try shape.printer(for: output, in: context)
+        var printer = try shape.printer(for: output, in: context)
         let repository = try state.repository(in: context)
         let all = try await repository.names()
         guard !all.isEmpty || shape.list else { throw repository.noClusters() }
@@ -57,6 +57,7 @@ struct GetClusters: ContextCommand {
         }
         guard output == .table else {
             let objects = clusters.map(APIObject.cluster)
+            printer.hasBrackets = names.count != 1
             return try full ? printer.documents(objects, format: output) : printer.stored(objects, format: output)
         }
         printer.clusters(clusters)
@@ -117,12 +118,16 @@ struct GetAll: ContextCommand {
     @OptionGroup var shape: ListOption
 
     func run(in context: CommandContext) async throws {
-        let printer = try shape.printer(for: output, in: context)
+        var printer = try shape.printer(for: output, in: context)
+        printer.hasBrackets = true
         let repository = try state.repository(in: context)
         let cluster = try await repository.existing(try nameOption.resolve(clusterName, in: context))
         let groups = try await repository.groups(of: cluster.metadata.name)
         guard output == .table else {
-            let keys = try await repository.sshCredentials(of: cluster.metadata.name).map(APIObject.sshCredential)
+            var keys: [APIObject] = []
+            if context.dialect != .kops {
+                keys = try await repository.sshCredentials(of: cluster.metadata.name).map(APIObject.sshCredential)
+            }
             return try printer.stored(
                 [.cluster(cluster)] + groups.map(APIObject.instanceGroup) + keys,
                 format: output

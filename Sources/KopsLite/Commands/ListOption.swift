@@ -11,6 +11,6 @@ struct ListOption: ParsableArguments {
         if list, format == .table {
             throw CommandFailure("--list requires an output format", remedy: "pass -o json or -o yaml")
         }
-        return ObjectPrinter(console: context.console, isList: list)
+        return ObjectPrinter(in: context, isList: list)
     }
 }

@@ -40,7 +40,7 @@ struct ToolboxDump: ContextCommand {
         if let output {
             if cloudResources {
                 try await ObjectPrinter(console: context.console).documents(
-                    [resources(of: name, in: repository, context.world)],
+                    [resources(of: name, in: repository, context)],
                     format: output
                 )
             }
@@ -64,11 +64,10 @@ struct ToolboxDump: ContextCommand {
     private func resources(
         of name: String,
         in repository: ClusterRepository,
-        _ world: any World
+        _ context: CommandContext
     ) async throws -> JSONValue {
-        let inventory = try await world.cloud(named: repository.cloudName(of: name), for: repository).inventory(
-            of: name
-        )
+        let cloud = try await context.world.cloud(named: repository.cloudName(of: name), for: repository)
+        let inventory = try await cloud.inventory(of: name)
         let instances = inventory.machines.map { machine -> JSONValue in
             [
                 "name": .string(machine.name), "roles": [.string(machine.role.rawValue)],
@@ -82,6 +81,10 @@ struct ToolboxDump: ContextCommand {
         let others = rows.map {
             JSONValue.object(Dictionary(uniqueKeysWithValues: zip(["type", "name", "id"], $0.map(JSONValue.string))))
         }
-        return ["instances": .array(instances), "resources": .array(others)]
+        guard context.dialect == .kops else { return ["instances": .array(instances), "resources": .array(others)] }
+        // A dump is also made of a cluster whose spec is damaged.
+        let cluster = try? await repository.existing(name)
+        let balancer = try await (cloud as? any APIAddressing)?.apiBalancer(of: name)
+        return KopsShapes.dump(inventory, resources: .array(others), of: cluster, balancer: balancer)
     }
 }

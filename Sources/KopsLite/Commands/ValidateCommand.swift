@@ -84,7 +84,11 @@ struct ValidateClusterCommand: ContextCommand {
             }
             report.checks = checks
         }
-        try report.print(for: cluster, format: output, to: context.console)
+        if context.dialect == .kops, output != .table {
+            try report.printAsKops(format: output, in: context)
+        } else {
+            try report.print(for: cluster, format: output, to: context.console)
+        }
         // The problems have been printed already.
         guard report.isValid else { throw CommandFailure(reasons: [], exitCode: report.hasFailed ? 2 : 1) }
     }

@@ -33,6 +33,16 @@ enum Dialect: String, Sendable {
         return words?.split(separator: " ").map(String.init) ?? []
     }
 
+    /// What to write for a declaration; called as kops, a cluster that is new gets kops' conventions.
+    func completing(
+        _ declaration: Declaration,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws -> Declaration {
+        guard self == .kops else { return declaration }
+        return try await KopsConventions.adding(to: declaration, in: repository, now: world.now)
+    }
+
     /// Whether a command that is given no cluster takes that of kubectl's context, which it then names first.
     func usesKubectlContext(for invocation: Invocation) -> Bool {
         invocation.onlyReads

@@ -7,13 +7,16 @@ import ClusterState
 /// - Source: kops v1.36.2 `upup/pkg/fi/cloudup/new_cluster.go`.
 struct KopsDefaults {
     let command: CreateClusterCommand
+    let flags: FeatureFlags
 
     private var network: String { command.software.networking ?? "cilium" }
 
     func apply(to draft: inout ClusterDraft) {
         let cloud = draft.cloud
-        draft.hasGroupPerZone = true
-        if command.nodeCount ?? 0 == 0 { draft.nodeCount = draft.zones.count }
+        let isSingle =
+            flags.isOn("\(cloud.name.uppercased())SingleNodesInstanceGroup") && command.topology.subnets.isEmpty
+        draft.hasGroupPerZone = !isSingle
+        if command.nodeCount ?? 0 == 0 { draft.nodeCount = isSingle ? 1 : draft.zones.count }
         draft.networking = NetworkingSpec(name: network) ?? draft.networking
         if command.topology.dns == nil, command.topology.dnsZone == nil { draft.topology.dns = .unpublished }
         let isNameless = draft.topology.dns == .unpublished || draft.name.hasSuffix(".k8s.local")

@@ -9,6 +9,10 @@ struct ObjectPrinter {
     let console: Console
     /// Whether documents are printed as one list, whatever their number.
     var isList = false
+    /// As kops, JSON has one line for each object, and a comma between them.
+    var dialect = Dialect.kopslite
+    /// Whether kops puts brackets around the objects; `nil` if it does so for any number but one.
+    var hasBrackets: Bool?
 
     /// Prints objects as they were declared, so that the same specs always give the same file.
     func documents(_ objects: [APIObject], format: OutputFormat) throws {
@@ -28,6 +32,11 @@ struct ObjectPrinter {
     func documents(_ values: [JSONValue], format: OutputFormat) throws {
         let values = isList ? [JSONValue.array(values)] : values
         switch format {
+        case .json where dialect == .kops:
+            let lines = try values.map { String(decoding: try $0.encoded(pretty: false), as: UTF8.self) + "\n" }
+            let text = lines.joined(separator: ",")
+            let isBracketed = !isList && (hasBrackets ?? (values.count != 1))
+            console.output(isBracketed ? "[\(text)]\n" : text)
         case .json:
             let value = values.count == 1 ? values[0] : .array(values)
             console.output(String(decoding: try value.encoded(), as: UTF8.self))
@@ -37,6 +46,9 @@ struct ObjectPrinter {
 
     func value(_ value: some Encodable, format: OutputFormat) throws {
         let bytes = try ClusterSecrets.encoded(value)
+        if dialect == .kops, format == .json {
+            return console.line(String(decoding: try JSONValue(parsing: bytes).encoded(pretty: false), as: UTF8.self))
+        }
         guard format == .yaml else { return console.output(String(decoding: bytes, as: UTF8.self) + "\n") }
         console.output(try YamlText.document(try JSONValue(parsing: bytes)))
     }
@@ -64,5 +76,12 @@ struct ObjectPrinter {
     /// The zones of a group's subnets, sorted and without duplicates.
     private static func zones(of group: InstanceGroup, in cluster: Cluster) -> [String] {
         cluster.spec.zones(of: group.completed(in: cluster, by: ProviderList.supported.of(cluster)))
+    }
+}
+
+extension ObjectPrinter {
+    /// A printer for a command that kops has too.
+    init(in context: CommandContext, isList: Bool = false, hasBrackets: Bool? = nil) {
+        self.init(console: context.console, isList: isList, dialect: context.dialect, hasBrackets: hasBrackets)
     }
 }

@@ -13,6 +13,14 @@ extension ValidationReport {
         }
     }
 
+    /// Prints only the members that kops' report has; the warnings go to standard error.
+    func printAsKops(format: OutputFormat, in context: CommandContext) throws {
+        for problem in warnings + leftovers {
+            context.console.note("warning: \(problem.kind) \(problem.name): \(problem.message)")
+        }
+        try ObjectPrinter(in: context).documents([KopsShapes.validation(value)], format: format)
+    }
+
     private func printTable(for cluster: ResolvedCluster, to console: Console) {
         console.line("INSTANCE GROUPS")
         let groups = cluster.groups.map { group in

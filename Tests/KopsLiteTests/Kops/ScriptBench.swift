@@ -22,8 +22,11 @@ extension Bench {
         return result.output
     }
 
+    /// As in scripts, the objects of kops' dry run are put in brackets.
     func json(of line: String) async throws -> JSONValue {
-        try await JSONValue(parsing: Array(output(of: line + " -o json").utf8))
+        let text = try await output(of: line + " -o json")
+        let lacksBrackets = environment["KOPSLITE_COMPAT"] == "kops" && line.hasPrefix("create cluster")
+        return try JSONValue(parsing: Array((lacksBrackets ? "[\(text)]" : text).utf8))
     }
 
     /// Runs a test on a published cluster that the environment names, with a home directory.

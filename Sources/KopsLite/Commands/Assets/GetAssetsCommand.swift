@@ -47,6 +47,9 @@ struct GetAssets: ContextCommand {
             console.line(Self.use(of: to))
             return
         }
+        if context.dialect == .kops, output != .table, !images {
+            return try await printAsKops(lock, of: cluster, in: repository, context)
+        }
         let pulled = try await pulledImages(of: cluster, besides: lock, in: repository, context)
         if images, pulled.isEmpty { context.console.note("every image of this cluster comes from its file repository") }
         switch output {
@@ -68,6 +71,24 @@ struct GetAssets: ContextCommand {
             let listing = Listing(assets: images ? [] : lock.assets, images: pulled.isEmpty ? nil : pulled)
             try ObjectPrinter(console: context.console).value(listing, format: output)
         }
+    }
+
+    /// kops always lists the images; a cluster without a registry can do without them.
+    private func printAsKops(
+        _ lock: AssetLock,
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws {
+        var pulled: [PulledImage] = []
+        do {
+            pulled = try await PulledImage.all(of: cluster, besides: lock, in: repository, context.world)
+        } catch {
+            guard ImageRewrite(cluster.cluster.spec) == nil else { throw error }
+            let cause = CommandFailure.lines(of: error).joined(separator: "; ")
+            context.console.note("warning: the images are left out: \(cause)")
+        }
+        try ObjectPrinter(in: context).documents([KopsShapes.assets(lock.assets, images: pulled)], format: output)
     }
 
     private struct Listing: Encodable {

@@ -45,7 +45,7 @@ struct GetKeypairs: ContextCommand {
                 }
             }
             guard output == .table else {
-                return try ObjectPrinter(console: context.console).value(pairs, format: output)
+                return try ObjectPrinter(in: context).value(pairs, format: output)
             }
             return context.console.output(KopsKeypair.table(of: pairs, showsDistrust: distrusted).text)
         }

@@ -34,7 +34,7 @@ struct ReplaceCommand: ContextCommand {
         var replacements: [Replacement] = []
         for declaration in try file.declarations(only: nameOption.name) {
             let replacement = try await Replacement(
-                applying: declaration,
+                applying: context.dialect.completing(declaration, in: repository, context.world),
                 by: context.world.author,
                 force: force ? .everything : forceConflicts ? .conflicts : .nothing,
                 in: repository

@@ -88,6 +88,9 @@ struct GetSSHPublicKeys: ContextCommand {
         let repository = try state.repository(in: context)
         let name = try await repository.existing(try nameOption.resolve(clusterName, in: context)).metadata.name
         let keys = try await repository.sshCredentials(of: name)
+        if context.dialect == .kops, output != .table, !shape.list {
+            return try printer.documents([KopsShapes.publicKeys(keys)], format: output)
+        }
         guard !keys.isEmpty || shape.list else {
             throw CommandFailure(
                 "\(name) has no public key for SSH",
