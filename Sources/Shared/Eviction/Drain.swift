@@ -39,6 +39,8 @@ package struct Drain {
         }
     }
 
+    /// The label that keeps load balancers from using a node.
+    package static let exclusionLabel = Balancers.label
     /// The seconds that load balancers get to stop choosing a node, before its pods are evicted.
     package static let deregistrationTime = 15
     /// The seconds from leaving the load balancers until the machine may go; it forwards their connections until then.

@@ -15,6 +15,8 @@ extension GCEProvider {
             "subnetwork": .string(subnet?.id ?? names.suffixed(subnet?.name ?? "")),
             "nodeTag": .string(names.tag(InstanceRole.node.rawValue)),
         ]
+        let tag = JSONValue.string(names.tag(InstanceRole.controlPlane.rawValue))
+        parameters["controlPlaneTag"] = cluster.spec.schedulesOnControlPlanes ? tag : JSONValue.null
         if let zone = cluster.spec.dnsZone { parameters[zone.contains(".") ? "zoneName" : "zoneID"] = .string(zone) }
         return parameters
     }

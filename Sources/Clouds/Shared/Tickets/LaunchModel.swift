@@ -118,13 +118,15 @@ package struct LaunchModel {
         let network = cluster.networkCIDR.description
         var rules = spec.sshAccess.map { FirewallRule("tcp", 22...22, from: $0) }
         rules += cluster.neededProtocols.map { FirewallRule("\($0)", from: network) }
-        guard role == .controlPlane else {
+        if role == .node || spec.schedulesOnControlPlanes {
             let ends =
                 spec.kubeAPIServer["serviceNodePortRange"]?.argument.split(separator: "-").compactMap { Int($0) } ?? []
             let ports = (ends.min() ?? 30000)...(ends.max() ?? 32767)
             rules += spec.nodePortAccess.flatMap { source in
                 ["tcp", "udp"].map { FirewallRule($0, ports, from: source) }
             }
+        }
+        guard role == .controlPlane else {
             return rules + ["tcp", "udp", "icmp"].map { FirewallRule($0, from: network) }
         }
         let etcd = cluster.etcdClusters.flatMap { [$0.clientPort, $0.peerPort] }

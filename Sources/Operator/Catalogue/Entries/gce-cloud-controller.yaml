@@ -41,6 +41,7 @@ objects:
       - network-name = ${cloud.network}
       - subnetwork-name = ${cloud.subnetwork}
       - node-tags = ${cloud.nodeTag}
+      - node-tags = ${cloud.controlPlaneTag}
       - multizone = true
 # The provider makes some calls under an account of its own, to which the manifest grants nothing.
 - apiVersion: rbac.authorization.k8s.io/v1

@@ -108,6 +108,8 @@ public struct ClusterSpec: Sendable, Equatable {
     package var ntp: NTPSpec?
     /// Whether `delete cluster` refuses; `nil` means no.
     package var deletionProtection: Bool?
+    /// Whether control planes run ordinary pods; `nil` means no.
+    package var allowSchedulingOnControlPlanes: Bool?
     package var updatePolicy: UpdatePolicy?
     /// `nil` if only an operator reboots machines.
     package var reboots: RebootSpec?
@@ -125,6 +127,7 @@ extension ClusterSpec: SpecObject {
             fields.reject("authentication", remedy: "remove kopeio, and use the fields for OIDC in spec.kubeAPIServer")
         }
         fields.field("addons", &addons)
+        fields.field("allowSchedulingOnControlPlanes", &allowSchedulingOnControlPlanes)
         fields.field("api", &api)
         fields.field("assets", &assets)
         fields.field("authorization", &authorization)

@@ -14,7 +14,7 @@ extension ClusterCheck {
             componentChecks.flatMap(\.warnings), fileWarnings(), cluster.written.warnings, dnsWarnings(),
             cluster.spec.containerd?.warnings(in: cluster.spec) ?? [], roomWarnings(), rules.warnings(in: self),
             clouds.addons.warnings(in: self), cluster.metadata.architectureWarnings(isOfGroup: false),
-            apiWarnings(), bastionWarnings(),
+            apiWarnings(), bastionWarnings(), schedulingWarnings(), BalancerAddresses(of: full).warnings(),
         ]
         return all.flatMap { $0 }
     }
@@ -25,6 +25,7 @@ extension ClusterCheck {
             GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds).kubeletCheck.warnings,
             group.written.warnings, group.spec.containerd?.warnings(in: cluster.spec) ?? [],
             group.metadata.architectureWarnings(isOfGroup: true),
+            TopologyExposure.warnings(of: group, in: cluster.spec),
         ]
         return all.flatMap { $0 }
     }

@@ -24,7 +24,7 @@ extension ClusterUpdate {
     package func warnings(about plan: UpdatePlan) async -> [String] {
         var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
         lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion)
-        lines += plan.lock.imageWarnings
+        lines += plan.lock.imageWarnings + cluster.schedulingOffer
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
         if let exposure = await repository.keyringExposure(of: cluster.cluster, cluster.groups + cluster.bastions) {
             lines.append(exposure)

@@ -4,6 +4,7 @@ import Catalogue
 import ClusterAPI
 import ClusterState
 import Core
+import Eviction
 import Foundation
 import NodeBuilders
 import SpecTasks
@@ -104,6 +105,7 @@ struct GenerationRenderer {
         config.hasMachineKeys = keys.hasMachineKeys
         config.secretDigests = keys.secretDigests[role]
         if role == .controlPlane {
+            if spec.schedulesOnControlPlanes { ControlPlaneReservation.reserve(in: &config) }
             config.keysetRevisions = keys.keysetRevisions
             config.readerKeys = keys.readerKeys
             config.controlPlane = try controlPlane(config, of: group)
@@ -177,6 +179,9 @@ struct GenerationRenderer {
             addons: [],
             nodeMarks: try nodeMarks()
         )
+        if cluster.cluster.spec.schedulesOnControlPlanes {
+            controlPlane.etcdClusters = controlPlane.etcdClusters.map(ControlPlaneReservation.protecting)
+        }
         if let dns = cluster.cluster.spec.kubeDNS {
             controlPlane.dns = ClusterDNSConfig(
                 replicas: dns.replicas ?? 2,
@@ -212,7 +217,9 @@ struct GenerationRenderer {
                 taints: try taints(of: group)
             )
             for needs in cluster.addonNeeds where group.spec.role.role == .controlPlane {
-                marks[group.metadata.name]?.labels.merge(needs.controlPlaneLabels) { declared, _ in declared }
+                var needed = needs.controlPlaneLabels
+                if cluster.cluster.spec.schedulesOnControlPlanes { needed[Drain.exclusionLabel] = nil }
+                marks[group.metadata.name]?.labels.merge(needed) { declared, _ in declared }
             }
         }
     }
@@ -226,10 +233,12 @@ struct GenerationRenderer {
         return etcd
     }
 
-    /// As in kops, control-plane machines do not run users' workloads.
+    /// As in kops, control-plane machines do not run users' workloads, unless the spec allows it.
     private func taints(of group: InstanceGroup) throws -> [String] {
         let declared = cluster.nodeAttributes(of: group).taints
-        guard group.spec.role.role == .controlPlane else { return declared }
+        guard group.spec.role.role == .controlPlane, !cluster.cluster.spec.schedulesOnControlPlanes else {
+            return declared
+        }
         let release = try KubernetesRelease(cluster.servedVersion.description)
         return declared + release.controlPlaneTaints.map { "\($0)=:NoSchedule" }
     }

@@ -64,19 +64,23 @@ extension AWSModel {
             ("tcp", 1, etcd.lowerBound - 1), ("tcp", etcd.upperBound + 1, 65535), ("udp", 1, 65535),
         ]
         ranges += cluster.etcdMetricsPorts(within: etcd).map { ("tcp", $0, $0) }
-        return commonRules + clients.map { .tcp(cluster.network.apiPort, from: $0) }
+        let own: [Rule] = spec.schedulesOnControlPlanes ? commonRules + nodePortRules : commonRules
+        return own + clients.map { .tcp(cluster.network.apiPort, from: $0) }
             + ranges.map { Rule(transport: $0, from: $1, to: $2, source: workers) }
             + cluster.neededProtocols.map { Rule(transport: "\($0)", source: workers) }
     }
 
     private var workerRules: [Rule] {
+        commonRules + nodePortRules + [Rule(transport: "-1", source: .group(names.role(.node)))]
+    }
+
+    private var nodePortRules: [Rule] {
         let ports = spec.nodePorts
-        let services = spec.nodePortAccess.flatMap { network in
+        return spec.nodePortAccess.flatMap { network in
             ["tcp", "udp"].map {
                 Rule(transport: $0, from: ports.lowerBound, to: ports.upperBound, source: .network(network))
             }
         }
-        return commonRules + services + [Rule(transport: "-1", source: .group(names.role(.node)))]
     }
 }
 

@@ -82,6 +82,14 @@ extension GCEModel {
             from: spec.nodePortAccess,
             to: .node
         )
+        if spec.schedulesOnControlPlanes {
+            rules += firewalls(
+                "nodeport-external-to-master",
+                ["tcp": [nodePorts], "udp": [nodePorts]],
+                from: spec.nodePortAccess,
+                to: .controlPlane
+            )
+        }
         guard hasBalancer else { return rules }
         // Google's health checks come from these ranges.
         let probers = ["35.191.0.0/16", "130.211.0.0/22", "209.85.152.0/22", "209.85.204.0/22"]
