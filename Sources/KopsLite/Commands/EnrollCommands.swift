@@ -32,16 +32,23 @@ struct HostOptions: ParsableArguments {
         var enrollment = try Enrollment(of: login, into: instanceGroup, of: cluster, in: repository, context.world)
         enrollment.machine = machine
         enrollment.credentials = try credentials.map(context.readFile)
-        for text in etcdVolume {
+        enrollment.etcdVolumes = try Self.volumes(in: etcdVolume)
+        return enrollment
+    }
+
+    /// The values of `--etcd-volume`, by etcd cluster.
+    static func volumes(in values: [String]) throws -> [String: String] {
+        var volumes: [String: String] = [:]
+        for text in values {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
-            guard parts.count == 2, enrollment.etcdVolumes.updateValue(parts[1], forKey: parts[0]) == nil else {
+            guard parts.count == 2, volumes.updateValue(parts[1], forKey: parts[0]) == nil else {
                 throw CommandFailure(
                     "--etcd-volume: cannot use \"\(text)\"",
                     remedy: "pass main=PATH or events=PATH, each once"
                 )
             }
         }
-        return enrollment
+        return volumes
     }
 }
 

@@ -82,7 +82,7 @@ public struct Enrollment: Sendable {
     var known: EnrolledHost? { cluster.hosts.first { $0.login.address == login.address } }
 
     /// Refuses a machine for which the cluster has no place, without changing anything.
-    func requirePlace() async throws {
+    package func requirePlace() async throws {
         let host = try await host()
         _ = try (volumes.all(), adding(host, to: cluster.hosts))
         try await refuseRunningMember(besides: host)

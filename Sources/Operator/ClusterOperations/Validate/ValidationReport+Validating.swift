@@ -34,6 +34,7 @@ extension ValidationReport {
             if change?.isMoving(at: observation.taken) == true { start = elapsed() }
             report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)
             report.warnings += try await rolloutWarnings(of: cluster.name, in: repository)
+            report.warnings += LocalStore.warnings(of: cluster, in: repository.store.url)
             let left = limit - (elapsed() - start)
             successes = report.isValid ? successes + 1 : 0
             if report.isValid, successes < count {

@@ -20,8 +20,10 @@ public struct LiveWorld: World {
 
     package init(providers: ProviderList) { self.providers = providers }
 
-    /// ssh, with the configuration file `$KOPSLITE_SSH_CONFIG` if that is set.
-    public var shell: any RemoteShell { OpenSSH(configuration: environment["KOPSLITE_SSH_CONFIG"]) }
+    /// ssh, with the configuration file `$KOPSLITE_SSH_CONFIG` if that is set; root reaches this machine without it.
+    public var shell: any RemoteShell {
+        DirectShell(otherwise: OpenSSH(configuration: environment["KOPSLITE_SSH_CONFIG"]))
+    }
 
     /// The system's time.
     public var now: Date { Date() }

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import ClusterState
+import SystemPackage
+
+/// The state store that `init` keeps on the disk of a cluster's first machine.
+package enum LocalStore {
+    /// The agents' units can read it, and `nodeup reset` leaves it alone.
+    package static let directory = "/var/lib/kopslite-store"
+    package static let url = "file://" + directory
+
+    /// What `validate` says while the backups would be lost together with that disk.
+    static func warnings(of cluster: ResolvedCluster, in store: String) -> [ValidationReport.Problem] {
+        guard store == url else { return [] }
+        if let second = cluster.secondStores(beside: store)[cluster.etcd.name] {
+            guard second.hasPrefix("file://"), device(of: String(second.dropFirst(7))) == device(of: directory) else {
+                return []
+            }
+        }
+        let index = cluster.cluster.spec.etcdClusters.firstIndex { $0.name == cluster.etcd.name } ?? 0
+        let message =
+            "all backups are on this machine's own disk, and would be lost with it; name a bucket, or a directory where"
+            + " another disk is mounted, and then update the cluster: kopslite set cluster \(cluster.name)"
+            + " 'spec.etcdClusters[\(index)].backups.backupStore=file:///mnt/backups'"
+        return [ValidationReport.Problem(kind: "Backup", name: cluster.etcd.name, message: message)]
+    }
+
+    /// The file system that has a path, or would have it once it is created.
+    private static func device(of path: String) -> DeviceID? {
+        var place = FilePath(path)
+        repeat {
+            if let status = try? place.stat() { return status.deviceID }
+        } while place.removeLastComponent()
+        return nil
+    }
+}
