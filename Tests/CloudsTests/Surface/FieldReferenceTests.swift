@@ -9,21 +9,14 @@ import Testing
 @testable import KopsLite
 @testable import NodeAPI
 
-/// Writes `docs/reference/fields.md` by setting every field of the schema in each cloud.
+/// Writes `docs/reference/fields.md` from the table of descriptions, and from what each cloud makes of every field.
 struct FieldReferenceTests {
     private static let components: [String: Component] = [
         "kubelet": .kubelet, "masterKubelet": .kubelet, "kubeProxy": .proxy, "kubeAPIServer": .apiServer,
         "kubeControllerManager": .controllerManager, "kubeScheduler": .scheduler,
     ]
-    /// Fields whose refusal only shows with a value that some cloud takes.
-    private static let values: [String: JSONValue] = [
-        "subnets[].type": "Private", "topology.dns.type": "Private", "topology.masters": "private",
-        "topology.nodes": "private", "subnets[].ipv6CIDR": "/64#1",
-    ]
-    private static let kinds: [Schema.Kind: String] = [
-        .int: "number", .textOrInt: "number or percentage", .texts: "list of texts", .lists: "map of lists",
-        .any: "object", .anys: "list of objects", .list: "list of objects",
-    ]
+
+    private typealias Finding = (field: SpecField, status: FieldStatus)
 
     @Test(.tier(.integration)) func page() throws {
         let introduction = """
@@ -31,64 +24,73 @@ struct FieldReferenceTests {
 
             <!-- Written by FieldReferenceTests; UPDATE_GOLDEN=1 make swift-tests rewrites it. -->
 
-            The fields of `spec` in `kops.k8s.io/v1alpha2`; they mean what they mean in kops. A field takes effect (✓), or is
-            refused by its name (–) unless it only states what is so anyway. A harmless field that has no effect here gets a warning.
-            `[]` stands for each element of a list.
+            These are the fields of `spec` in `kops.k8s.io/v1alpha2`; `kopslite explain` shows them one at a time. A field takes effect in
+            the clouds that its row names. Elsewhere it is refused by its name, unless it only states what is so anyway. A harmless field that
+            has no effect here gets a warning. `[]` stands for each element of a list. The default is what holds while a spec leaves the field
+            out; `create cluster` writes some fields into a new spec.
 
             """
-        let parts = [
-            introduction, try section("Cluster", type: "cluster"), try section("InstanceGroup", type: "instanceGroup"),
+        let ofCluster = try findings(below: SpecField.named("cluster.spec"))
+        let ofGroup = try findings(below: SpecField.named("instancegroup.spec"))
+        expectDescriptions(of: ofCluster + ofGroup)
+        var parts: [String] = [
+            introduction, section("Cluster", ofCluster), section("InstanceGroup", ofGroup),
             "## Kubernetes' components\n",
             "These are the same in every cloud. A group has `kubelet` too. [`extraArgs`](../configure/customising.md#flags) sets any other flag.\n",
         ]
-        let text = (parts + Component.allCases.map(flags)).joined(separator: "\n")
-        try expectGolden(text, "../../../docs/reference/fields.md")
+        for component in Component.allCases { parts.append(try flags(of: component)) }
+        try expectGolden(parts.joined(separator: "\n"), "../../../docs/reference/fields.md")
     }
 
-    private func section(_ title: String, type: String) throws -> String {
-        let columns = ["Field", "Type"] + KnownClouds.supported.all.map(\.name) + ["Must be"]
-        var rows = [
-            "## \(title)\n", "| \(columns.joined(separator: " | ")) |",
-            "|" + String(repeating: "---|", count: columns.count),
+    /// The status of every field below an object, each before its own fields.
+    private func findings(below parent: SpecField) throws -> [Finding] {
+        var found: [Finding] = []
+        for field in parent.children {
+            let status = try FieldProbe(clouds: .supported).status(of: field)
+            found.append((field: field, status: status))
+            found += try findings(below: field)
+        }
+        return found
+    }
+
+    /// The fields that take effect somewhere have a sentence, and no others.
+    private func expectDescriptions(of findings: [Finding]) {
+        var supported: Set<String> = []
+        for finding in findings {
+            if case .supported = finding.status { supported.insert(finding.field.key) }
+        }
+        let described = Set(findings.filter { $0.field.description != nil }.map { $0.field.key })
+        let lacking: [String] = supported.subtracting(described).sorted()
+        let needless: [String] = described.subtracting(supported).sorted()
+        #expect(lacking == [], "describe these in Schema/Descriptions")
+        #expect(needless == [], "these have a sentence, and take effect nowhere")
+    }
+
+    private static func row(_ cells: [String]) -> String {
+        "| " + cells.map { $0.replacing("*", with: "\\*").replacing("<", with: "&lt;") }.joined(separator: " | ") + " |"
+    }
+
+    private func section(_ title: String, _ findings: [Finding]) -> String {
+        var rows: [String] = [
+            "## \(title)\n", "| Field | Type | What it does | Default | Clouds | Must be |",
+            "|---|---|---|---|---|---|",
         ]
         var refused: [SpecProblem] = []
         var harmless: [SpecProblem] = []
-        var fields = SurfaceTests.fields(of: type, below: ["spec"])
-        // It takes effect by being there, although none of its own fields does.
-        if let place = fields.firstIndex(where: { $0.path.starts(with: ["spec", "networking", "cni"]) }) {
-            fields.insert(SurfaceTests.Field(path: ["spec", "networking", "cni"], values: [[:]]), at: place)
-        }
-        for field in fields where Self.components[field.path[1]] == nil {
-            guard !refused.contains(where: { $0.covers(field.path) }) else { continue }
-            let name = field.path.dropFirst().joined(separator: ".").replacing(".[]", with: "[]")
-            let spec = SampleSpecs.setting(Array(field.path.dropFirst()), to: field.values[0], in: [:])
-            if let warning = HarmlessFields.removing(from: spec, ofType: type).warnings.first {
-                if !harmless.contains(warning) { harmless.append(warning) }
-                continue
+        for (field, status) in findings where field.steps.count == 2 || Self.components[field.steps[1]] == nil {
+            guard !(refused + harmless).contains(where: { $0.covers(field.steps) }) else { continue }
+            let path = SpecPath(field.steps.map { $0 == "[]" ? SpecPath.Part.index(0) : SpecPath.Part.key($0) })
+            switch status {
+            case .ignored(let warning): harmless.append(SpecProblem(path, warning.message))
+            case .refused(let problem): refused.append(SpecProblem(path, problem.message, remedy: problem.remedy))
+            case .supported(let clouds, let values):
+                let places = clouds.count == KnownClouds.supported.all.count ? "all" : clouds.joined(separator: ", ")
+                let cells: [String] = [
+                    "`\(field.path.dropFirst("spec.".count))`", field.typeName, field.description?.sentence ?? "",
+                    field.description?.standard ?? "", places, values ?? "",
+                ]
+                rows.append(Self.row(cells))
             }
-            let found = try KnownClouds.supported.all.map { cloud in
-                try (Self.values[name].map { [$0] } ?? field.values).flatMap {
-                    try problems(of: field.path, $0, ofGroup: type != "cluster", in: cloud)
-                }
-            }
-            let refusals = found.map { $0.first(where: \.isRefusal) }
-            // One cloud may refuse a whole object of which another takes a part.
-            if !refusals.contains(nil),
-                let narrowest = refusals.compactMap(\.self).reversed().max(by: {
-                    $0.path.parts.count < $1.path.parts.count
-                })
-            {
-                // The refusal of one member may name its whole object, whose other members have their rows.
-                let isPartial = rows.contains { $0.hasPrefix("| `\(narrowest.field).") }
-                let path = isPartial ? narrowest.path.key(field.path[narrowest.path.parts.count]) : narrowest.path
-                refused.append(SpecProblem(path, narrowest.message, remedy: narrowest.remedy))
-                continue
-            }
-            let rule = found.joined().first { $0.message.hasPrefix("must be") }?.message.split(separator: ", found")[0]
-            let cells =
-                ["`\(name)`", kind(of: field.path, in: type)] + refusals.map { $0 == nil ? "✓" : "–" }
-                + [String(rule?.dropFirst("must be ".count) ?? "")]
-            rows.append("| \(cells.joined(separator: " | ")) |")
         }
         let reasons = Dictionary(grouping: refused) { $0.remedy?.hasPrefix("remove it") == false ? $0.remedy : nil }
         let lines = reasons.map { remedy, problems in
@@ -98,55 +100,29 @@ struct FieldReferenceTests {
             "- " + problems.map { "`\($0.field)`" }.joined(separator: ", ") + ": "
                 + message.trimmingPrefix("has no effect, since ")
         }
-        return
-            (rows + ["", "Refused in every cloud, with all that is below them:", ""] + lines.sorted() + [
-                "", "Accepted with a warning:", "",
-            ] + warned.sorted() + [""])
-            .joined(separator: "\n")
+        rows += ["", "Refused in every cloud, with all that is below them:", ""]
+        rows += lines.sorted()
+        rows += ["", "Accepted with a warning:", ""]
+        rows += warned.sorted()
+        return rows.joined(separator: "\n") + "\n"
     }
 
-    /// The problems of a field, and of the objects around it.
-    private func problems(
-        of path: [String],
-        _ value: JSONValue,
-        ofGroup: Bool,
-        in cloud: any CloudRules
-    ) throws -> [SpecProblem] {
-        // The oldest release would refuse the fields that Kubernetes has gained since.
-        var base = CloudSurface.setting(["kubernetesVersion": "1.34.3"], in: CloudSurface.cluster(in: cloud))
-        if path.contains("addonOverrides") {
-            base = AddonExamples(cloud: cloud).preparing(base, for: .init(path: path, values: []))
-        }
-        let changed = SampleSpecs.setting(path, to: value, in: ofGroup ? CloudSurface.groups(in: cloud)[1] : base)
-        let cluster = try Cluster(document: ofGroup ? base : changed)
-        let found =
-            ofGroup
-            ? GroupCheck(
-                group: try InstanceGroup(document: changed),
-                cluster: cluster,
-                rules: cloud,
-                clouds: .supported
-            ).problems()
-            : ClusterCheck(cluster: cluster, groups: [], store: nil).separate().flatMap(\.problems)
-        return found.filter { $0.covers(path) }
-    }
-
-    private func kind(of path: [String], in type: String) -> String {
-        var field = Schema.Field(kind: .object, type: type)
-        for name in path.dropFirst() { field = Schema.kops.types[field.type]?[name] ?? field }
-        return Self.kinds[field.kind] ?? field.kind.rawValue
-    }
-
-    private func flags(of component: Component) -> String {
+    private func flags(of component: Component) throws -> String {
         let table = FlagTable.of(component)
         let names = Self.components.filter { $0.value == component }.keys.sorted().joined(separator: ", ")
         let own = table.settings.filter { $0.field != nil }.sorted { $0.field ?? "" < $1.field ?? "" }
-        let rows = own.filter(\.takesEffect).map { setting in
+        let rows = try own.filter(\.takesEffect).map { setting -> String in
             let kind = [.int: "number", .flags: "list", .document: "object"][setting.kind] ?? "\(setting.kind)"
             let place = setting.flag.map { "--\($0)" } ?? setting.key ?? setting.variable
             let from = setting.minors.lowerBound > 0 ? "from 1.\(setting.minors.lowerBound)" : ""
             let until = setting.minors.upperBound < .max ? "until 1.\(setting.minors.upperBound)" : ""
-            return "| `\(setting.field ?? "")` | \(kind) | \(place.map { "`\($0)`" } ?? "") | \(from)\(until) |"
+            let name = setting.field ?? ""
+            let description = try SpecField.named("spec.\(table.section).\(name)").description
+            let cells: [String] = [
+                "`\(name)`", kind, description?.sentence ?? "", description?.standard ?? "",
+                place.map { "`\($0)`" } ?? "", from + until,
+            ]
+            return Self.row(cells)
         }
         func list(_ title: String, _ settings: [ComponentSetting]) -> [String] {
             let lines = Dictionary(grouping: settings, by: \.remark).map { remark, settings in
@@ -157,8 +133,9 @@ struct FieldReferenceTests {
         }
         let parts: [[String]] = [
             [
-                "### \(names)\n", "| Field | Type | Flag or key of \(component.rawValue) | Kubernetes |",
-                "|---|---|---|---|",
+                "### \(names)\n",
+                "| Field | Type | What it does | Default | Flag or key of \(component.rawValue) | Kubernetes |",
+                "|---|---|---|---|---|---|",
             ], rows,
             list(
                 "Refused unless they have the value that the cluster relies on:",
@@ -176,16 +153,5 @@ struct FieldReferenceTests {
 }
 
 extension SpecProblem {
-    private var steps: [String] { path.parts.map { if case .key(let name) = $0 { name } else { "[]" } } }
-
     fileprivate var field: String { steps.dropFirst().joined(separator: ".").replacing(".[]", with: "[]") }
-
-    /// Whether it is the field that is refused, and not just this value.
-    fileprivate var isRefusal: Bool {
-        ["is not supported", "has no effect on", "bare metal has"].contains(where: message.hasPrefix)
-            || remedy == "remove it" || remedy?.hasPrefix("remove it, and") == true
-    }
-
-    /// Whether it is about a field, its elements, or an object around it.
-    func covers(_ field: [String]) -> Bool { steps.count > 1 && (field + ["[]"]).starts(with: steps) }
 }
