@@ -24,10 +24,11 @@ struct UpdateTargetOptions: ParsableArguments {
     var leavesMachines: Bool { target == .store }
 
     var cloudTarget: CloudTarget? {
-        switch target {
+        let chosen = out == "" ? nil : out
+        return switch target {
         case .direct, .store: nil
-        case .terraform: .terraform(directory: out ?? "out/terraform")
-        case .cloudformation: .cloudFormation(directory: out ?? "out/cloudformation")
+        case .terraform: .terraform(directory: chosen ?? "out/terraform")
+        case .cloudformation: .cloudFormation(directory: chosen ?? "out/cloudformation")
         }
     }
 
