@@ -34,7 +34,13 @@ struct ToolboxDump: ContextCommand {
     @Flag(inversion: .prefixedNo, help: .hidden)
     var cloudResources = true
 
+    func validate() throws {
+        if out == "" { throw ValidationError("--out takes the path of a file") }
+    }
+
     func run(in context: CommandContext) async throws {
+        // kops takes an empty directory for none.
+        let dir = self.dir == "" ? nil : self.dir
         let name = try nameOption.resolve(clusterName, in: context)
         let repository = try state.repository(in: context)
         if let output {
