@@ -191,8 +191,8 @@ struct ResolvedClusterTests {
             value: [["name": "main", "etcdMembers": [["name": "a", "instanceGroup": "control-plane-local-b"]]]],
             line:
                 "spec.etcdClusters[0].etcdMembers[0].instanceGroup: there is no instance group"
-                + " \"control-plane-local-b\"; did you mean control-plane-local-a? Otherwise declare the group in the"
-                + " same file"
+                + " \"control-plane-local-b\"; did you mean control-plane-local-a? Otherwise create the group, or"
+                + " remove the member"
         ),
         Case(
             path: ["spec", "etcdClusters"],

@@ -84,7 +84,7 @@ struct EtcdCheckTests {
             groups: groups(2),
             line: "\(path): has 2 members; \(odd)"
         ),
-        Case(groups: groups(2), line: "has 2 control-plane machines; \(odd)"),
+        Case(groups: groups(2), line: "has 2 control-plane groups; \(odd)"),
         Case(
             etcd: [
                 etcd("main", members(["a", "b", "b"], groups: zones.map { "control-plane-\($0)" }))
@@ -112,7 +112,7 @@ struct EtcdCheckTests {
             groups: groups(2),
             line:
                 "\(path)[2].instanceGroup: there is no instance group \"control-plane-local-c\"; did you mean"
-                + " control-plane-local-a? Otherwise declare the group in the same file"
+                + " control-plane-local-a? Otherwise create the group, or remove the member"
         ),
         Case(
             etcd: [etcd("main", members(["a"]))],

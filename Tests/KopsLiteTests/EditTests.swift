@@ -126,7 +126,7 @@ import Testing
             "set cluster spec.cloudLabels=a", "unset cluster spec.channel=a", "set ig node spec.maxSize=1",
             "set ig nodes spec.minSize=9", "unset ig nodes spec.role", "unset ig nodes metadata.labels",
             "create ig more", "create ig Bad_", "create ig b --role Bastion", "create ig b --subnet local-z",
-            "create ig b --role Master", "delete",
+            "create ig b --role Master --set spec.maxSize=2", "delete",
         ] {
             let result = await bench.run(line)
             #expect(result.code == 1, "\(line)")

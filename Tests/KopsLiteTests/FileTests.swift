@@ -150,7 +150,10 @@ struct FileTests {
         bench.files["cluster"] = parts[0]
         bench.files["groups"] = parts.dropFirst().joined(separator: "---")
         let first = await bench.run("create -f cluster")
-        #expect(first.code == 0 && first.output.contains("has no control-plane machine"), "\(first.text)")
+        #expect(
+            first.code == 0 && first.output.contains("has no instance group for the control plane"),
+            "\(first.text)"
+        )
         #expect(Remedy.commands(in: first.output).isEmpty)
         let second = await bench.run("create -f groups")
         #expect(Remedy.commands(in: second.output) == ["update cluster demo.example.com --yes"], "\(second.text)")

@@ -193,8 +193,6 @@ private let create =
 
     @Test func aboutEtcdMembers() async throws {
         var scene = try await EtcdScene()
-        let line = "delete ig control-plane-local-b \(named)"
-        try await scene.bench.check([.next(line, says: "delete two at once", run: "delete instancegroup")])
         try await scene.shrink()
         try await beginRestore(scene.place("main"))
         try await scene.bench.check([.next(update, says: "try again after the restore", run: "etcd status")])

@@ -68,22 +68,22 @@ import Testing
         #expect(resolved.machines.count { $0.role == .controlPlane } == 3)
     }
 
-    /// Whichever object is changed first, the hints lead to declaring all of them in one file.
-    @Test func everyHintLeadsOn() async throws {
+    @Test("whichever object is changed first, a warning names the other", arguments: [false, true])
+    func everyHintLeadsOn(beginsWithGroup: Bool) async throws {
         let (first, cluster) = try await grown()
         var bench = first
-        bench.files["group"] = Self.group("b")
-        bench.files["cluster"] = cluster
-        let alone = await bench.run("create -f group")
-        #expect(alone.code == 1 && alone.notes.contains("add a member with instanceGroup control-plane-local-b"))
-        #expect(await bench.run("replace -f group").notes == alone.notes)
-        for hint in Remedy.commands(in: alone.notes) { #expect(await bench.run(hint).code == 0, "\(hint)") }
-        let without = await bench.run("replace -f cluster")
-        #expect(without.code == 1 && without.notes.contains("declare the group in the same file"), "\(without.text)")
+        bench.files["one"] = beginsWithGroup ? Self.group("b") : cluster
+        let step = beginsWithGroup ? "add a member with instanceGroup control-plane-local-b" : "create the group"
+        let alone = await bench.run("replace -f one")
+        #expect(alone.code == 0 && alone.notes.contains(step), "\(alone.text)")
+        let refused = await bench.run("update cluster demo.example.com")
+        #expect(refused.code == 1 && refused.notes.contains(step), "\(refused.text)")
         bench.files["all"] = [cluster, Self.group("b"), Self.group("c")].joined(separator: "---\n")
         let again = await bench.run("create -f all")
         #expect(again.code == 1 && Remedy.commands(in: again.notes) == ["replace -f all"], "\(again.text)")
-        #expect(await bench.run("replace -f all").code == 0)
+        // The first file has outdated this one's resourceVersion.
+        #expect(await bench.run("replace --force -f all").code == 0)
+        #expect(try await bench.repository.resolved("demo.example.com").etcd.etcdMembers.count == 3)
     }
 
     @Test("replace writes all objects or none, and can be repeated", arguments: 0..<6)
@@ -125,7 +125,7 @@ import Testing
 }
 
 @Suite struct DeleteInstanceGroupTests {
-    @Test("groups that a cluster needs are refused, and the suggested command works")
+    @Test("groups that a cluster needs are refused")
     func refusals() async throws {
         let scene = try await EtcdScene()
         let names = EtcdScene.controlPlanes
@@ -136,12 +136,6 @@ import Testing
         #expect(await delete(names).notes.contains("would have no control plane"))
         #expect(await delete(["nodes"]).notes.contains("no instance group for nodes"))
         #expect(await delete(["node"]).notes.contains("there is no instance group node in demo.example.com"))
-        let one = await delete([names[1]])
-        #expect(one.code == 1)
-        #expect(
-            one.notes.contains("kopslite delete instancegroup \(names[1]) \(names[2]) --name demo.example.com"),
-            "\(one.text)"
-        )
         #expect(await delete([names[1], names[2]]).code == 0)
         #expect(await scene.bench.store.count == writes)
     }

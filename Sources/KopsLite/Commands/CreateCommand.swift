@@ -34,7 +34,8 @@ struct CreateCommand: ContextCommand {
         let declarations = try file.declarations(only: nameOption.name)
         try state.createDirectory(in: context)
         try await file.check(all: declarations, in: repository, context.console)
-        for declaration in declarations {
+        for stated in declarations {
+            let declaration = try await context.dialect.completing(stated, in: repository, context.world)
             try await context.beginKeyring(for: declaration, in: repository, isShared: sharing.shareKeyring)
             let world = context.world
             let outcomes = try await repository.writingMany {
@@ -48,6 +49,14 @@ struct CreateCommand: ContextCommand {
         for declaration in declarations {
             context.console.line(await Self.next(after: declaration, in: repository))
         }
+    }
+}
+
+extension CommandContext {
+    /// Names what a written edit has left to the next one; specs that cannot be read are left to the update.
+    func warnOfRemainingSteps(of cluster: String, in repository: ClusterRepository) async {
+        let steps = try? await Declaration(clusterName: cluster, objects: []).remainingSteps(in: repository)
+        for step in steps ?? [] { console.note("warning: \(step)") }
     }
 }
 

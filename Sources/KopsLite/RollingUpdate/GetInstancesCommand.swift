@@ -33,7 +33,7 @@ struct GetInstances: ContextCommand {
         let printer = try shape.printer(for: output, in: context)
         let name = try nameOption.resolve(clusterName, in: context)
         let repository = try state.repository(in: context)
-        let rows = try await planned(name, repository, context.world)
+        let rows = try await planned(name, repository, context)
         if context.dialect == .kops {
             let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
             let machines = try await context.world.cloud(named: cluster.rules.name, for: repository).inventory(of: name)
@@ -59,8 +59,14 @@ struct GetInstances: ContextCommand {
         context.console.output(Table(columns, rows: cells).text)
     }
 
-    private func planned(_ name: String, _ repository: ClusterRepository, _ world: any World) async throws -> [Row] {
-        let plan = try await RollingUpdate(of: name, in: repository, world).plan()
+    private func planned(
+        _ name: String,
+        _ repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws -> [Row] {
+        let update = try await RollingUpdate(of: name, in: repository, context.world)
+        if update.cluster.isParked { context.console.note(update.cluster.parkingNote) }
+        let plan = try await update.plan()
         let extra = plan.groups.flatMap(\.extra)
         return (plan.groups.flatMap(\.machines) + extra).sorted { $0.name < $1.name }.map { machine in
             let progress = machine.isStarting ? "Starting" : machine.needsUpdate ? "NeedsUpdate" : "UpToDate"

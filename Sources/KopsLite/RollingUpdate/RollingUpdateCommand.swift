@@ -77,6 +77,10 @@ struct RollingUpdateClusterCommand: ContextCommand {
             console.note("warning: rolling updates are only for control planes and nodes")
             return console.line("No rolling-update required.")
         }
+        guard !update.cluster.isParked else {
+            console.note(update.cluster.parkingNote)
+            return console.line("No rolling-update required.")
+        }
         let plan = try await update.plan()
         let short = plan.groups.filter { $0.machines.count < $0.spec.spec.minSize ?? 0 }
         if !short.isEmpty { try await update.refuseOtherAccount() }

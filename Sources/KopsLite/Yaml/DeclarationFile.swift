@@ -33,7 +33,13 @@ struct DeclarationFile {
             guard let text = String(validating: try read(path), as: UTF8.self) else {
                 throw CommandFailure("\(file): is not a text file", remedy: "save it as UTF-8")
             }
-            let documents = try YamlDocument.all(in: text, file: file)
+            var readable = text
+            if validation != .strict {
+                let unique = try RepeatedKey.keepingLast(in: text, file: file)
+                readable = unique.text
+                if validation == .warn { omissions += unique.warnings }
+            }
+            let documents = try YamlDocument.all(in: readable, file: file)
             guard !documents.isEmpty else {
                 throw CommandFailure(
                     "\(file): contains no objects",
@@ -139,6 +145,7 @@ struct DeclarationFile {
             var found = declaration.groups.map { (APIObject.instanceGroup($0), check.warnings(of: $0)) }
             if declaration.cluster != nil { found.insert((.cluster(cluster), check.warnings()), at: 0) }
             warnings += found.flatMap { lines(of: SpecError(subject: $0.subject, problems: $1), in: name) }
+            warnings += try await declaration.remainingSteps(in: repository)
         }
         for warning in warnings { console.note("warning: \(warning)") }
     }

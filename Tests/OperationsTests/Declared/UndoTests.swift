@@ -81,7 +81,7 @@ import Testing
         try await scene.bench.edit(
             "instancegroups control-plane-local-b",
             "  maxSize: 1\n  minSize: 1",
-            "  maxSize: 0\n  minSize: 0"
+            "  maxSize: 1\n  minSize: 0"
         )
         #expect(try await scene.bench.obey(Self.update) == ["revert 1 --name \(Self.name) --yes"])
     }

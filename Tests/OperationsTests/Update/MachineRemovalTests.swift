@@ -150,7 +150,7 @@ import Testing
         try await scene.shrink(members: false)
         let result = await scene.bench.run("update cluster demo.example.com --yes")
         let command = "delete instancegroup control-plane-local-b control-plane-local-c --name demo.example.com"
-        #expect(result.code == 1 && result.notes.contains("kopslite \(command) --yes"), "\(result.text)")
+        #expect(result.code == 1 && result.notes.contains("kopslite \(command)"), "\(result.text)")
         #expect(await scene.bench.cloud.machines.count == 4)
         #expect(await scene.bench.run(command).code == 0)
     }

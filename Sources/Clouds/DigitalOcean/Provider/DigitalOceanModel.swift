@@ -123,7 +123,7 @@ struct DigitalOceanModel {
 
     /// The name leads to the load balancer, or else to the control planes.
     private var record: [Resource] {
-        guard let name = model.publicName else { return [] }
+        guard let name = model.publicName, !balancer.isEmpty || !model.cluster.isParked else { return [] }
         let targets =
             balancer.first.map { [AttributeValue.reference($0.reference)] }
             ?? model.controlPlanes.map { Droplet.reference($0.name) }

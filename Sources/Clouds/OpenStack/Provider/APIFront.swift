@@ -56,6 +56,8 @@ extension OpenStackModel {
     /// The name leads to the load balancer or else to the control planes, each by its floating address if it has one.
     func record(among objects: [Resource]) -> [Resource] {
         guard let publicName = model.publicName else { return [] }
+        // A set needs at least one address.
+        guard spec.api?.loadBalancer != nil || !model.cluster.isParked else { return [] }
         let holders = spec.api?.loadBalancer == nil ? model.controlPlanes.map(\.name) : [LoadBalancer.name]
         let targets = holders.compactMap { holder in objects.last { $0.name == holder } }
         var record = RecordSet.declared(

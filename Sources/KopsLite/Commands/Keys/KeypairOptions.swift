@@ -38,7 +38,7 @@ struct KeypairOptions: ParsableArguments {
         let stored = try state.repository(in: context)
         let name = try nameOption.resolve(nil, in: context)
         let repository = try await stored.pinned(name)
-        let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
+        let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name, isBetweenEdits: true)
         let all = (isAll ? KeysetName.controlPlane : [keyset]).map { keyset in
             var work = KeysetChange(keyset, of: cluster, in: repository, now: context.world.now)
             work.isForced = force

@@ -33,13 +33,15 @@ struct CreateInstanceGroupCommand: ContextCommand {
         if output != nil, !dryRun { context.console.note("warning: -o has no effect without --dry-run") }
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(nil, in: context)
-        let object = try await proposal(for: name, in: repository)
-        if dryRun { return try ObjectPrinter(console: context.console).documents([object], format: output ?? .yaml) }
+        let proposed = try await proposal(for: name, in: repository)
+        let object = try context.dialect == .kops ? KopsShapes.newGroup(proposed) : proposed
+        if dryRun { return try ObjectPrinter(in: context).documents([object], format: output ?? .yaml) }
         func create(_ object: APIObject, check: (Declaration) async throws -> Void) async throws {
             let declaration = Declaration(clusterName: name, objects: [object])
             try await check(declaration)
             _ = try await declaration.create(in: repository.store, now: context.world.now)
             context.console.line("Created \(object.reference)")
+            await context.warnOfRemainingSteps(of: name, in: repository)
             context.console.line()
             context.console.line(await CreateCommand.next(after: declaration, in: repository))
         }

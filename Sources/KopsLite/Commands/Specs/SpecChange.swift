@@ -48,6 +48,7 @@ struct SpecChange {
         try await check(replacement.merged)
         try await replacement.apply()
         replacement.print(to: context.console)
+        await context.warnOfRemainingSteps(of: replacement.merged.clusterName, in: repository)
         guard replacement.outcomes.contains(where: { $0.action != .nothing }) else { return }
         context.console.line()
         context.console.line(await CreateCommand.next(after: replacement.merged, in: repository))

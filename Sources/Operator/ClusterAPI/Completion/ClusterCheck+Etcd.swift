@@ -36,7 +36,7 @@ extension ClusterCheck {
         guard !members.isEmpty else { return [SpecProblem(path, "is empty", remedy: "list 1, 3 or 5 members")] }
         var problems: [SpecProblem] = []
         if !EtcdQuorum.sizes.contains(members.count) {
-            problems.append(SpecProblem(path, "has \(members.count) members", remedy: EtcdQuorum.remedy))
+            problems.append(ControlPlaneCheck.badCount(of: etcd, at: path))
         }
         for (number, member) in members.enumerated() {
             let here = path.index(number)
@@ -82,57 +82,5 @@ extension ClusterCheck {
                 remedy: "use the same release for both, since they share one binary on each machine"
             )
         ]
-    }
-
-    /// Checks the etcd members against the instance groups.
-    func etcdGroupProblems() -> [SpecProblem] {
-        let path = SpecPath("spec", "etcdClusters")
-        var problems: [SpecProblem] = []
-        for (number, etcd) in cluster.spec.etcdClusters.enumerated() {
-            let members = path.index(number).key("etcdMembers")
-            for (place, member) in etcd.etcdMembers.enumerated() {
-                problems += groupProblems(of: member, at: members.index(place).key("instanceGroup"))
-            }
-            let named = Set(etcd.etcdMembers.map(\.instanceGroup))
-            let left = controlPlaneGroups.filter { $0.size > 0 && !named.contains($0.name) }
-            problems += left.map { group in
-                SpecProblem(
-                    members,
-                    "has no member for the control-plane instance group \(group.name)",
-                    remedy:
-                        "add a member with instanceGroup \(group.name), or remove the group: every control-plane"
-                        + " machine runs a member of each etcd cluster"
-                )
-            }
-        }
-        return problems
-            + controlPlaneGroups.filter { $0.size > 1 }.map { group in
-                SpecProblem(
-                    SpecPath(),
-                    "has \(group.size) machines in the control-plane instance group \(group.name)",
-                    remedy: "declare an InstanceGroup with role ControlPlane and size 1 for each etcd member"
-                )
-            }
-    }
-
-    private var controlPlaneGroups: [(name: String, size: Int)] {
-        groups.filter { $0.spec.role.role == .controlPlane }.map {
-            ($0.metadata.name, $0.completed(in: cluster, by: rules).spec.maxSize ?? 1)
-        }
-    }
-
-    private func groupProblems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] {
-        guard let group = groups.first(where: { $0.metadata.name == member.instanceGroup }) else {
-            let near = Spelling.nearest(to: member.instanceGroup, in: groups.map(\.metadata.name))
-            return [
-                SpecProblem(
-                    path,
-                    "there is no instance group \"\(member.instanceGroup)\"",
-                    remedy: (near.map { "did you mean \($0)? Otherwise " } ?? "") + "declare the group in the same file"
-                )
-            ]
-        }
-        guard group.spec.role.role != .controlPlane else { return [] }
-        return [SpecProblem(path, "instance group \(member.instanceGroup) does not have role ControlPlane")]
     }
 }

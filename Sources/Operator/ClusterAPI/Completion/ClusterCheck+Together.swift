@@ -8,24 +8,34 @@ extension ClusterCheck {
         where groups[..<index].contains(where: { $0.metadata.name == group.metadata.name }) {
             problems.append(SpecProblem(top, "has two instance groups named \(group.metadata.name)"))
         }
-        let control = groups.filter { $0.spec.role.role == .controlPlane }
-        let size = control.compactMap { $0.completed(in: cluster, by: rules).spec.maxSize }.reduce(0, +)
-        if size == 0 {
-            problems.append(
-                SpecProblem(
-                    top,
-                    "has no control-plane machine",
-                    remedy: "declare an InstanceGroup with role ControlPlane and size 1"
-                )
-            )
-        } else if cluster.spec.etcdClusters.isEmpty, !EtcdQuorum.sizes.contains(size) {
-            problems.append(SpecProblem(top, "has \(size) control-plane machines", remedy: EtcdQuorum.remedy))
-        }
+        let controlPlanes = ControlPlaneCheck(self)
+        problems += controlPlanes.problems() + controlPlanes.mismatches()
         if !groups.contains(where: { $0.spec.role == SpecRole(.node) }) {
             problems.append(
                 SpecProblem(top, "has no instance group for nodes", remedy: "declare an InstanceGroup with role Node")
             )
         }
         return problems
+    }
+
+    /// Those of ``all()`` that an edit may leave to the next one, and that only an update refuses.
+    package func remainingSteps() -> [SpecError] { errors(areRemainingSteps: true) }
+
+    /// The others, for which an edit is refused too.
+    package func refusals() -> [SpecError] { errors(areRemainingSteps: false) }
+
+    private func errors(areRemainingSteps: Bool) -> [SpecError] {
+        let controlPlanes = ControlPlaneCheck(self)
+        var steps = ["Cluster \(cluster.metadata.name)": controlPlanes.mismatches() + controlPlanes.evenCounts()]
+        // In kops' guide, the subnets of new control planes arrive together with their members.
+        for group in groups where controlPlanes.awaitsMembers(group.metadata.name) {
+            let check = GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds)
+            steps["InstanceGroup \(group.metadata.name)"] = check.missingSubnets()
+        }
+        return all().compactMap { error -> SpecError? in
+            let own = steps[error.subject] ?? []
+            let problems = error.problems.filter { own.contains($0) == areRemainingSteps }
+            return problems.isEmpty ? nil : SpecError(subject: error.subject, problems: problems)
+        }
     }
 }

@@ -34,7 +34,7 @@ public struct ClusterCheck: Sendable {
     public func all() -> [SpecError] {
         var errors = separate()
         guard isUnderstood else { return errors }
-        let together = (combinedProblems() + etcdGroupProblems()).besides(unsupportedFields.all(of: cluster))
+        let together = combinedProblems().besides(unsupportedFields.all(of: cluster))
         guard !together.isEmpty else { return errors }
         if let first = errors.first, first.subject == subject {
             errors[0] = SpecError(subject: subject, problems: first.problems + together)
@@ -66,7 +66,7 @@ public struct ClusterCheck: Sendable {
         let all: [[SpecProblem]] = [
             identityProblems(), networkProblems(), subnetProblems(), settingProblems(),
             accessProblems(), fileProblems(), etcdProblems(), apiAddressProblems(), discoveryProblems(),
-            emulationProblems(), cluster.generationLifetimeProblems,
+            emulationProblems(), cluster.generationLifetimeProblems, cluster.conventionProblems,
             full.rollingUpdate?.problems() ?? [], flagProblems(), cloudSettingProblems(), rules.problems(in: self),
             cluster.bootstrapperProblems, full.reboots?.problems ?? [],
             BalancerAddresses(of: full).problems(beside: [:]),

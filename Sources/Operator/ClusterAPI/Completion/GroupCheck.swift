@@ -93,7 +93,7 @@ package struct GroupCheck {
         return problems
     }
 
-    private func placeProblems() -> [SpecProblem] {
+    func missingSubnets() -> [SpecProblem] {
         var problems: [SpecProblem] = []
         let names = cluster.spec.subnets.map(\.name)
         for (number, subnet) in group.spec.subnets.enumerated() where !names.contains(subnet) {
@@ -105,6 +105,11 @@ package struct GroupCheck {
                 )
             )
         }
+        return problems
+    }
+
+    private func placeProblems() -> [SpecProblem] {
+        var problems = missingSubnets()
         let zones = cluster.spec.subnets.map { $0.region.map { "those of \($0)" } ?? $0.zone }
         for (number, zone) in group.spec.zones.enumerated()
         where !cluster.spec.subnets.contains(where: { $0.covers(zone: zone) }) {

@@ -64,15 +64,17 @@ public struct ResolvedCluster: Sendable, Equatable {
     ///   - groups: All instance groups of the cluster.
     ///   - store: The state store's URL, or `nil`; it has no effect on the result.
     ///   - clouds: The supported clouds.
+    ///   - isBetweenEdits: Whether to accept what only an update refuses.
     /// - Throws: ``InvalidCluster`` with every problem.
     package init(
         _ cluster: Cluster,
         groups: [InstanceGroup],
         store: String?,
-        clouds: KnownClouds
+        clouds: KnownClouds,
+        isBetweenEdits: Bool = false
     ) throws(InvalidCluster) {
         let check = ClusterCheck(cluster: cluster, groups: groups, store: store, clouds: clouds)
-        let errors = check.all()
+        let errors = isBetweenEdits ? check.refusals() : check.all()
         guard errors.isEmpty else { throw InvalidCluster(errors: errors) }
         let full = cluster.completed(with: groups, by: check.rules)
         guard let network = full.spec.networkConfig, let networkCIDR = full.spec.networkCIDR,
@@ -175,6 +177,7 @@ public struct ResolvedCluster: Sendable, Equatable {
         guard var merged = group.spec.containerd?.inheriting(cluster.spec.containerd) ?? cluster.spec.containerd else {
             return nil
         }
+        merged.configAdditions = ContainerdKey.inVersion2(merged.configAdditions)
         merged.configAdditions.merge(merged.nri?.additions ?? [:]) { stated, _ in stated }
         merged.nri = nil
         if !architectures(of: group).contains(.arm64) { merged.removeArm64() }

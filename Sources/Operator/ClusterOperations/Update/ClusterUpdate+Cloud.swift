@@ -27,6 +27,12 @@ extension ClusterUpdate {
         let launcher = cluster.launcher
         let due = request.defersWorkers ? plan.withoutResizing(declared) : declared
         let desired = try await launcher.equipping(due, for: plan.changes, in: cloud, from: renderer)
+        let remains = MachineLeftovers(of: cluster, in: repository, world)
+        if cluster.isParked, !removal.controlPlanes.isEmpty {
+            // While an API server is left, since a successor cannot change the provider ID of its Node.
+            let workers = removal.machines.filter { !removal.controlPlanes.contains($0) }
+            for line in try await remains.remove(of: workers) { progress(line) }
+        }
         var first = desired
         first.retained.formUnion(removal.retained)
         // An autoscaling group takes its machine with it, so there nothing changes before the members have left.
@@ -56,8 +62,11 @@ extension ClusterUpdate {
                 progress(advice)
             }
         }
-        let remains = MachineLeftovers(of: cluster, in: repository, world)
-        for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
+        if cluster.isParked {
+            for machine in deleted { try await remains.forget(machine) }
+        } else {
+            for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
+        }
     }
 
     /// Where API servers share no address, drains control planes before the generation without their etcd members is published.

@@ -79,7 +79,7 @@ extension ClusterUpdate {
             isRunning: !stored.board.reports.isEmpty
         )
         let loss = await VolumeLoss(
-            on: removal.machines,
+            on: Set(removal.machines + removal.parking.machines).sorted(),
             of: cluster,
             isCloudOnly: request.skipsDrain,
             in: repository,

@@ -95,6 +95,7 @@ public struct ClusterUpdate: Sendable {
     private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
         try plan.volumeLoss.refuse()
         for line in plan.volumeLoss.warnings { progress("warning: \(line)") }
+        try await plan.removal.parking.backUp(cluster.name, beside: plan.board, in: store, world, progress: progress)
         try await drainDeparting(plan.removal, progress: progress)
         try await confirmStore()
         if let edit = request.edit {
@@ -142,6 +143,7 @@ public struct ClusterUpdate: Sendable {
         cloud.machines = try cluster.launcher.machines(cluster.machines, from: renderer)
         cloud.launch = try await cluster.launcher.launch(of: cloud.machines, from: renderer, in: context)
         try await applyCloud(cloud, from: renderer, plan, published, progress: progress)
+        if cluster.isParked, request.cloudTarget == nil { progress(cluster.parkingNote) }
         return head
     }
 

@@ -7,7 +7,7 @@ import StateStore
 
 /// What it takes to delete instance groups.
 package enum GroupDeletion {
-    /// The cluster has no machines, so only its specs change, in the view that shows this.
+    /// The cluster has no machines, or they wait for further edits, so only its specs change, in the view that shows this.
     case specs(ObjectChanges, in: ClusterRepository)
     /// An update changes the specs and removes the machines.
     case update(UpdateRequest)
@@ -34,6 +34,20 @@ package enum GroupDeletion {
         let edit = try edit(of: name, from: before, to: rest.cluster, without: groups)
         // The head may be lost although there are machines.
         guard !followed.isEmpty else { return .specs(edit.changes, in: view) }
+        let check = ClusterCheck(
+            cluster: rest.cluster,
+            groups: rest.groups,
+            store: repository.store.url,
+            clouds: repository.providers.rules
+        )
+        // Only a control plane's members show later that its group was deleted, and not lost.
+        let planes = removal.groups.filter { $0.spec.role.role == .controlPlane }.map(\.metadata.name)
+        let canWait = groups.allSatisfy { planes.contains($0) || !followed.contains($0) }
+        if canWait, !check.remainingSteps().isEmpty, check.refusals().isEmpty {
+            let replay = ReplayCheck(UpdateCommands(clusterName: name), specs: before, in: view)
+            if let failure = try await replay.failure() { throw failure }
+            return .specs(edit.changes, in: view)
+        }
         let resolved = try await view.withSSHCredential(
             ResolvedCluster(
                 rest.cluster,

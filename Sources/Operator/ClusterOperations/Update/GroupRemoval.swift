@@ -31,7 +31,12 @@ struct GroupRemoval {
         for index in cluster.spec.etcdClusters.indices {
             cluster.spec.etcdClusters[index].etcdMembers.removeAll { names.contains($0.instanceGroup) }
         }
-        for etcd in cluster.spec.etcdClusters { try refuseCount(of: etcd) }
+        if let etcd = cluster.spec.etcdClusters.first(where: \.etcdMembers.isEmpty) {
+            throw CommandFailure(
+                "without \(names.joined(separator: ", ")), etcd \(etcd.name) of \(clusterName) would have no member",
+                remedy: "first add members for other control-plane groups, and update the cluster"
+            )
+        }
         return (cluster, rest)
     }
 
@@ -48,12 +53,7 @@ struct GroupRemoval {
 
     /// Every cluster needs at least one group for each role.
     private func refuseLast(of rest: [InstanceGroup]) throws {
-        func isGone(_ role: InstanceRole) -> Bool {
-            !rest.contains {
-                $0.spec.role == SpecRole(role)
-                    && (role == .node || $0.completed(in: cluster, by: providers.of(cluster)).spec.maxSize != 0)
-            }
-        }
+        func isGone(_ role: InstanceRole) -> Bool { !rest.contains { $0.spec.role == SpecRole(role) } }
         let gone = names.joined(separator: ", ")
         if isGone(.controlPlane) {
             throw CommandFailure(
@@ -67,17 +67,5 @@ struct GroupRemoval {
                 remedy: "to run no nodes, set the group's minSize and maxSize to 0"
             )
         }
-    }
-
-    /// etcd clusters have an odd number of members, so control planes are removed in pairs.
-    private func refuseCount(of etcd: EtcdClusterSpec) throws {
-        guard !EtcdQuorum.sizes.contains(etcd.etcdMembers.count) else { return }
-        let all = names + etcd.etcdMembers.suffix(1).map(\.instanceGroup)
-        throw CommandFailure(
-            "without \(names.joined(separator: ", ")), etcd \(etcd.name) of \(clusterName) would have"
-                + " \(etcd.etcdMembers.count) members, and an even number tolerates no more failures than one fewer",
-            remedy:
-                "delete two at once: kopslite delete instancegroup \(all.joined(separator: " ")) --name \(clusterName)"
-        )
     }
 }

@@ -20,6 +20,7 @@ package struct MachineRemoval: Sendable, Equatable {
 
     /// The running machines among them that this update drains.
     var drained: [String] = []
+    var parking = Parking()
 
     /// The machines to keep until their members and pods have left.
     var retained: Set<String> { Set(drained + retired).union(departures.isEmpty ? [] : controlPlanes) }
@@ -36,7 +37,8 @@ package struct MachineRemoval: Sendable, Equatable {
         }
         let last = [(drained, "drained"), (retained.sorted(), "deleted")].filter { !$0.0.isEmpty }
             .map { names, action in names.map { "machine/\($0)" }.joined(separator: ", ") + ": \(action)" }
-        return (leaving.isEmpty ? [] : ["machines receive the new list of members"]) + leaving + last
+        let first: [String] = leaving.isEmpty ? [] : ["machines receive the new list of members"]
+        return parking.order + first + leaving + last
     }
 }
 
@@ -160,6 +162,19 @@ extension ClusterUpdate {
         )
     }
 
+    /// Only a running etcd can remove members.
+    private func refuseDepartures(from records: [String: ClusterRecord]) throws {
+        for etcd in cluster.cluster.spec.etcdClusters {
+            let declared = etcd.etcdMembers.map(\.name)
+            let leaving = records[etcd.name]?.members.keys.filter { !declared.contains($0) }.sorted() ?? []
+            guard !leaving.isEmpty else { continue }
+            throw CommandFailure(
+                "members cannot leave etcd \(etcd.name) of \(cluster.name) while it is parked: \(leaving.joined(separator: ", "))",
+                remedy: "declare them again with their groups, and remove them while the cluster runs"
+            )
+        }
+    }
+
     private func removal(
         _ launched: [CloudInventory.Machine],
         _ inForce: CurrentConfiguration?,
@@ -173,12 +188,23 @@ extension ClusterUpdate {
         }
         let excess = try await excess(among: launched)
         surplus += excess
-        try refuseLostGroups(of: surplus.map { ($0.instanceGroup, $0.name) })
+        let deleted = try await LossCheck(in: repository)
+            .deletedControlPlanes(besides: cluster.groups, in: inForce, of: cluster.name)
+        try refuseLostGroups(
+            of: surplus.filter { !deleted.contains($0.instanceGroup) }.map { ($0.instanceGroup, $0.name) }
+        )
         var removal = MachineRemoval(
             machines: surplus.map(\.name).sorted(),
             controlPlanes: Set(surplus.filter { $0.role == .controlPlane }.map(\.name)),
             retired: excess.map(\.name)
         )
+        removal.parking = Parking(of: cluster, among: launched)
+        // Pods have nowhere to go, and no quorum is needed.
+        guard !cluster.isParked else {
+            try refuseDepartures(from: records)
+            return removal
+        }
+        let parked = cluster.parkedGroups
         if cloud is any MachineDeleting {
             removal.drained = surplus.filter { $0.state == "running" && ($0.role != .node || !request.defersWorkers) }
                 .map(\.name).sorted()
@@ -187,7 +213,7 @@ extension ClusterUpdate {
             let place = EtcdPlace(cluster.name, etcd.name, in: store)
             let names = etcd.etcdMembers.map(\.name)
             let hasOthers = records[etcd.name]?.members.keys.contains { !names.contains($0) } ?? false
-            let isConcerned = hasOthers || !removal.controlPlanes.isEmpty
+            let isConcerned = hasOthers || !removal.controlPlanes.isEmpty || !removal.parking.controlPlanes.isEmpty
             // The record may be lost, although volumes and backups have the data of the published members.
             let known = inForce?.members(of: etcd.name) ?? []
             guard isConcerned || known.contains(where: { !names.contains($0) }) else { continue }
@@ -196,11 +222,13 @@ extension ClusterUpdate {
             let facts = MachineHealth(launched: launched, board: board, now: now, cloud: cluster.facts)
             guard let etcdState = try await EtcdClusterState(of: place, facts) else { continue }
             try refuseReturn(of: etcdState, with: names, inForce)
+            try removal.parking.requireQuorum(of: etcdState, in: cluster)
             let plan = MemberRemovalPlan(
                 etcdState: etcdState,
                 declared: etcd.etcdMembers.map { member in
                     let machine = cluster.machines.first { $0.group == member.instanceGroup }?.name
-                    return .init(name: member.name, group: member.instanceGroup, machine: machine)
+                    let isParked = parked.contains(member.instanceGroup)
+                    return .init(name: member.name, group: member.instanceGroup, machine: machine, isParked: isParked)
                 },
                 surplus: removal.controlPlanes,
                 commands: commands,

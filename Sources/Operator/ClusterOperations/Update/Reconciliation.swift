@@ -18,7 +18,7 @@ public struct Reconciliation {
     public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
     {
         var request = request
-        request.defersWorkers = request.cluster.launcher.namesMachines
+        request.defersWorkers = request.cluster.launcher.namesMachines && !request.cluster.isParked
         // The digest covers the rolling update, which is planned last.
         let expected = request.expectedPlan
         request.expectedPlan = nil
@@ -55,6 +55,8 @@ public struct Reconciliation {
         try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
         try rollout.volumeLoss.refuse()
         if !changes.isEmpty { try await update.apply(changes, progress: progress) }
+        // Nothing could be drained or validated.
+        guard !update.cluster.isParked else { return .completed }
         let rolling = try await RollingUpdate(of: name, options: options, in: repository, world)
         let outcome = try await rolling.run(rolling.plan(), observer: observer)
         guard outcome == .completed else { return outcome }

@@ -33,6 +33,14 @@ struct ClusterValidation {
     }
 
     func report() -> ValidationReport {
+        let hasControlPlane = observation.machines.contains { $0.role == .controlPlane && $0.state == "running" }
+        if cluster.isParked, !hasControlPlane, observation.cloudFailure == nil {
+            let reasons = [("Cluster", cluster.parkingNote)] + observation.storeFaults.map { ("Store", $0) }
+            let problems = reasons.map { kind, message in
+                ValidationReport.Problem(kind: kind, name: cluster.name, message: message, needsOperator: true)
+            }
+            return ValidationReport(problems: problems)
+        }
         let lost = observation.storeFaults.map { reason in
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
         }
@@ -49,6 +57,7 @@ struct ClusterValidation {
         warnings += changeWarnings() + healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
         warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []
+        warnings += parkingWarnings()
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
         if problems.contains(where: { $0.kind == "Machine" || $0.kind == "Pod" || $0.kind == "API" }) {
@@ -61,6 +70,13 @@ struct ClusterValidation {
             backups: observation.backups.map { .init(etcdCluster: $0.etcdCluster, text: $0.text) },
             leftovers: leftovers()
         )
+    }
+
+    private func parkingWarnings() -> [ValidationReport.Problem] {
+        cluster.parkedGroups.filter { machines(of: $0).isEmpty }.map { group in
+            let message = "is parked, so etcd tolerates fewer failures; to wake it, set its minSize and maxSize to 1"
+            return ValidationReport.Problem(kind: "InstanceGroup", name: group, message: message)
+        }
     }
 
     /// What deleted machines have left behind, with the command that removes it.

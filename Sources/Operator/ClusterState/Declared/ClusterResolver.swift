@@ -10,13 +10,14 @@ package struct ClusterResolver {
 
     package init(in repository: ClusterRepository) { self.repository = repository }
 
-    /// A cluster without such fields, for the commands that publish nothing.
+    /// A cluster without such fields, for the commands that publish nothing; it may be between two edits.
     package func resolvedToInspect(_ name: String) async throws -> ResolvedCluster {
         do {
             return try await repository.resolved(name)
         } catch let refusal as InvalidCluster {
             guard let repair = try await repair(name) else { throw refusal }
-            return try await repository.withHosts(repair.cluster)
+            guard repair.commands.isEmpty else { return try await repository.withHosts(repair.cluster) }
+            return try await repository.withHosts(repository.withSSHCredential(repair.cluster))
         }
     }
 
@@ -33,11 +34,15 @@ package struct ClusterResolver {
     }
 
     /// A cluster as it is declared; a refusal has the commands that remove such fields.
-    package func resolvedToUpdate(_ name: String) async throws -> ResolvedCluster {
+    package func resolvedToUpdate(_ name: String, isBetweenEdits: Bool = false) async throws -> ResolvedCluster {
         do {
             return try await repository.resolved(name)
         } catch let refusal as InvalidCluster {
             guard let repair = try await repair(name) else { throw refusal }
+            guard !repair.commands.isEmpty else {
+                guard isBetweenEdits else { throw refusal }
+                return try await repository.withHosts(repository.withSSHCredential(repair.cluster))
+            }
             throw CommandFailure(
                 reasons: CommandFailure.lines(of: refusal),
                 details: repair.commands.map { "to remove what is refused: \($0)" }
@@ -60,10 +65,11 @@ package struct ClusterResolver {
                     cluster,
                     groups: declaration.groups,
                     store: repository.store.url,
-                    clouds: repository.providers.rules
+                    clouds: repository.providers.rules,
+                    isBetweenEdits: true
                 )
                 let commands = zip(objects, removed).filter { !$1.isEmpty }.map { Self.command(removing: $1, from: $0) }
-                return commands.isEmpty ? nil : (resolved, commands)
+                return (resolved, commands)
             } catch {
                 for (index, object) in objects.enumerated() {
                     let problems = error.errors.filter { $0.subject == object.subject }.flatMap(\.problems)

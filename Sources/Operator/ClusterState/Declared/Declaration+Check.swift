@@ -9,23 +9,40 @@ extension Declaration {
         let cluster = if let cluster { cluster } else { try await repository.existing(clusterName) }
         // The specs of planned clouds are kept until a version supports them.
         if repository.providers.rules.isPlanned(cluster.spec.cloudProvider) { return all.compactMap(\.malformation) }
-        var groups = groups
         var keys = others.compactMap { if case .sshCredential(let key) = $0 { key } else { nil } }
-        if try await repository.hasSpec(clusterName) {
-            if repository.providers.of(cluster)?.has(.sshKey) == true {
-                keys = try await repository.sshCredentials(of: clusterName, except: keys.map(\.metadata.name)) + keys
-            }
-            groups += try await repository.groups(of: clusterName, except: groups.map(\.metadata.name))
+        let isEdit = try await repository.hasSpec(clusterName)
+        if isEdit, repository.providers.of(cluster)?.has(.sshKey) == true {
+            keys = try await repository.sshCredentials(of: clusterName, except: keys.map(\.metadata.name)) + keys
         }
-        let check = ClusterCheck(
+        let check = try await clusterCheck(of: cluster, withStoredGroups: isEdit, in: repository)
+        // A cluster may be created before its groups.
+        return (check.groups.isEmpty ? check.separate() : isEdit ? check.refusals() : check.all())
+            + cluster.errors(of: keys, in: repository.providers.of(cluster) ?? repository.providers.embedded)
+    }
+
+    /// What an update would still refuse once these specs are written, one line each.
+    package func remainingSteps(in repository: ClusterRepository) async throws -> [String] {
+        guard try await repository.hasSpec(clusterName) else { return [] }
+        let cluster = if let cluster { cluster } else { try await repository.existing(clusterName) }
+        if repository.providers.rules.isPlanned(cluster.spec.cloudProvider) { return [] }
+        let check = try await clusterCheck(of: cluster, withStoredGroups: true, in: repository)
+        guard !check.groups.isEmpty else { return [] }
+        return check.remainingSteps().flatMap { CommandFailure.lines(of: $0) }.map { "before the next update: \($0)" }
+    }
+
+    private func clusterCheck(
+        of cluster: Cluster,
+        withStoredGroups: Bool,
+        in repository: ClusterRepository
+    ) async throws -> ClusterCheck {
+        var all = groups
+        if withStoredGroups { all += try await repository.groups(of: clusterName, except: groups.map(\.metadata.name)) }
+        return ClusterCheck(
             cluster: cluster,
-            groups: groups,
+            groups: all,
             store: repository.store.url,
             clouds: repository.providers.rules
         )
-        // A cluster may be created before its groups.
-        return (groups.isEmpty ? check.separate() : check.all())
-            + cluster.errors(of: keys, in: repository.providers.of(cluster) ?? repository.providers.embedded)
     }
 
     /// Throws ``CommandFailure`` with all ``errors(in:)``, unless there are fewer than earlier specs had, and no new one.

@@ -18,11 +18,14 @@ package struct MemberRemovalPlan {
         var group: String
         /// The machine for the member; `nil` if its group has none.
         var machine: String?
+        /// Whether it is meant to stay without a machine.
+        var isParked: Bool
 
-        package init(name: String, group: String, machine: String? = nil) {
+        package init(name: String, group: String, machine: String? = nil, isParked: Bool = false) {
             self.name = name
             self.group = group
-            self.machine = machine
+            self.machine = isParked ? nil : machine
+            self.isParked = isParked
         }
     }
 
@@ -83,11 +86,12 @@ package struct MemberRemovalPlan {
         declared.first { $0.name == member.name }
     }
 
-    /// Declared members never leave etcd, so their machines must not be deleted.
+    /// Declared members never leave etcd, so their machines must not be deleted, unless they are parked.
     private func refuseLoss() throws {
         let robbed = etcdState.members.compactMap { member -> (member: EtcdClusterState.Member, declared: Declared)? in
             guard let machine = member.machine, surplus.contains(machine) else { return nil }
-            return declaration(of: member).map { (member, $0) }
+            guard let declared = declaration(of: member), !declared.isParked else { return nil }
+            return (member, declared)
         }
         guard let first = robbed.first else { return }
         guard first.declared.machine == nil else {
@@ -98,7 +102,7 @@ package struct MemberRemovalPlan {
                     + " \(first.member.name) leaves\(orUndo)"
             )
         }
-        let groups = declared.filter { $0.machine == nil }.map(\.group)
+        let groups = declared.filter { $0.machine == nil && !$0.isParked }.map(\.group)
         let names = groups.joined(separator: ", ")
         throw CommandFailure(
             "\(subject(robbed.map(\.member.name))) of \(etcd) would have no machine: etcdClusters still refers to"

@@ -45,8 +45,11 @@ package struct AppliedRecord {
     /// Whether anybody has applied or deleted the object.
     var hasFiles: Bool { !files.isEmpty }
 
+    /// Whether its last entry is a deletion.
+    var endsWithDeletion: Bool { files.first?.document == Self.deletion }
+
     /// The stamp of the record if its last entry is a deletion.
-    package var deletionStamp: Int? { files.first?.document == Self.deletion ? stored?.stamp : nil }
+    package var deletionStamp: Int? { endsWithDeletion ? stored?.stamp : nil }
 
     func isDeleted(by author: String) -> Bool { files.contains { $0.author == author && $0.document == Self.deletion } }
 

@@ -61,13 +61,37 @@ package struct LossCheck {
         guard let current = try? await repository.generations(of: name).current() else { return }
         let there = Set(groups.map { "spec/instancegroups/\($0.metadata.name).json" })
         let followed = current.manifest.objects.keys.filter { $0.hasPrefix("spec/instancegroups/") }
-        guard let lost = Set(followed).subtracting(there).min()?.split(separator: "/").last else { return }
+        var missing = Set(followed).subtracting(there)
+        guard !missing.isEmpty else { return }
+        let inForce = await CurrentConfiguration(of: name, in: repository)
+        for group in try await deletedControlPlanes(besides: groups, in: inForce, of: name) {
+            missing.remove("spec/instancegroups/\(group).json")
+        }
+        guard let lost = missing.min()?.split(separator: "/").last else { return }
         throw CommandFailure(
             "the spec of instance group \(lost.dropLast(".json".count)) of \(name) is missing from \(repository.store.url), but"
                 + " its machines still use it",
             remedy: await bringingBack(current.number, of: name)
                 + "; delete the group afterwards if you no longer need it"
         )
+    }
+
+    /// The published control-plane groups that somebody has deleted with their members, ahead of the next update.
+    package func deletedControlPlanes(
+        besides groups: [InstanceGroup],
+        in inForce: CurrentConfiguration?,
+        of name: String
+    ) async throws -> Set<String> {
+        let published = (inForce?.nodes ?? [:]).filter { $0.value.role == .controlPlane }.keys
+        var deleted: Set<String> = []
+        for group in Set(published).subtracting(groups.map(\.metadata.name)) {
+            let key = try ClusterLayout(clusterName: name).instanceGroup(group)
+            guard try await AppliedRecord(of: key, in: repository.store).endsWithDeletion else { continue }
+            // The group may have been created again since, and then has members.
+            let members = try await repository.existing(name).spec.etcdClusters.flatMap(\.etcdMembers)
+            if !members.isEmpty, !members.contains(where: { $0.instanceGroup == group }) { deleted.insert(group) }
+        }
+        return deleted
     }
 
     /// The highest generation that this operator has seen, machines report or the store has, if it is beyond a number.
