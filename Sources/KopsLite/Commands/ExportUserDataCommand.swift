@@ -22,6 +22,7 @@ struct ExportUserDataCommand: ContextCommand {
     var credentialsUrl: String?
 
     func validate() throws {
+        if out.isEmpty { throw ValidationError("--out takes the path of a file or a directory") }
         guard (aptRepository == nil) != (aptKey == nil) else { return }
         throw ValidationError("--apt-repository and --apt-key need each other")
     }

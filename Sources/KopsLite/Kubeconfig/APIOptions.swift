@@ -15,7 +15,9 @@ struct APIOptions: ParsableArguments {
         var world = RedirectedWorld(context.world)
         if let apiServer {
             let url = URLComponents(string: apiServer.contains("://") ? apiServer : "https://\(apiServer)")
-            guard let url, url.scheme == "https", let host = url.host, !host.isEmpty, url.path.count <= 1 else {
+            guard let url, url.scheme == "https", let host = url.host, !host.isEmpty, url.path.count <= 1,
+                (1...65535).contains(url.port ?? 443)
+            else {
                 throw CommandFailure(
                     "--api-server: \"\(apiServer)\" is not a server's URL",
                     remedy: "write https://HOST or https://HOST:PORT"

@@ -29,8 +29,10 @@ struct KubeconfigFile {
     }
 
     func createDirectory() {
+        // NSString's deletingLastPathComponent traps on a path of one character.
+        guard let slash = path.dropLast().lastIndex(of: "/") else { return }
         try? FileManager.default.createDirectory(
-            atPath: (path as NSString).deletingLastPathComponent,
+            atPath: String(path[...slash]),
             withIntermediateDirectories: true,
             attributes: [.posixPermissions: 0o700]
         )

@@ -15,7 +15,7 @@ package struct Verbosity: Equatable {
                 // A script may pass a variable that is empty.
                 let given = left.first.flatMap { $0.isEmpty ? 0 : Int($0) }
                 if given != nil { left.removeFirst() }
-                level = given ?? (level ?? 0) + 1
+                level = given ?? min(level ?? 0, Int.max - 1) + 1
             } else if let name = ["-v=", "--v=", "--verbose="].first(where: word.hasPrefix) {
                 level = try Self.level(String(word.dropFirst(name.count)), of: "-v")
             } else if word.hasPrefix("-v"), let given = Int(word.dropFirst(2)) {

@@ -28,7 +28,7 @@ struct LogCommand: ContextCommand {
         let name = try nameOption.resolve(clusterName, in: context)
         _ = try await repository.existing(name)
         // One more than requested, to compare the oldest one shown with.
-        let history = try await repository.generations(of: name).history(limit: limit + 1)
+        let history = try await repository.generations(of: name).history(limit: min(limit, Int.max - 1) + 1)
         _ = try history.newest(of: name)
         let entries = zip(history, history.dropFirst().map(Optional.some) + [nil]).map(GenerationEntry.init)
         try print(Array(entries.prefix(limit)), context.console)

@@ -36,6 +36,8 @@ package struct PrivateFile {
     }
 
     private func contents() throws -> [UInt8]? {
+        // An agent's program is the largest file, and a device may never end.
+        let limit = (try? path.stat())?.type == .regular ? 1 << 30 : 1 << 24
         do {
             let file = try FileDescriptor.open(path, .readOnly, options: [.closeOnExec])
             return try file.closeAfter {
@@ -44,11 +46,14 @@ package struct PrivateFile {
                 while true {
                     let count = try piece.withUnsafeMutableBytes { try file.read(into: $0) }
                     if count == 0 { return bytes }
+                    guard bytes.count < limit else { throw Errno.fileTooLarge }
                     bytes += piece[..<count]
                 }
             }
         } catch Errno.noSuchFileOrDirectory {
             return nil
+        } catch Errno.fileTooLarge {
+            throw CommandFailure("\(path) is larger than \(limit >> 20) MiB", remedy: "check the path")
         } catch {
             throw CommandFailure("\(path) cannot be read: \(error)", remedy: "run the command as the owner of the file")
         }
