@@ -40,6 +40,18 @@ struct SpecOptions: ParsableArguments {
             + (etcd == ["main"] ? [FieldEdit(unsetting: "spec.etcdClusters[1]")] : [])
     }
 
+    /// Names the fields that were set for a role which none of the groups has.
+    func warnings(for groups: [InstanceGroup]) throws -> [String] {
+        try setGroup.compactMap { text -> String? in
+            let name = String(text.prefix { $0 != ":" })
+            let roles = try SpecRole.all(named: [name])
+            guard !groups.contains(where: { roles.contains($0.spec.role) }) else { return nil }
+            return text.hasPrefix("bastion:spec.image=")
+                ? "--bastion-image has no effect without --bastion"
+                : "--set-group has no effect for the role \(name), which no group has"
+        }
+    }
+
     func edited(_ group: InstanceGroup) throws -> InstanceGroup {
         var edits: [FieldEdit] = []
         for text in setGroup {
