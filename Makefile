@@ -148,6 +148,8 @@ test-scripts: test-build test-servers
 	@Tests/packaging/alerts .build/debug/kopslite
 	@Tests/docs/kops-guides .build/debug
 	@Tests/docs/team .build/debug
+	@Tests/fuzz/command-lines .build/debug
+	@"$$(Tests/tools/python-environment schema-venv jsonschema==4.26.0 PyYAML==6.0.3)/bin/python" Tests/docs/json-schema .build/debug/kopslite
 	@Tests/releases/commands .build/debug
 	@for release in $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))); do \
 		Tests/releases/open-fixture $$release .build/debug || exit; done

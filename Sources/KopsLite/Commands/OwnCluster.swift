@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterOperations
+import ClusterState
 import Core
 
 /// The cluster that `init` has made of this machine, which commands use if they are given no other.

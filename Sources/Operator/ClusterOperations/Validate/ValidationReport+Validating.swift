@@ -2,6 +2,7 @@
 public import ClusterAPI
 public import ClusterState
 import Core
+import StateStore
 
 extension ValidationReport {
     /// Checks a cluster's machines, nodes, agents and system pods.

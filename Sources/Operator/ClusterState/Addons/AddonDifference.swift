@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
 import Catalogue
+import CloudObjects
 import Convergence
 import Core
 import KubeAPI
@@ -33,9 +34,9 @@ struct AddonDifference {
         )
     }
 
-    private static func objects(in json: [UInt8]?) -> [(id: ObjectReference, object: JSONValue)] {
+    private static func objects(in json: [UInt8]?) -> [(id: KubeAPI.ObjectReference, object: JSONValue)] {
         ((try? JSONValue(parsing: json ?? []))?.array ?? []).compactMap { object in
-            (try? ObjectReference(object)).map { ($0, object) }
+            (try? KubeAPI.ObjectReference(object)).map { ($0, object) }
         }
     }
 

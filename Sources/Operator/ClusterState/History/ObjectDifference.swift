@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import CloudObjects
 import ClusterAPI
 package import Convergence
 import Core
