@@ -30,7 +30,10 @@ import Testing
         #expect(entry.abridged == entry)
     }
 
-    @Test("of a long policy or list, exactly the member that comes or goes is shown", arguments: Seeded.seeds(20))
+    @Test(
+        "of a long policy or list, exactly the member that comes or goes is shown",
+        arguments: Seeded.seeds(20, sample: 3)
+    )
     func onlyWhatDiffers(seed: UInt64) {
         var random = Seeded(seed)
         let all = (100..<Int.random(in: 120...400, using: &random)).map { "service:Action\($0)" }

@@ -37,6 +37,22 @@ import Testing
         #expect(resolved.machines.count { $0.role == .controlPlane } == 3)
     }
 
+    @Test("a control plane that is neither parked nor woken gets a warning")
+    func halfWoken() async throws {
+        let bench = try await Bench.withCluster()
+        let result = await bench.run("set ig control-plane-local-a spec.minSize=0 --name \(Self.name)")
+        #expect(result.code == 0 && result.notes.contains("no control-plane machine is launched"), "\(result.text)")
+    }
+
+    @Test("the last group of workers can go once control planes run pods")
+    func withoutWorkers() async throws {
+        let bench = try await Bench.withCluster()
+        let deletion = "delete ig nodes --name \(Self.name) --yes"
+        #expect(await bench.run(deletion).code == 1)
+        try await bench.succeed("set cluster \(Self.name) spec.allowSchedulingOnControlPlanes=true", deletion)
+        #expect(try await bench.repository.resolved(Self.name).groups.count == 1)
+    }
+
     @Test(
         "every size is accepted by an edit; the cluster resolves with all control planes, a majority or none",
         arguments: 0...3

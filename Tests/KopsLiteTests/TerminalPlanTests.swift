@@ -44,7 +44,7 @@ import Testing
         for line in [Self.update, "reconcile cluster demo.example.com"] {
             let shown = try await bench.succeed(line)
             #expect(shown.contains("Will delete items:\n  machine/nodes-2\n"), "\(shown)")
-            #expect(shown.contains("\nMachines: 1 to delete.\n"), "\(shown)")
+            #expect(shown.contains("\nMachines: 1 to delete. For 2 machines without a report"), "\(shown)")
         }
     }
 
@@ -54,6 +54,6 @@ import Testing
         bench.isTerminal = true
         let shown = try await bench.succeed(Self.update)
         #expect(shown.contains("~ spec.maxSize: 2 -> 5\n"), "\(shown)")
-        #expect(shown.contains("\nMachines: none is touched.\n"), "\(shown)")
+        #expect(shown.contains("\nMachines: none is touched. For 3 machines without a report"), "\(shown)")
     }
 }

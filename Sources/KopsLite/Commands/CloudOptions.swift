@@ -6,7 +6,7 @@ import Core
 
 /// The options of `create cluster` for a cloud's project, machine types and firewall.
 struct CloudOptions: ParsableArguments {
-    @Option(help: "In a cloud with projects: the one for the cluster.")
+    @Option(help: "In a cloud with projects: the project of the cluster.")
     var project: String?
 
     @Option(help: "In a public cloud: the machine type of workers; defaults to one with 2 CPUs and 4 GiB.")

@@ -166,8 +166,9 @@ extension CommandTable {
           --create-kube-config=false > --no-create-kube-config
           --ignore-kubelet-version-skew = a new release is published for all groups
           --lifecycle-overrides= ~ the roles and networks that the spec names are never changed, but a securityGroupOverride gets the rules that the cluster needs
-          --phase= ~ an update has all phases, and so launches the machines too; to create the resources in stages, use --target terraform
-          old --phase=assets ! use kopslite get assets NAME --copy
+          --phase= ! leave it out, since an update has all phases and launches the machines too; to create the resources in stages, use --target terraform
+          --phase=cluster = an update has all phases
+          old --phase=assets ! use kopslite get assets NAME --copy --to URL
           --prune = resources that are no longer needed are deleted
           --target=dryrun ! leave out both it and --yes
           old --model= ~ there are no models to choose from

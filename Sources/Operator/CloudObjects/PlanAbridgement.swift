@@ -45,7 +45,9 @@ private enum Abridgement {
             return lines
         }
         let isSpec = isOwn || change.field.hasPrefix("spec/")
-        let parts: [Change] = change.sign == "+" ? [] : change.parts.flatMap { changes(for: $0, isOwn: isSpec) }
+        // The objects of a new add-on are new objects too.
+        let isOneLine = change.sign == "+" && !change.field.hasPrefix("addons/")
+        let parts: [Change] = isOneLine ? [] : change.parts.flatMap { changes(for: $0, isOwn: isSpec) }
         var shown = Change(
             change.sign,
             ValueDifference.clipped(change.field),

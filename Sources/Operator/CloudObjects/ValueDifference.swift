@@ -125,7 +125,10 @@ struct ValueDifference {
 
     /// The digests of what machines are launched from, if they are among some tags, and the other tags.
     private static func launch(in tags: String?) -> (parts: [String: String], rest: String?)? {
-        guard let tags, let tag = tags.firstMatch(of: /[^ ]*launched-from=(\{[^}]*\}|[^,]*)/) else { return nil }
+        // The pattern alone would take quadratic time on a policy, which has no spaces.
+        guard let tags, tags.contains("launched-from="),
+            let tag = tags.firstMatch(of: /[^ ]*launched-from=(\{[^}]*\}|[^,]*)/)
+        else { return nil }
         var parts: [String: String] = [:]
         for pair in String(tag.output.1).matches(of: /([A-Za-z][A-Za-z \-]*)"?[=:]"?([^ ",}]+)/) {
             parts[String(pair.output.1).replacing("-", with: " ")] = String(pair.output.2)

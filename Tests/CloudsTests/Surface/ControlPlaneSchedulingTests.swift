@@ -34,8 +34,9 @@ struct ControlPlaneSchedulingTests {
     }
 
     @Test func controlPlanesTakePodsAndBalancersInPlace() throws {
-        let closed = try output(allowing: nil)
-        let open = try output(allowing: true)
+        // The label comes with the cloud's controller, which older releases lack.
+        let closed = try output(allowing: nil, ["kubernetesVersion": "1.34.3"])
+        let open = try output(allowing: true, ["kubernetesVersion": "1.34.3"])
         let before = try config(of: .controlPlane, in: closed)
         let after = try config(of: .controlPlane, in: open)
         let old = try #require(before.controlPlane?.nodeMarks?[before.instanceGroup])

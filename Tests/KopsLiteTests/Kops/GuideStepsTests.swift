@@ -43,7 +43,7 @@ struct GuideStepsTests {
         update cluster --yes --admin --name a.b --target terraform --out t
         update cluster a.b --yes --user u --internal --target terraform
         update cluster a.b --yes --lifecycle-overrides IAMRole=ExistsAndWarnIfChanges,IAMRolePolicy=ExistsAndWarnIfChanges
-        update cluster a.b --yes --phase network
+        update cluster a.b --yes --phase cluster
         update cluster --prune --yes --instance-group-roles=control-plane,apiserver
         upgrade cluster a.b --yes
         validate cluster --name a.b --count 10 --wait 15m0s --interval 10s
@@ -107,14 +107,24 @@ struct GuideStepsTests {
 
     @Test(arguments: [
         ("192.168.1.200-192.168.1.220", false), ("192.168.2.200-192.168.2.220", true), ("192.168.1.0/24", true),
-        ("192.168.1.1-192.168.1.254", true), ("192.168.1.200-192.168.2.1", true),
+        ("192.168.1.1-192.168.1.254", true), ("192.168.1.200-192.168.2.1", true), ("192.168.1.2-192.168.1.254", true),
     ])
     func aRangeForBalancersIsAPartOfTheNetwork(range: String, isWarnedOf: Bool) async {
         let result = await Bench().run(
             "create cluster demo.example.com --zones local-a --kubernetes-version 1.33.7 --network-cidr 192.168.1.0/24",
             "--set spec.metalLB.addresses=\(range)"
         )
-        #expect(result.code == 0 && result.notes.contains("spec.metalLB.addresses[0]") == isWarnedOf, "\(result.text)")
+        #expect(result.code == 0 && result.notes.contains("spec.metalLB.addresses") == isWarnedOf, "\(result.text)")
+    }
+
+    @Test func aChartsPasswordIsInNoDifference() async throws {
+        let bench = try await Bench.withCluster()
+        let chart = #"{"chart":"./app","values":{"auth":{"password":"hunter2"},"replicas":77}}"#
+        for field in ["spec.addons=[\(chart)]", "spec.addons=[\(chart.replacing("hunter2", with: "hunter3"))]"] {
+            let result = await bench.run("set cluster demo.example.com \(field)")
+            #expect(result.code == 0 && result.text.contains("(hidden)"), "\(result.text)")
+            #expect(!result.text.contains("hunter"), "\(result.text)")
+        }
     }
 
     @Test(.tier(.integration)) func aGroupThatMayNotBeDrainedIsLeftOut() async throws {

@@ -63,6 +63,7 @@ struct OptionBench {
         var world = bench
         world.environment["HOME"] = home
         world.environment["TMPDIR"] = home
+        world.environment["EDITOR"] = "false"
         world.cloud = TestCloud()
         world.fileRepository = RepositoryHTTP()
         let shell = TestShell()

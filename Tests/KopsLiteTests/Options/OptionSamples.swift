@@ -226,7 +226,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --from > LastCopyTests damagedKeyset
           --filename=none !
         init
-          --address --machine --etcd-volume --ignore --wait > LocalClusterTests
+          --address --machine --etcd-volume --ignore --wait > InitTests
           --kubernetes-version --etcd-version --file-repository --container-runtime --bootstrapper --networking as create cluster
           --preload-image --deep-image --channel --authorization --set --unset as create cluster
           --accept-new-digests --expect-digests=a request

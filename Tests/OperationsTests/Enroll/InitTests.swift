@@ -93,6 +93,12 @@ import Testing
         #expect(result.code == 1 && result.notes.contains(words) && keys.isEmpty, "\(result.text)")
     }
 
+    @Test func aFindingCanBeIgnored() async {
+        let machine = Machine()
+        #expect(await makeBench(machine).run(command, "--ignore swap").code == 2)
+        #expect(machine.base.commands.all.contains { $0.contains("nodeup join - --ignore swap") })
+    }
+
     @Test func aFailedJoinIsContinued() async throws {
         var bench = makeBench(Machine(answers: ["nodeup join -": Execution(status: 1)]))
         #expect(await bench.run(command).code == 1)

@@ -62,6 +62,43 @@ import Testing
         #expect(try await EtcdScene.members(scene.place("main")) == ["a", "b", "c"])
     }
 
+    @Test("no member is exchanged while parking, even if the record is lost", arguments: [false, true])
+    func keepsMembers(isRecordLost: Bool) async throws {
+        var scene = try await EtcdScene()
+        for etcd in EtcdClusterConfig.names where isRecordLost {
+            let key = try ClusterLayout(clusterName: Self.name).etcdRegister(etcd, Slot.record.path)
+            await bench.store.remove(key, when: .always)
+        }
+        try await resize(EtcdScene.controlPlanes, to: 0, in: scene)
+        let file = try await scene.bench.succeed("get cluster \(Self.name) -o yaml")
+        scene.bench.files["cluster.yaml"] = file.replacing("      name: a\n", with: "      name: z\n")
+        try await scene.bench.succeed("replace -f cluster.yaml")
+        let refused = await scene.bench.run(Self.update, "--yes")
+        #expect(refused.code == 1 && refused.notes.contains("members cannot leave etcd"), "\(refused.text)")
+        #expect(await scene.bench.cloud.machines.count == 4)
+    }
+
+    @Test("new members are no majority beside the parked ones that have the data")
+    func newMembers() async throws {
+        let scene = try await EtcdScene()
+        for place in EtcdClusterConfig.names.map(scene.place) {
+            for _ in 0..<2 { try await EtcdScene.leave(place) }
+        }
+        try await resize(["control-plane-local-a"], to: 0, in: scene)
+        let refused = await scene.bench.run(Self.update, "--yes")
+        #expect(refused.code == 1 && refused.notes.contains("new members cannot join"), "\(refused.text)")
+    }
+
+    @Test("deleting a group does not park the cluster on the way")
+    func deletionDoesNotPark() async throws {
+        let scene = try await EtcdScene()
+        try await scene.bench.succeed("set cluster \(Self.name) spec.allowSchedulingOnControlPlanes=true")
+        try await resize(EtcdScene.controlPlanes, to: 0, in: scene)
+        let refused = await scene.bench.run("delete ig nodes --name \(Self.name) --yes")
+        #expect(refused.code == 1 && refused.notes.contains("would also park"), "\(refused.text)")
+        #expect(await scene.bench.cloud.machines.count == 4)
+    }
+
     @Test("control planes are deleted one at a time, and keep their machines until etcd can shrink")
     func shrinksByOne() async throws {
         var scene = try await EtcdScene()

@@ -26,7 +26,8 @@ package struct BalancerAddresses {
     /// The ranges for which nobody would ask by ARP, or which leave no address to the machines.
     func warnings() -> [SpecProblem] {
         guard let network = spec.networkCIDR else { return [] }
-        return texts.enumerated().compactMap { number, text -> SpecProblem? in
+        let remedy = "choose an unused part of that network"
+        let single = texts.enumerated().compactMap { number, text -> SpecProblem? in
             guard let range = Self.range(text) else { return nil }
             let message: String
             if range.contains(network.address(at: 1) ?? network.base),
@@ -38,8 +39,14 @@ package struct BalancerAddresses {
             } else {
                 return nil
             }
-            return SpecProblem(Self.path.index(number), message, remedy: "choose an unused part of that network")
+            return SpecProblem(Self.path.index(number), message, remedy: remedy)
         }
+        let taken = texts.compactMap(Self.range).reduce(UInt64(0)) {
+            $0 + UInt64($1.upperBound.number - $1.lowerBound.number) + 1
+        }
+        // The network's own two addresses, a gateway and a few machines.
+        guard single.isEmpty, taken > 0, taken + 8 > network.count else { return single }
+        return [SpecProblem(Self.path, "leave almost none of \(network) to the machines", remedy: remedy)]
     }
 
     /// The ranges that are malformed, or hold an address that is in use; those are given by their users.

@@ -10,10 +10,9 @@ extension ClusterCheck {
         }
         let controlPlanes = ControlPlaneCheck(self)
         problems += controlPlanes.problems() + controlPlanes.mismatches()
-        if !groups.contains(where: { $0.spec.role == SpecRole(.node) }) {
-            problems.append(
-                SpecProblem(top, "has no instance group for nodes", remedy: "declare an InstanceGroup with role Node")
-            )
+        if !groups.contains(where: { $0.spec.role == SpecRole(.node) }), !full.schedulesOnControlPlanes {
+            let remedy = "declare an InstanceGroup with role Node, or set spec.allowSchedulingOnControlPlanes"
+            problems.append(SpecProblem(top, "has no instance group for nodes", remedy: remedy))
         }
         return problems
     }

@@ -25,9 +25,22 @@ extension ClusterCheck {
             GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds).kubeletCheck.warnings,
             group.written.warnings, group.spec.containerd?.warnings(in: cluster.spec) ?? [],
             group.metadata.architectureWarnings(isOfGroup: true),
-            TopologyExposure.warnings(of: group, in: cluster.spec),
+            TopologyExposure.warnings(of: group, in: cluster.spec), sizeWarnings(of: group),
         ]
         return all.flatMap { $0 }
+    }
+
+    /// Nothing scales a control plane up, so such a group is neither parked nor woken.
+    private func sizeWarnings(of group: InstanceGroup) -> [SpecProblem] {
+        let spec = group.completed(in: cluster, by: rules).spec
+        guard spec.role.role == .controlPlane, spec.minSize == 0, spec.maxSize != 0 else { return [] }
+        return [
+            SpecProblem(
+                SpecPath("spec", "minSize"),
+                "is 0, so no control-plane machine is launched for this group",
+                remedy: "set it to 1, or set maxSize to 0 too to park the group"
+            )
+        ]
     }
 
     /// A subnet cannot grow later, and a rolling update needs an address besides those of the machines.

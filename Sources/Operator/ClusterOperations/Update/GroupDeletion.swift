@@ -56,9 +56,26 @@ package enum GroupDeletion {
                 clouds: repository.providers.rules
             )
         )
+        try await refuseParking(of: resolved, in: repository, world)
         var request = UpdateRequest(repository: repository, cluster: try await repository.withHosts(resolved))
         request.edit = edit
         return .update(request)
+    }
+
+    /// The deletion applies the edits that wait, but nobody who deletes a group expects the API to stop.
+    private static func refuseParking(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws {
+        guard cluster.isParked else { return }
+        let cloud = try world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
+        let launched = try await cloud.inventory(of: cluster.name).machines
+        guard !Parking(of: cluster, among: launched).controlPlanes.isEmpty else { return }
+        throw CommandFailure(
+            "deleting a group would also park \(cluster.name), because its control planes have been given the size 0",
+            remedy: "restore their sizes, or park it first: kopslite update cluster \(cluster.name) --yes"
+        )
     }
 
     /// The groups that machines or other resources belong to, whether they have a spec or not.

@@ -51,7 +51,7 @@ struct GroupRemoval {
         )
     }
 
-    /// Every cluster needs at least one group for each role.
+    /// Every cluster needs a control plane, and a group that can take pods.
     private func refuseLast(of rest: [InstanceGroup]) throws {
         func isGone(_ role: InstanceRole) -> Bool { !rest.contains { $0.spec.role == SpecRole(role) } }
         let gone = names.joined(separator: ", ")
@@ -61,7 +61,7 @@ struct GroupRemoval {
                 remedy: "to delete the whole cluster: kopslite delete cluster \(clusterName)"
             )
         }
-        if isGone(.node) {
+        if isGone(.node), !cluster.spec.schedulesOnControlPlanes {
             throw CommandFailure(
                 "without \(gone), \(clusterName) would have no instance group for nodes",
                 remedy: "to run no nodes, set the group's minSize and maxSize to 0"

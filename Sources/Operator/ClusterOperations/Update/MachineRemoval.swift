@@ -162,19 +162,6 @@ extension ClusterUpdate {
         )
     }
 
-    /// Only a running etcd can remove members.
-    private func refuseDepartures(from records: [String: ClusterRecord]) throws {
-        for etcd in cluster.cluster.spec.etcdClusters {
-            let declared = etcd.etcdMembers.map(\.name)
-            let leaving = records[etcd.name]?.members.keys.filter { !declared.contains($0) }.sorted() ?? []
-            guard !leaving.isEmpty else { continue }
-            throw CommandFailure(
-                "members cannot leave etcd \(etcd.name) of \(cluster.name) while it is parked: \(leaving.joined(separator: ", "))",
-                remedy: "declare them again with their groups, and remove them while the cluster runs"
-            )
-        }
-    }
-
     private func removal(
         _ launched: [CloudInventory.Machine],
         _ inForce: CurrentConfiguration?,
@@ -199,11 +186,9 @@ extension ClusterUpdate {
             retired: excess.map(\.name)
         )
         removal.parking = Parking(of: cluster, among: launched)
+        try await Parking.refuseMemberChanges(of: cluster, from: records, inForce, in: store)
         // Pods have nowhere to go, and no quorum is needed.
-        guard !cluster.isParked else {
-            try refuseDepartures(from: records)
-            return removal
-        }
+        guard !cluster.isParked else { return removal }
         let parked = cluster.parkedGroups
         if cloud is any MachineDeleting {
             removal.drained = surplus.filter { $0.state == "running" && ($0.role != .node || !request.defersWorkers) }

@@ -14,6 +14,7 @@ struct Parking: Sendable, Equatable {
     private(set) var controlPlanes: [String] = []
     /// Those and the workers that go with them, whether this update deletes them or a template does.
     private(set) var machines: [String] = []
+    private var stopsAPI = false
 
     /// A backup of a large database may take minutes.
     private static let backupLimit = Duration.seconds(300)
@@ -24,6 +25,7 @@ struct Parking: Sendable, Equatable {
         let parked = cluster.parkedGroups
         controlPlanes = launched.filter { parked.contains($0.instanceGroup) }.map(\.name).sorted()
         guard !controlPlanes.isEmpty else { return }
+        stopsAPI = cluster.isParked
         let empty = cluster.groups.filter { $0.spec.maxSize == 0 }.map(\.metadata.name)
         machines = launched.filter { empty.contains($0.instanceGroup) }.map(\.name).sorted()
     }
@@ -32,7 +34,44 @@ struct Parking: Sendable, Equatable {
     var order: [String] {
         guard !controlPlanes.isEmpty else { return [] }
         let names = controlPlanes.map { "machine/\($0)" }.joined(separator: ", ")
-        return ["etcd main is backed up", "\(names): parked, which keeps etcd's members and volumes"]
+        let effect = (stopsAPI ? "stops the API, and " : "") + "keeps etcd's members and volumes"
+        return ["etcd main is backed up", "\(names): parked, which \(effect)"]
+    }
+
+    /// Throws if members are to leave or join an etcd cluster whose majority is parked, since only a running one can do that.
+    static func refuseMemberChanges(
+        of cluster: ResolvedCluster,
+        from records: [String: ClusterRecord],
+        _ inForce: CurrentConfiguration?,
+        in store: any StateStore
+    ) async throws {
+        let parked = cluster.parkedGroups
+        guard !parked.isEmpty else { return }
+        for etcd in cluster.cluster.spec.etcdClusters {
+            var existing: [String] = records[etcd.name]?.members.keys.sorted() ?? []
+            // The record may be lost, although the volumes have the data of the published members.
+            if existing.isEmpty, try await EtcdPlace(cluster.name, etcd.name, in: store).isThere() {
+                existing = inForce?.members(of: etcd.name) ?? []
+            }
+            let declared: [String] = etcd.etcdMembers.map(\.name)
+            let asleep = etcd.etcdMembers.count { existing.contains($0.name) && parked.contains($0.instanceGroup) }
+            let lacksQuorum = asleep > 0 && existing.count - asleep < EtcdQuorum.majority(of: existing.count)
+            guard cluster.isParked || lacksQuorum else { continue }
+            let subject = "etcd \(etcd.name) of \(cluster.name)"
+            let leaving = existing.filter { !declared.contains($0) }
+            guard leaving.isEmpty else {
+                throw CommandFailure(
+                    "members cannot leave \(subject) while it is parked: \(leaving.joined(separator: ", "))",
+                    remedy: "declare them again with their groups, and remove them while the cluster runs"
+                )
+            }
+            guard cluster.isParked else {
+                throw CommandFailure(
+                    "new members cannot join \(subject) while those with its data are parked",
+                    remedy: "give \(parked.joined(separator: ", ")) the size 1"
+                )
+            }
+        }
     }
 
     /// Throws if a cluster that is to keep running would lose its quorum, because those that stay do not serve.

@@ -3,6 +3,7 @@ import CloudObjects
 import Clouds
 package import ClusterAPI
 import ClusterState
+import Core
 
 /// How many objects a plan changes, and what it costs the machines.
 package struct PlanSummary {
@@ -32,7 +33,13 @@ package struct PlanSummary {
         // Bastions are in no inventory.
         let hasOthers = !cluster.bastions.isEmpty || plan.changes.contains { $0.cost > .nothing }
         let none = hasOthers ? "no control plane or worker is touched" : "none is touched"
-        return "Machines: \(Self.list(counts) ?? none)."
+        let silent = plan.launched.count { !deleted.contains($0.name) && plan.board.decisive(of: $0.name) == nil }
+        var sentences = ["Machines: \(Self.list(counts) ?? none)."]
+        if count(.drain) + count(.replace) > 0 { sentences.append("Only a rolling update drains or replaces them.") }
+        if silent > 0, plan.changes.publishes {
+            sentences.append("For \(Count.of(silent, "machine")) without a report, a restart or drain is not counted.")
+        }
+        return sentences.joined(separator: " ")
     }
 
     /// The sentence that counts the objects.

@@ -29,7 +29,7 @@ enum GroupDescriptions {
             manager = `CloudGroup` # States that the machines are not launched by Karpenter, which is not supported.
             maxInstanceLifetime = no limit # Has the cloud replace machines that are older than this.
             maxPrice = machines on demand # Launches spot machines for at most so many dollars an hour.
-            maxSize = minSize, but at least 2 for workers and 1 otherwise # Sets the most machines that the group may have.
+            maxSize = minSize, but at least 2 for workers and 1 otherwise # Sets the most machines that the group may have; 0 parks a control plane.
             minSize = 2 for workers and 1 otherwise, but at most maxSize # Sets the fewest machines that the group has.
             mixedInstancesPolicy # Mixes several machine types, and spot machines with those on demand.
             nodeLabels # Puts these labels on the group's Nodes.
