@@ -40,6 +40,10 @@ struct KopsConventionTests {
         let referred = Set(text.matches(of: /[ \[](aws_\w+\.[\w-]+)/).map { String($0.output.1) })
         #expect(referred.contains("aws_lb.api-a-example-com"))
         #expect(referred.subtracting(declared) == [])
+        let places = ["\nlocals {", "\noutput ", "\nprovider ", "\nresource ", "\nterraform {"].compactMap {
+            text.firstRange(of: $0)?.lowerBound
+        }
+        #expect(places.count == 5 && places == places.sorted())
     }
 
     @Test(arguments: ["kops", "kopslite"])

@@ -6,18 +6,20 @@ package struct TerraformModule {
     package var resources: [TerraformResource] = []
     /// The `locals` and `output`s, on which people build their other modules.
     package var outputs: [String: HCL] = [:]
-    private let preamble: [[String]]
+    private let requirements: [String]
+    private let provider: [String]
+    /// Scripts for kops cut the file by the order of its blocks.
+    private var hasKopsOrder = false
 
     package init(provider: String, source: String, version: String, arguments: [String: String]) {
         let required = HCL.block([provider: .map(["source": source, "version": version])])
-        preamble = [
-            HCL.lines("terraform", ["required_providers": required]),
-            HCL.lines("provider \"\(provider)\"", arguments.mapValues(HCL.text)),
-        ]
+        requirements = HCL.lines("terraform", ["required_providers": required])
+        self.provider = HCL.lines("provider \"\(provider)\"", arguments.mapValues(HCL.text))
     }
 
     /// Names the resources as kops does, given its names by type and by ours where more than punctuation differs.
     package mutating func renameAsInKops(_ names: [String: [String: String]]) {
+        hasKopsOrder = true
         let renamed = resources.map { TerraformResource.kopsIdentifier(names[$0.type]?[$0.label] ?? $0.label) }
         var replacements: [(old: String, new: String)] = []
         for (resource, name) in zip(resources, renamed) where name != resource.name {
@@ -45,10 +47,13 @@ package struct TerraformModule {
     /// The text of the main file, with the resources sorted.
     package func text(mark: String) throws -> String {
         let blocks = try resources.keyed { ("\($0.mode) \"\($0.type)\" \"\($0.name)\"", $0.body) }
-        var paragraphs = [["# \(mark) do not edit."]] + preamble
-        if !outputs.isEmpty { paragraphs.append(HCL.lines("locals", outputs)) }
-        paragraphs += outputs.keys.sorted().map { HCL.lines("output \"\($0)\"", ["value": .expression("local.\($0)")]) }
-        paragraphs += blocks.sorted { $0.key < $1.key }.map { HCL.lines($0.key, $0.value) }
+        var values: [[String]] = outputs.isEmpty ? [] : [HCL.lines("locals", outputs)]
+        values += outputs.keys.sorted().map { HCL.lines("output \"\($0)\"", ["value": .expression("local.\($0)")]) }
+        let objects: [[String]] = blocks.sorted { $0.key < $1.key }.map { HCL.lines($0.key, $0.value) }
+        let parts: [[[String]]] =
+            hasKopsOrder
+            ? [values, [provider], objects, [requirements]] : [[requirements, provider], values, objects]
+        let paragraphs: [[String]] = [["# \(mark) do not edit."]] + parts.flatMap(\.self)
         return paragraphs.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n")
     }
 
