@@ -39,9 +39,10 @@ import Testing
 
     @Test("a control plane that is neither parked nor woken gets a warning")
     func halfWoken() async throws {
-        let bench = try await Bench.withCluster()
-        let result = await bench.run("set ig control-plane-local-a spec.minSize=0 --name \(Self.name)")
-        #expect(result.code == 0 && result.notes.contains("no control-plane machine is launched"), "\(result.text)")
+        let bench = try await Bench.withGeneration()
+        try await bench.succeed("set ig control-plane-local-a spec.minSize=0 --name \(Self.name)")
+        let result = await bench.run(Self.update)
+        #expect(result.notes.contains("no control-plane machine is launched"), "\(result.text)")
     }
 
     @Test("the last group of workers can go once control planes run pods")

@@ -15,6 +15,7 @@ extension ClusterCheck {
             cluster.spec.containerd?.warnings(in: cluster.spec) ?? [], roomWarnings(), rules.warnings(in: self),
             clouds.addons.warnings(in: self), cluster.metadata.architectureWarnings(isOfGroup: false),
             apiWarnings(), bastionWarnings(), schedulingWarnings(), BalancerAddresses(of: full).warnings(),
+            groups.flatMap(sizeWarnings),
         ]
         return all.flatMap { $0 }
     }
@@ -25,7 +26,7 @@ extension ClusterCheck {
             GroupCheck(group: group, cluster: cluster, rules: rules, clouds: clouds).kubeletCheck.warnings,
             group.written.warnings, group.spec.containerd?.warnings(in: cluster.spec) ?? [],
             group.metadata.architectureWarnings(isOfGroup: true),
-            TopologyExposure.warnings(of: group, in: cluster.spec), sizeWarnings(of: group),
+            TopologyExposure.warnings(of: group, in: cluster.spec),
         ]
         return all.flatMap { $0 }
     }
@@ -36,9 +37,9 @@ extension ClusterCheck {
         guard spec.role.role == .controlPlane, spec.minSize == 0, spec.maxSize != 0 else { return [] }
         return [
             SpecProblem(
-                SpecPath("spec", "minSize"),
-                "is 0, so no control-plane machine is launched for this group",
-                remedy: "set it to 1, or set maxSize to 0 too to park the group"
+                SpecPath(),
+                "the group \(group.metadata.name) has the minSize 0, so no control-plane machine is launched for it",
+                remedy: "set that to 1, or set maxSize to 0 too to park the group"
             )
         ]
     }

@@ -19,9 +19,9 @@ package enum LocalStore {
         }
         let index = cluster.cluster.spec.etcdClusters.firstIndex { $0.name == cluster.etcd.name } ?? 0
         let message =
-            "all backups are on this machine's own disk, and would be lost with it; name a bucket, or a directory where"
-            + " another disk is mounted, and then update the cluster:"
-            + " kopslite set cluster --name \(cluster.name) 'spec.etcdClusters[\(index)].backups.backupStore=file:///mnt/backups'"
+            "all backups are on this machine's own disk, and would be lost with it; set"
+            + " spec.etcdClusters[\(index)].backups.backupStore to a bucket, or to a directory on another disk such as"
+            + " file:///mnt/backups, and update the cluster"
         return [ValidationReport.Problem(kind: "Backup", name: cluster.etcd.name, message: message)]
     }
 
