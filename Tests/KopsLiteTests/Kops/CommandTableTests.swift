@@ -117,7 +117,9 @@ struct CommandTableTests {
                         "`\(option.names.joined(separator: "/"))\((option.value ?? "").isEmpty ? "" : "=")\(option.value ?? "")`"
                     return option.isOld ? "*\(name)*" : name
                 }
-                text += "| \(title) | \(names.joined(separator: ", ").replacing("=*", with: "=VALUE")) | \(what) |\n"
+                // A row that only hands a value on is no rewriting to the reader.
+                let effect = what == "Stands for \(names[0])." ? sentence(.same) : what
+                text += "| \(title) | \(names.joined(separator: ", ").replacing("=*", with: "=VALUE")) | \(effect) |\n"
             }
         }
         try expectGolden(text, "../../../docs/reference/commands.md")
