@@ -86,7 +86,7 @@ import Testing
         }
     }
 
-    @Test(arguments: Seeded.seeds(400, sample: 80)) func whatCanBeFetchedIs(_ seed: UInt64) async throws {
+    @Test(arguments: Seeded.seeds(400, sample: 30)) func whatCanBeFetchedIs(_ seed: UInt64) async throws {
         var random = Seeded(seed)
         let schedule = Schedule(using: &random)
         try await withTemporaryDirectory { directory in

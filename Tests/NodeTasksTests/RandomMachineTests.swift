@@ -38,7 +38,7 @@ struct RandomMachineTests {
 
     @Test(
         "all five laws hold with each kind of history",
-        .tier(.integration),
+        .tier(.tasks),
         arguments: RandomMachine.History.allCases
     )
     func laws(with kind: RandomMachine.History) async throws {

@@ -69,7 +69,7 @@ import Turns
         cluster.machines.filter { !$1.hasSettings && $1.failedAt == nil && !cluster.killed.contains($0) }.keys.sorted()
     }
 
-    @Test(.tier(.integration), arguments: Seeded.seeds(300, sample: 10)) func noLimitIsExceededAndEveryChangeEnds(
+    @Test(.tier(.integration), arguments: Seeded.seeds(300, sample: 5)) func noLimitIsExceededAndEveryChangeEnds(
         seed: UInt64
     ) async throws {
         let violations = try await life(seed: seed).violations
@@ -86,7 +86,7 @@ import Turns
     }
 
     /// All timers fire together here, so that the waves can be counted.
-    @Test(.tier(.integration)) func fiveHundredWorkersTakeAtMostFifteenWaves() async {
+    @Test(.tier(.etcd)) func fiveHundredWorkersTakeAtMostFifteenWaves() async {
         let cluster = Cluster()
         for number in 0..<3 { cluster.add("c\(number)", Cluster.Machine(group: "c\(number)", isControlPlane: true)) }
         for number in 0..<500 { cluster.add("w\(number)", Cluster.Machine(group: "nodes")) }

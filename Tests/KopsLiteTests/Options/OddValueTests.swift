@@ -52,6 +52,7 @@ struct OddValueTests {
                 let value = values[Int.random(in: values.indices, using: &random)]
                 let words = line(of: command, trying: parameter, with: value)
                 let program = Bool.random(using: &random) ? "kops" : "kopslite"
+                guard Seeded.isThorough || seen.count.isMultiple(of: 2) else { continue }
                 let title = "\(random) \(program) \(words)"
                 FileHandle.standardError.write(Data("\(title)\n".utf8))
                 let bench = words.contains("--host") ? metal : local

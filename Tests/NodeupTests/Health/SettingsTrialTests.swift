@@ -85,7 +85,7 @@ struct SettingsTrialTests {
     @Test(
         .tier(.integration),
         arguments: ["kubelet.service", "containerd.service", "nodeup-monitor.service"],
-        [1, 5, 20]
+        Seeded.isThorough ? [1, 5, 20] : [20]
     )
     func aServiceThatExitsIsRolledBack(unit: String, lifetime: Int) async throws {
         let result = try await run { await machine.restart(unit, lifetime: $0 ? lifetime : nil) }

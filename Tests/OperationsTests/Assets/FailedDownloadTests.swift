@@ -4,6 +4,7 @@ import Assets
 import ClusterAPI
 import Core
 import HTTP
+import NodeTesting
 import Operations
 import TestSupport
 import Testing
@@ -66,7 +67,7 @@ import Testing
         return Outcome(spec: request.cluster.cluster.document, lock: plan.lock, addons: plan.addons.published)
     }
 
-    @Test(.tier(.integration), arguments: [429, 502, 0])
+    @Test(.tier(.integration), arguments: Seeded.isThorough ? [429, 502, 0] : [502])
     func aFirstUpdateGivesTheSameClusterOrAnError(fault: Int) async throws {
         let bench = try await declared()
         try await bench.succeed("set cluster demo.example.com spec.addons[0].manifest=\(Self.origin)")

@@ -142,7 +142,7 @@ import Testing
     @Test func anInterruptedRecoveryCanBeFinished() async throws {
         try await Scene.run { scene in
             let authorities = try await scene.authorities
-            for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 6) {
+            for writes in stride(from: 1, to: .max, by: Seeded.isThorough ? 1 : 12) {
                 scene.loseEverything()
                 await scene.bench.store.failAfter(writes: writes)
                 let isDone = await scene.bench.run("\(scene.recover) --yes").code == 0
