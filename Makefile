@@ -61,10 +61,11 @@ endif
 WITH_YAML = "$$(Tests/tools/python-environment corpus-venv PyYAML==6.0.3)/bin/python"
 
 SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
+SMOKE := 010-demo 017-deep 050-offline-no-op 174-worker-replaced
 
-.PHONY: build release install deb apt-repo image dist draft-release test-image list-areas \
-	test test-packages test-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
-	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages corpus \
+.PHONY: build release install deb apt-repo image dist draft-release test-image test-dist list-areas \
+	test test-packages test-scripts check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
+	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages run-soak-reproducible emulation reproducible corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
 	all-assets check check-pins fuzz sim bench fmt demo demo-down assets prerequisites clean
 
@@ -112,25 +113,34 @@ draft-release:
 test-image:
 	@Tests/packaging/image .build/dist/kopslite-*-image-$(HOST_ARCH).tar
 
+# What `make dist` has written. It compiles nothing, and the programs of the cluster are those in the packages, byte for byte.
+test-dist: host test-tools assets test-image
+	@Tests/packaging/shipped .build/dist
+	@Tests/packaging/run
+	@KOPSLITE_BUILD=release Tests/e2e/run $(SMOKE) 086-installed 900-no-trace
+
 assets:
 	@packaging/assets/build
 
 all-assets:
 	@packaging/assets/build --all
 
-# Downloads and long stretches of the build use one core at most, so they run side by side.
+# Downloads, checks, scripts and long stretches of the build use one core at most, so they run beside the rest.
 test: export NOT_RUN_LOG = $(CURDIR)/.build/not-run
 test: prerequisites
 	@Tests/corpus
 	@mkdir -p .build && : > $(NOT_RUN_LOG)
 	@$(MAKE) test-tools
-	@Tests/tools/timed "build, servers and checks" $(MAKE) --jobs 2 test-build test-servers check
-	@Tests/tools/timed "scripts and Swift tests" $(MAKE) --jobs 2 --assume-old=test-build --assume-old=test-servers test-scripts swift-tests
+	@Tests/tools/timed "build, checks and tests" $(MAKE) --jobs 2 swift-tests check-and-scripts
 	@sort -u $(NOT_RUN_LOG)
+
+# One after the other, so that they never take both jobs from the Swift tests.
+check-and-scripts: check test-build test-servers
+	@Tests/tools/timed scripts $(MAKE) --assume-old=test-build --assume-old=test-servers test-scripts
 
 smoke: host
 	@Tests/tools/timed "build and assets" $(MAKE) --jobs 2 build assets
-	@KOPSLITE_BUILD=debug Tests/tools/timed "smoke test" Tests/e2e/run 010-demo 017-deep 050-offline-no-op 174-worker-replaced 900-no-trace
+	@KOPSLITE_BUILD=debug E2E_SMOKE=1 Tests/tools/timed "smoke test" Tests/e2e/run $(SMOKE) 900-no-trace
 
 corpus:
 	@Tests/corpus --fetch
@@ -142,6 +152,7 @@ test-scripts: test-build test-servers
 	@Tests/packaging/units
 	@Tests/packaging/user-data
 	@Tests/packaging/soak
+	@Tests/packaging/case-helpers
 	@Tests/packaging/check-host
 	@$(WITH_YAML) Tests/packaging/pins
 	@Tests/packaging/demo-release .build/debug/kopslite
@@ -201,12 +212,19 @@ rules: release
 	.build/release/SimulateEtcd --mutations --schedules 2000
 	.build/release/SimulateEtcd --schedules 1000
 
-# Every test in full, with the optimised programs. Each part can be run alone, and goes on where it stopped.
+# The tests in full, with one optimised build. Each part can be run alone, and goes on where it stopped.
 soak: host test-tools
 	@Tests/soak run
 
 $(SOAK): soak-%: prerequisites test-tools
 	@Tests/soak run $*
+
+# What takes hours or compiles the product again is no part of the soak.
+emulation: prerequisites test-tools
+	@Tests/soak run emulation
+
+reproducible: prerequisites test-tools
+	@Tests/soak run reproducible
 
 soak-status:
 	@Tests/soak status
@@ -231,6 +249,8 @@ run-soak-packages: host test-packages assets
 	@Tests/packaging/official-site
 	@Tests/packaging/oldest-systemd
 	@Tests/packaging/older-assets
+
+run-soak-reproducible:
 	@Tests/packaging/reproducible
 
 check: prerequisites

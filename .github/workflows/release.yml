@@ -11,7 +11,7 @@ env:
 jobs:
   dist:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 240
     container:
       image: swift:6.3-bookworm
       options: --privileged --cgroupns=host --init --volume /dev:/dev --volume /lib/modules:/lib/modules:ro --volume /var/lib/kopslite
@@ -21,15 +21,27 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/prepare
       - run: make dist
-      - run: make test-image
+      - uses: ./.github/actions/micromamba
+      - run: make test-dist
       - uses: actions/upload-artifact@v6
         with:
           name: dist
           path: .build/dist
           include-hidden-files: true
           if-no-files-found: error
+  reproducible:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: swift:6.3-bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - run: make reproducible
   draft:
-    needs: dist
+    needs: [dist, reproducible]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
