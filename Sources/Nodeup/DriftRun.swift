@@ -33,7 +33,11 @@ struct DriftRun: Sendable {
             by: "drift",
             for: "there is nothing to compare this machine with"
         )
-        let plan = try await NodeTaskGraph(try NodeGraph.tasks(for: inputs)).plan(on: node)
+        var tasks = try NodeGraph.tasks(for: inputs)
+        if try await DeferredPackages.isUnderWay(on: node) {
+            tasks = try DeferredPackages.removed(from: tasks, of: inputs.config)
+        }
+        let plan = try await NodeTaskGraph(tasks).plan(on: node)
         let report = try DriftReport(plan, for: inputs, checked: now())
         // A run may have started in the meantime, and may even have finished.
         let after = try lock()

@@ -19,7 +19,7 @@ struct InputsRun {
     let options: ConvergeOptions
     /// The digests of the files that the machine's image was baked with, by name.
     var baked: [String: String] = [:]
-    /// Whether the downloads are tasks beside the others, and what no pod needs comes last.
+    /// Whether the downloads are tasks beside the others, and what no pod needs comes last or is left to ``DeferredPackages``.
     var isFirstBoot = false
 
     static func list(
@@ -73,7 +73,11 @@ struct InputsRun {
             try await source.fetch($0, for: inputs, from: store, to: node)
         }
         if !isFirstBoot { try await fetch(assets) }
-        let tasks = try NodeGraph.tasks(for: inputs)
+        var tasks = try NodeGraph.tasks(for: inputs)
+        if isFirstBoot { tasks = try DeferredPackages.removed(from: tasks, of: config) }
+        if request.expected == nil, try await NodeStage(on: node) == .new {
+            tasks = FirstImages.ordering(tasks, of: config, baked: baked)
+        }
         let downloads = isFirstBoot ? DownloadTask.all(of: assets, usedBy: tasks, fetch: fetch) : []
         var undo = try await UndoRecord.read(on: node)
         try await undo.note(config.operatorTasks(among: tasks), on: node)

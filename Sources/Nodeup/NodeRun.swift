@@ -95,6 +95,7 @@ struct NodeRun {
     private func converge(_ boot: BootConfig, with run: InputsRun) async throws -> RunResult {
         var run = run
         let node = run.node
+        let start = ContinuousClock.now
         await run.reporter.recall()
         await run.reporter.enter(.acquiring, "reading \(boot.store)")
         let loader = try await inputLoader(boot, run.store, node)
@@ -158,6 +159,10 @@ struct NodeRun {
                 try await check(&result, of: inputs, at: loader.stage, by: trial)
                 if outcome.obstacle?.code != TrialCode.waiting { result.warning = try await trial.gate.settle() }
             }
+            if result.failure == nil, run.isFirstBoot {
+                let limit = DeferredPackages.runLimit - start.duration(to: ContinuousClock.now)
+                result = try await installLastPackages(of: inputs, with: run, waitingUpTo: limit) ?? result
+            }
         }
         result.warning = outcome.obstacle ?? result.warning
         if result.warning == nil, try await trial.upgrade.due(for: inputs.config) != nil {
@@ -170,6 +175,20 @@ struct NodeRun {
         }
         result.warning = result.warning ?? inputs.facts.podResolver?.warning(in: inputs.config)
         return result
+    }
+
+    /// Leaves the packages to their unit; if that fails, an ordinary run installs them, or returns why it cannot.
+    private func installLastPackages(
+        of inputs: NodeInputs,
+        with run: InputsRun,
+        waitingUpTo limit: Duration
+    ) async throws -> RunResult? {
+        let packages = try DeferredPackages(of: inputs, on: run.node, clock: ContinuousClock())
+        if try await packages.delegate(with: SubprocessRunner(), waitingUpTo: limit) { return nil }
+        var run = run
+        run.isFirstBoot = false
+        let result = RunResult(try await run.apply(inputs), of: inputs)
+        return result.failure == nil ? nil : result
     }
 
     /// Keeps the former inputs until it is this machine's turn, or if the new ones' proxy does not work.

@@ -16,7 +16,7 @@ struct Nodeup: AsyncParsableCommand {
             ApplyCommand.self, PlanCommand.self, FollowCommand.self, DriftCommand.self, RenewCommand.self,
             PauseCommand.self, StatusCommand.self, PreflightCommand.self, JoinCommand.self, ResetCommand.self,
             NetworkCommand.self, DiscoveryCommand.self, BakeCommand.self, CredentialProviderCommand.self,
-            PullCommand.self, MonitorCommand.self, RepairCommand.self,
+            PullCommand.self, MonitorCommand.self, RepairCommand.self, PackagesCommand.self,
         ]
     )
 

@@ -42,7 +42,7 @@ import Testing
         return node
     }
 
-    @Test("kubelet starts without any image, and with no packages but iptables and iproute2")
+    @Test("kubelet itself needs no image, and no packages but iptables and iproute2")
     func firstPod() async throws {
         var machine = machine
         machine.units["containerd.service"] = nil

@@ -69,7 +69,8 @@ struct ResetRun {
     /// The steps that keep nodeup from running again, timers first.
     var agents: [Step] {
         let units = baseline.units.keys.filter { $0.hasPrefix("nodeup") }.sorted()
-        return (units.filter { $0.hasSuffix(".timer") } + units.filter { $0.hasSuffix(".service") }).map(stop)
+        let ordered = units.filter { $0.hasSuffix(".timer") } + units.filter { $0.hasSuffix(".service") }
+        return ordered.map(stop) + [Step(text: nil, apply: stop(DeferredPackages.unit).apply)]
     }
 
     /// What stays, and why.

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+import Convergence
+package import NodeAPI
+package import NodeTasks
+
+/// Keeps a new worker from registering before it has the images of kube-proxy's pod.
+///
+/// That pod tolerates a Node that is not ready, so it arrives at once. Without its images, kubelet would try a registry,
+/// and after a failure wait for at least 10 s. A control plane imports them while its API server starts.
+package enum FirstImages {
+    /// The tasks, where kubelet comes after the imports; `baked` has the digests of the image's files, by name.
+    package static func ordering(
+        _ tasks: [any NodeTask],
+        of config: NodeConfig,
+        baked: [String: String]
+    ) -> [any NodeTask] {
+        guard config.role == .node, config.assets["kube-proxy"] != nil else { return tasks }
+        let missing = ["pause", "kube-proxy"].filter { name in
+            config.assets[name].map { $0.sha256 != baked[name] } ?? false
+        }
+        return tasks.map { task -> any NodeTask in
+            guard var kubelet = task as? ServiceTask, kubelet.name == KubeletBuilder.service else { return task }
+            kubelet.after += missing.map(TaskID.image)
+            return kubelet
+        }
+    }
+}
