@@ -58,9 +58,24 @@ struct GCEKeyringVault: CloudVault {
         let payload: JSONValue = ["payload": ["data": .string(Data(bytes).base64EncodedString())]]
         let version = try await call("POST", ":addVersion", body: payload).text("name").resourceName
         if try await makeCurrent(version, replacing: entry) { return true }
-        // Whoever reads the latest version by hand must not take it for the keyring.
-        _ = try? await call("POST", "/versions/\(version):destroy", body: [:])
+        try await destroy(version)
         return false
+    }
+
+    /// Whoever reads the latest version by hand must not take one that has lost a race for the keyring.
+    private func destroy(_ version: String) async throws {
+        do {
+            try await call("POST", "/versions/\(version):destroy", body: [:])
+        } catch var failure as Failure {
+            // A repeated call is refused.
+            let found = try? await call("GET", "/versions/\(version)")
+            if found?.text("state") == "DESTROYED" { return }
+            let project = try await client().project
+            failure.hint =
+                "another command has changed the keyring, and the unused version \(version) is left; run gcloud secrets"
+                + " versions destroy \(version) --project \(project) --secret \(name), and then try again"
+            throw failure
+        }
     }
 
     private func makeCurrent(_ version: String, replacing entry: VaultEntry?) async throws -> Bool {

@@ -3,6 +3,7 @@ package import ClusterAPI
 package import ClusterState
 import Core
 import KubeAPI
+import StateStore
 
 /// The local volumes that would be lost with some machines.
 package struct VolumeLoss: Sendable {
@@ -11,8 +12,8 @@ package struct VolumeLoss: Sendable {
     private var isGuarded = false
     /// Why they could not be listed.
     private var doubt: String?
-    /// The same if the API server has answered.
-    private var refusal: String?
+    /// The same if nothing shows that the cluster is down.
+    private var refusal: CommandFailure?
 
     init() {}
 
@@ -33,10 +34,16 @@ package struct VolumeLoss: Sendable {
         } catch {
             guard isGuarded else { return }
             let subject = "any local volumes on \(TrafficCheck.listing(machines)) would be lost"
-            doubt = "\(subject), but the API does not answer, so they cannot be named"
+            let cause = CommandFailure.lines(of: error).joined(separator: "; ")
+            doubt = "\(subject), but the API does not answer, so they cannot be named: \(cause)"
             // A server that refuses the list is not down, and could name them on another try.
             if let refusal = error as? KubeError, !refusal.isTransient {
-                self.refusal = "\(subject), and the API server refuses to list them: \(refusal)"
+                self.refusal = CommandFailure(
+                    "\(subject), and the API server refuses to list them: \(refusal)",
+                    remedy: "use credentials that may list PersistentVolumes"
+                )
+            } else if error is StoreError {
+                refusal = CommandFailure("\(subject), and the store cannot be read: \(cause)", remedy: "try again")
             }
         }
     }
@@ -47,7 +54,7 @@ package struct VolumeLoss: Sendable {
 
     /// Throws unless the operator has given all of them up.
     package func refuse(alsoInDoubt: Bool = false) throws {
-        if let refusal { throw CommandFailure(refusal, remedy: "use credentials that may list PersistentVolumes") }
+        if let refusal { throw refusal }
         if alsoInDoubt, let doubt { throw CommandFailure(doubt, remedy: "try again") }
         let kept = volumes.filter { !$0.isDiscarded }
         guard isGuarded, !kept.isEmpty else { return }

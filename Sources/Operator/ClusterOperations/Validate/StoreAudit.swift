@@ -28,7 +28,15 @@ package struct StoreAudit {
     /// What remains of an older release, one line each.
     package func weaknesses() async throws -> [String] {
         var lines: [String] = []
-        if repository.keyringPlace(of: cluster.name).own != nil, (try? await store.read(layout.keyring())) != nil {
+        var isExposed = false
+        do {
+            if repository.keyringPlace(of: cluster.name).own != nil {
+                isExposed = try await store.read(layout.keyring()) != nil
+            }
+        } catch let error where !(error is CancellationError) {
+            lines.append(Self.unchecked("a copy of the keyring in the store", error))
+        }
+        if isExposed {
             lines.append(
                 "\(try layout.keyring()) gives every key to whoever can read the store; move it out with kopslite"
                     + " toolbox move-keyring \(cluster.name) --yes"
@@ -143,8 +151,14 @@ package struct StoreAudit {
     private func damagedAgents(of generation: Generation) async throws -> [String] {
         let agents = StoredAgents(store: store, layout: layout)
         var lines: [String] = []
-        // A damaged generation is reported elsewhere.
-        for agent in (try? await PastGeneration(generation))?.lock.assets.map(\.asset).filter(\.isInStore) ?? [] {
+        let past: PastGeneration
+        do {
+            past = try await PastGeneration(generation)
+        } catch let error where !(error is StoreError || error is CancellationError) {
+            // A damaged generation is reported elsewhere.
+            return []
+        }
+        for agent in past.lock.assets.map(\.asset).filter(\.isInStore) {
             do {
                 if try await !agents.contains(agent) || isWhole { _ = try await agents.read(agent) }
             } catch let failure as Failure {
