@@ -30,6 +30,8 @@ struct Table {
 
     /// Agents' texts may contain line breaks and tabs, which would break the layout.
     private static func cell(_ text: String) -> String {
-        String(text.map { $0.isNewline || $0 == "\t" || $0.asciiValue.map { $0 < 0x20 } == true ? " " : $0 })
+        // Most cells are printable ASCII, and splitting thousands of them into characters is slow.
+        guard text.utf8.contains(where: { $0 < 0x20 || $0 > 0x7F }) else { return text }
+        return String(text.map { $0.isNewline || $0 == "\t" || $0.asciiValue.map { $0 < 0x20 } == true ? " " : $0 })
     }
 }

@@ -58,9 +58,12 @@ public struct KubeClient: Sendable {
     }
 
     /// The document at a path such as `/api/v1/nodes/a`; `nil` if there is none.
-    public func get(_ path: String) async throws -> JSONValue? {
+    public func get(_ path: String) async throws -> JSONValue? { try await get(path, fields: .all) }
+
+    /// Some fields of the document at a path; `nil` if there is none.
+    package func get(_ path: String, fields: FieldMask) async throws -> JSONValue? {
         let response = try await send("GET", path)
-        return response.status == 404 ? nil : try Self.document(response, "GET", path)
+        return response.status == 404 ? nil : try Self.document(response, "GET", path, fields: fields)
     }
 
     /// The server's copy of an object; `nil` if there is none.

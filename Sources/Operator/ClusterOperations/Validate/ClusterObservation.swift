@@ -24,7 +24,7 @@ struct ClusterObservation: Sendable {
     var shortages: [GroupShortage] = []
     /// Why the cloud could not be asked; `nil` if it could.
     var cloudFailure: String?
-    /// The nodes from the API server; `nil` if it could not be asked.
+    /// The nodes from the API server, with their ``ObservedFields``; `nil` if it could not be asked.
     var nodes: [JSONValue]?
     var pods: [JSONValue] = []
     /// The workloads of `kube-system`; `nil` if the API server could not be asked.
@@ -88,7 +88,8 @@ struct ClusterObservation: Sendable {
                 result.storeFaults.append("\(path) is damaged; if a quorum runs, its machines write it again")
             }
         }
-        result.storeFaults += try await StoreFaults.find(of: cluster.name, in: repository, now: world.now).map(line)
+        let faults = try await StoreFaults.find(of: cluster.name, in: repository, beside: result.board, now: world.now)
+        result.storeFaults += faults.map(line)
         var current: Generation?
         do {
             current = try await repository.generations(of: cluster.name).current()
@@ -129,19 +130,22 @@ struct ClusterObservation: Sendable {
             var api = try await world.kubeAPI(of: cluster, in: repository)
             let silent = try await (api as? LiveKubeAPI)?.withoutSilentAddress()
             if let silent { api = silent.others }
-            result.nodes = try await api.get("/api/v1/nodes")["items"]?.array ?? []
+            result.nodes = try await api.items(at: "/api/v1/nodes", keeping: ObservedFields.node)
             result.silentAddress = silent.map { ($0.address, $0.reason) }
             result.blockers = try await ClusterBlockers(cluster: cluster.name, api: api, nodes: result.nodes ?? [])
                 .find()
-            result.pods = try await api.get("/api/v1/pods")["items"]?.array ?? []
-            let leases = try await api.get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")
-            result.renewals = renewals(in: leases["items"]?.array ?? [])
-            for lease in leases["items"]?.array ?? [] {
+            result.pods = try await api.items(at: "/api/v1/pods", keeping: ObservedFields.pod)
+            let leases = try await api.items(
+                at: "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
+                keeping: ObservedFields.lease
+            )
+            result.renewals = renewals(in: leases)
+            for lease in leases {
                 guard case .int(let seconds)? = lease.member(at: "spec.leaseDurationSeconds") else { continue }
                 result.leaseDurations[lease.objectName] = seconds
             }
             let builtIn = await SystemWorkloads.builtIn(of: current)
-            result.workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn)
+            result.workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn, nodes: result.nodes)
             result.unserved = await UnservedObjects(
                 cluster: cluster,
                 api: api,

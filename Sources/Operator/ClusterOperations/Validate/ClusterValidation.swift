@@ -222,10 +222,10 @@ struct ClusterValidation {
     }
 
     private func podProblems() -> [ValidationReport.Problem] {
-        let unready = nodes.filter { !$0.row.isReady }.map(\.row.name)
+        let unready = Set(nodes.filter { !$0.row.isReady }.map(\.row.name))
         return observation.pods.compactMap { pod in
             var problem = PodHealth.problem(of: pod)
-            problem?.unreadyNode = unready.first { $0 == pod["spec"]?["nodeName"]?.string }
+            if let node = pod.podNode, unready.contains(node) { problem?.unreadyNode = node }
             return problem
         }
     }

@@ -7,13 +7,18 @@ import StateStore
 /// Lost objects that a cluster's machines need, each with its remedy.
 enum StoreFaults {
     /// Finds lost objects; there are none before the first generation.
-    static func find(of cluster: String, in repository: ClusterRepository, now: Date) async throws -> [any Error] {
+    static func find(
+        of cluster: String,
+        in repository: ClusterRepository,
+        beside board: StatusBoard,
+        now: Date
+    ) async throws -> [any Error] {
         let layout = ClusterLayout(clusterName: cluster)
         let isTrusted = try await repository.store.read(layout.trust()) != nil
         let isPublished = if isTrusted { true } else { try await !repository.store.list(layout.generations()).isEmpty }
         guard isPublished else { return [] }
         var faults: [any Error] = []
-        let standing = try await repository.standing(of: cluster)
+        let standing = try await repository.standing(of: cluster, beside: board)
         if let fault = standing.fault ?? standing.generation?.followed.expiry(of: cluster, at: now) {
             faults.append(fault)
         }

@@ -48,8 +48,12 @@ struct SystemWorkloads: Sendable {
         return isPlain && !names.contains(where: \.isDNS) ? names.union([SystemWorkloads(builtIn: []).dns]) : names
     }
 
-    /// Asks the API server.
-    static func read(from api: any KubernetesAPI, builtIn: Set<Name>) async throws -> SystemWorkloads {
+    /// Asks the API server, and for the nodes only if the caller has not listed them.
+    static func read(
+        from api: any KubernetesAPI,
+        builtIn: Set<Name>,
+        nodes: [JSONValue]? = nil
+    ) async throws -> SystemWorkloads {
         var result = SystemWorkloads(builtIn: builtIn)
         for (kind, plural) in [("Deployment", "deployments"), ("DaemonSet", "daemonsets")] {
             let list = try await api.get("/apis/apps/v1/namespaces/kube-system/\(plural)")
@@ -57,9 +61,11 @@ struct SystemWorkloads: Sendable {
                 result.objects[Name(kind: kind, name: object.objectName)] = object
             }
         }
-        result.pods = try await api.get("/api/v1/namespaces/kube-system/pods")["items"]?.array ?? []
+        result.pods = try await api.items(at: "/api/v1/namespaces/kube-system/pods", keeping: ObservedFields.pod)
         if builtIn.contains(where: { result.architecture(of: $0) != nil }) {
-            for node in try await api.get("/api/v1/nodes")["items"]?.array ?? [] {
+            var listed: [JSONValue] = nodes ?? []
+            if nodes == nil { listed = try await api.items(at: "/api/v1/nodes", keeping: ObservedFields.node) }
+            for node in listed {
                 result.architectures[node.objectName] = node["metadata"]?["labels"]?["kubernetes.io/arch"]?.string
             }
         }

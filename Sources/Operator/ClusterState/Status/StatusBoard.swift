@@ -22,32 +22,14 @@ package struct StatusBoard: Sendable, Equatable {
         in store: any StateStore,
         machine: String? = nil
     ) async throws -> StatusBoard {
-        var (board, reports) = (StatusBoard(), [AgentStatus]())
-        var refusal: StoreRefusal?
         let layout = ClusterLayout(clusterName: cluster)
-        for key in try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
-        where key.parts.last?.hasSuffix(".json") == true && key.parts.last != DriftBoard.name {
-            let found: StoredObject?
-            do { found = try await store.read(key) } catch StoreError.refused(let reason) {
-                // A worker can archive its report, or encrypt it with a key of its own.
-                refusal = reason
-                board.damaged.append(key.description)
-                continue
-            }
-            guard let object = found else { continue }
-            // A machine's key proves only where it wrote, not whom the report claims to be from.
-            if let report = try? AgentStatus(parsing: object.bytes),
-                key == (try? layout.status(of: report.agent, on: report.instance))
-            {
-                reports.append(report)
-            } else {
-                board.damaged.append(key.description)
-            }
-        }
+        let keys = try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
+            .filter { $0.parts.last?.hasSuffix(".json") == true && $0.parts.last != DriftBoard.name }
+        let batch = try await ReportBatch.read(keys, of: layout, in: store)
         // If no report can be read, the reader's own access is the likelier cause.
-        if let refusal, reports.isEmpty { throw StoreError.refused(refusal) }
-        board.reports = reports.sorted { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
-        return board
+        if let refusal = batch.refusal, batch.reports.isEmpty { throw StoreError.refused(refusal) }
+        let reports = batch.reports.sorted { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
+        return StatusBoard(reports: reports, damaged: batch.damaged)
     }
 
     /// The machine's most important report: a failure, or else the one that is furthest from converged.
@@ -83,5 +65,70 @@ package struct StatusBoard: Sendable, Equatable {
         case .waiting: 4
         case .converged: 5
         }
+    }
+}
+
+/// What some keys of a ``StatusBoard`` hold, in their order.
+private struct ReportBatch: Sendable {
+    var reports: [AgentStatus] = []
+    var damaged: [String] = []
+    /// The last refusal of the store.
+    var refusal: StoreRefusal?
+
+    /// How many reports are read at once, at most.
+    private static let width = 16
+    /// Up to this many reports are read one after the other.
+    private static let least = 32
+
+    /// Reads, verifies and decodes reports, those of a large cluster in several batches at once.
+    static func read(
+        _ keys: [StoreKey],
+        of layout: ClusterLayout,
+        in store: any StateStore
+    ) async throws -> ReportBatch {
+        guard keys.count > least else { return try await readInOrder(keys, of: layout, in: store) }
+        let size = max(least, (keys.count + width - 1) / width)
+        return try await withThrowingTaskGroup(of: (Int, ReportBatch).self, returning: ReportBatch.self) { group in
+            for first in stride(from: 0, to: keys.count, by: size) {
+                let share = Array(keys[first...].prefix(size))
+                group.addTask { (first, try await ReportBatch.readInOrder(share, of: layout, in: store)) }
+            }
+            var batches: [(Int, ReportBatch)] = []
+            while let batch = try await group.next() { batches.append(batch) }
+            var all = ReportBatch()
+            for (_, batch) in batches.sorted(by: { $0.0 < $1.0 }) {
+                all.reports += batch.reports
+                all.damaged += batch.damaged
+                all.refusal = batch.refusal ?? all.refusal
+            }
+            return all
+        }
+    }
+
+    private static func readInOrder(
+        _ keys: [StoreKey],
+        of layout: ClusterLayout,
+        in store: any StateStore
+    ) async throws -> ReportBatch {
+        var batch = ReportBatch()
+        for key in keys {
+            let found: StoredObject?
+            do { found = try await store.read(key) } catch StoreError.refused(let reason) {
+                // A worker can archive its report, or encrypt it with a key of its own.
+                batch.refusal = reason
+                batch.damaged.append(key.description)
+                continue
+            }
+            guard let object = found else { continue }
+            // A machine's key proves only where it wrote, not whom the report claims to be from.
+            if let report = try? AgentStatus(parsing: object.bytes),
+                key == (try? layout.status(of: report.agent, on: report.instance))
+            {
+                batch.reports.append(report)
+            } else {
+                batch.damaged.append(key.description)
+            }
+        }
+        return batch
     }
 }

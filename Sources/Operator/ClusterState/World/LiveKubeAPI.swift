@@ -16,6 +16,10 @@ package struct LiveKubeAPI: KubernetesAPI {
     package func get(_ path: String) async throws -> JSONValue { try await first { try await $0.get(path) } ?? .null }
     package func delete(_ path: String) async throws { _ = try await first { try await $0.delete(path) } }
 
+    fileprivate func get(_ path: String, fields: FieldMask) async throws -> JSONValue {
+        try await first { try await $0.get(path, fields: fields) } ?? .null
+    }
+
     package func merge(_ patch: JSONValue, into path: String) async throws {
         _ = try await first { try await $0.merge(patch, into: path) }
     }
@@ -50,6 +54,23 @@ package struct LiveKubeAPI: KubernetesAPI {
             do { return try await body(client) } catch is FetchError {}
         }
         return try await body(clients[clients.count - 1])
+    }
+}
+
+extension KubernetesAPI {
+    /// Some fields of each item of a list; decoding all of a long list takes longer than fetching it.
+    ///
+    /// Other clients lose the same fields, so that reading one that the mask lacks also fails with a fake server.
+    package func items(at path: String, keeping fields: FieldMask) async throws -> [JSONValue] {
+        let mask: FieldMask = ["items": fields]
+        let list: JSONValue
+        if let live = self as? LiveKubeAPI {
+            list = try await live.get(path, fields: mask)
+        } else {
+            let bytes = try await get(path).encoded(pretty: false)
+            list = try mask.parse(bytes)
+        }
+        return list["items"]?.array ?? []
     }
 }
 

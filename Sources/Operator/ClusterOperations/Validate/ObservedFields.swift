@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import KubeAPI
+
+/// The fields that `validate` decodes of the lists that grow with a cluster; any other reads as absent.
+///
+/// Most of a Node is its images and managed fields, and most of a Pod is its volumes, variables and managed fields.
+enum ObservedFields {
+    static let node: FieldMask = [
+        "metadata": ["name": .all, "labels": .all],
+        "spec": ["unschedulable": .all, "taints": ["key": .all]],
+        "status": ["conditions": condition, "nodeInfo": ["kubeletVersion": .all, "containerRuntimeVersion": .all]],
+    ]
+
+    static let pod: FieldMask = [
+        "metadata": [
+            "name": .all, "namespace": .all, "labels": .all, "deletionTimestamp": .all,
+            "ownerReferences": ["kind": .all],
+        ],
+        "spec": ["nodeName": .all, "priorityClassName": .all, "containers": container],
+        "status": [
+            "phase": .all, "reason": .all, "conditions": condition, "containerStatuses": containerStatus,
+            "initContainerStatuses": containerStatus,
+        ],
+    ]
+
+    static let lease: FieldMask = [
+        "metadata": ["name": .all],
+        "spec": ["renewTime": .all, "leaseDurationSeconds": .all],
+    ]
+
+    private static let condition: FieldMask = [
+        "type": .all, "status": .all, "message": .all, "lastTransitionTime": .all,
+    ]
+    private static let container: FieldMask = ["name": .all, "image": .all, "command": .all, "args": .all]
+    private static let containerStatus: FieldMask = [
+        "name": .all, "image": .all, "containerID": .all, "ready": .all, "state": .all,
+    ]
+}
