@@ -221,6 +221,9 @@ struct SettingsTrial {
             }
         }
         if checksConnections, isNew(Subject.api) { check.timeout = Self.timeout }
+        if checksConnections, inputs.config.role == .node {
+            check.onWait = { diagnosis in await reporter.noteInterim(diagnosis.report) }
+        }
         // Only a run that has changed something can have restarted the API server.
         let awaitsAPI = !report.failed && report.changedCount > 0
         let diagnosis = try await check.settle(on: node, clock: clock) {

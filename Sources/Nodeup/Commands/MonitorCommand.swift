@@ -29,14 +29,19 @@ struct MonitorCommand: AsyncParsableCommand {
             context: { ProbeContext(required: try NodeRequirements($0), node: node) }
         )
         let start = clock.now
+        var nextMetrics = Duration.zero
         while true {
             do {
                 try await watch.pass(elapsed: start.duration(to: clock.now))
             } catch {
                 Console.error(ErrorReport(error).text(usage: nil))
             }
-            await monitor.pass(at: Date(), elapsed: start.duration(to: clock.now))
-            try await clock.sleep(for: MachineMonitor.interval)
+            let elapsed = start.duration(to: clock.now)
+            if elapsed >= nextMetrics {
+                nextMetrics = elapsed + MachineMonitor.interval
+                await monitor.pass(at: Date(), elapsed: elapsed)
+            }
+            try await clock.sleep(for: watch.awaitsFirstPass ? Duration.seconds(2) : MachineMonitor.interval)
         }
     }
 }

@@ -11,11 +11,13 @@ struct Diagnosis: Sendable {
 
     var report: HealthReport {
         let doubts = pending + symptoms.filter { $0.kind == .unknown }
-        return HealthReport(
+        var report = HealthReport(
             !faults.isEmpty ? .failed : doubts.isEmpty ? .passed : .unknown,
             reasons: (faults.isEmpty ? doubts : faults).prefix(5).map { AgentFailure($0.failure) },
             warnings: symptoms.filter { $0.kind == .warning }.prefix(5).map { AgentFailure($0.failure) }
         )
+        if report.verdict == .unknown, doubts.allSatisfy(\.isRecentStart) { report.hasPassedOnce = true }
+        return report
     }
 
     /// The subjects of the symptoms that have a repair.

@@ -17,6 +17,8 @@ struct HealthCheck {
     var timeout = Duration.seconds(120)
     /// Adds to the symptoms of each look.
     var amend: ([Symptom]) async -> [Symptom] = { $0 }
+    /// Is told of each look after which a run goes on waiting.
+    var onWait: (Diagnosis) async -> Void = { _ in }
     private var services = ServiceProbe()
     private var lastUnits: [RunningUnit] = []
     /// When each present symptom was first seen, by its subject.
@@ -59,6 +61,7 @@ struct HealthCheck {
             let diagnosis = await look()
             let hasFailed = diagnosis.faults.contains(where: \.concernsSettings)
             if hasFailed || isFinal(diagnosis) || context.uptime() - start >= timeout { return diagnosis }
+            await onWait(diagnosis)
             await Self.repair(
                 diagnosis.symptoms.filter { seen.contains($0.subject) && tried.insert($0.subject).inserted },
                 on: node

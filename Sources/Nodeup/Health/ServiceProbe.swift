@@ -55,7 +55,9 @@ struct ServiceProbe {
         if !isFirstStart { history.unstableSince = history.unstableSince ?? now }
         guard let since = history.unstableSince else {
             let failure = Failure(.waiting, code: "service-starting", "\(unit.name) has only just been started")
-            return Symptom(.starting, of: "start of \(unit.name)", failure)
+            var symptom = Symptom(.starting, of: "start of \(unit.name)", failure)
+            symptom.isRecentStart = unit.isActive
+            return symptom
         }
         let hasFailed = (unit.isActive ? unit.started : now) - since >= Self.grace
         return Symptom(

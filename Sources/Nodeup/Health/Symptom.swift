@@ -24,6 +24,8 @@ struct Symptom: Sendable {
     let failure: Failure
     /// Whether the settings or the agents of a trial can cause it.
     var concernsSettings = false
+    /// Whether it is only that a running service has not run for long yet.
+    var isRecentStart = false
     /// Restores what is nodeup's own, without harm to any pod.
     var repair: Repair?
 

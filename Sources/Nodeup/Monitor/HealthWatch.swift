@@ -24,6 +24,8 @@ struct HealthWatch {
     /// The requests in a row that have not helped.
     private var requests = 0
     private var isReportOwed = false
+    /// Whether this may be a worker that has just started, for whose first good look a rolling update waits.
+    private(set) var awaitsFirstPass = true
 
     init(
         node: any NodeWriter,
@@ -36,6 +38,7 @@ struct HealthWatch {
     }
 
     mutating func pass(elapsed: Duration) async throws {
+        if elapsed > .seconds(120) { awaitsFirstPass = false }
         let before = try lock()
         guard !before.isHeld, try await NodeStage.hasStarted(on: node),
             let status = await StatusReporter.newest(on: node)
@@ -58,7 +61,11 @@ struct HealthWatch {
         let isAtRest = diagnosis.faults.isEmpty && diagnosis.pending.isEmpty && status.health?.verdict == .passed
         nextLook = isAtRest ? elapsed + Self.restInterval : elapsed
 
-        let news = Self.isNews(diagnosis, after: status.health) ? diagnosis.report : nil
+        let isUndecided = status.role == .node && status.health?.verdict == .unknown
+        let hasPassedOnce = diagnosis.report.hasPassedOnce
+        if !isUndecided || hasPassedOnce == true { awaitsFirstPass = false }
+        let isProgress = isUndecided && hasPassedOnce != status.health?.hasPassedOnce
+        let news = isProgress || Self.isNews(diagnosis, after: status.health) ? diagnosis.report : nil
         guard news != nil || isReportOwed || !diagnosis.repairs.isEmpty else {
             requests = 0
             return

@@ -96,6 +96,13 @@ actor StatusReporter: ConvergeObserver {
     /// The last verdict on the machine.
     var health: HealthReport? { status.health }
 
+    /// Says during a trial that the machine has passed its probes once, or no longer passes them.
+    func noteInterim(_ report: HealthReport) async {
+        guard report.hasPassedOnce != status.health?.hasPassedOnce else { return }
+        status.health = report
+        await write()
+    }
+
     /// Reports a failure that does not end the run.
     func warn(_ failure: Failure) async {
         latest = AgentFailure(failure)
@@ -187,6 +194,8 @@ actor StatusReporter: ConvergeObserver {
         status.failedGeneration = last.failedGeneration
         status.workingGenerations = last.workingGenerations
         status.health = last.health
+        // It must not pass for this run's change.
+        status.health?.hasPassedOnce = nil
         status.programDigest = last.programDigest
         status.isPackaged = last.isPackaged
     }

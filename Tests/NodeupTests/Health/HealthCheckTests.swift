@@ -35,6 +35,16 @@ struct HealthCheckTests {
         #expect(verdicts.first == .unknown && verdicts.last == .passed && !verdicts.contains(.failed))
     }
 
+    @Test func aMachineHasPassedOnceOnlyWhileNothingButTimeIsLacking() async throws {
+        await machine.restart("nodeup-discovery.service")
+        let passing = try await reports(minutes: 1)
+        #expect(passing.first?.verdict == .unknown && passing.first?.hasPassedOnce == true)
+        #expect(passing.last?.verdict == .passed && passing.last?.hasPassedOnce == nil)
+        await machine.restart("nodeup-discovery.service")
+        await machine.set(api: .down)
+        #expect(try await reports(minutes: 1).allSatisfy { $0.hasPassedOnce == nil })
+    }
+
     @Test func aSlowLoopOfExitsIsAFaultThatStays() async throws {
         await machine.restart("nodeup-discovery.service", lifetime: 50)
         #expect(

@@ -11,6 +11,8 @@ package struct HealthReport: Codable, Sendable, Equatable {
     package var reasons: [AgentFailure]
     /// What does no harm yet.
     package var warnings: [AgentFailure]
+    /// Whether the verdict is unknown only because services have yet to stay up; `nil` means no.
+    package var hasPassedOnce: Bool?
 
     package init(_ verdict: Verdict, reasons: [AgentFailure] = [], warnings: [AgentFailure] = []) {
         self.verdict = verdict
