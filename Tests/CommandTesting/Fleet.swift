@@ -28,6 +28,20 @@ actor Fleet: MachineControl, KubernetesAPI {
         /// The ticks until nodeup has run, and whether an operator has started it.
         var run: (ticks: Int, isAttended: Bool)?
         var isReady = false
+        /// The ticks until its trial has a verdict.
+        var trialLeft = 0
+        var isDead = false
+
+        var isOnTrial: Bool { trialLeft > 0 || isDead }
+    }
+
+    /// How workers prove themselves after a boot or a change.
+    struct Trials {
+        var ticks = 0
+        /// Whether nodeup says that a machine has passed its probes once, which released ones do not.
+        var reportsFirstPass = true
+        /// The ticks of their trials after which the kubelets of some machines die.
+        var deaths: [String: Int] = [:]
     }
 
     struct Node {
@@ -57,6 +71,13 @@ actor Fleet: MachineControl, KubernetesAPI {
     /// How many more changes the CLI makes before it is killed.
     private var changesLeft = Int.max
     private(set) var isKilled = false
+    private var trials = Trials()
+    /// The nodes that were cordoned while another machine was on trial.
+    private(set) var drainedEarly: [String] = []
+    /// The machines that were deleted, rebooted or updated while another was on trial.
+    private(set) var disturbedEarly: [String] = []
+    /// The most nodes that have been cordoned at a time.
+    private(set) var mostCordoned = 0
     private var silentPath: String?
     private var boots = 0
     private var followed: Int?
@@ -79,6 +100,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func pretend(volumes: [JSONValue]) { self.volumes = volumes }
     func pretend(noAnswerFor path: String) { silentPath = path }
     func pretend(survey: JSONValue) { self.survey = survey }
+    func pretend(trials: Trials) { self.trials = trials }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
 
@@ -98,6 +120,7 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     func tick() async throws {
         ticks += 1
+        advanceTrials()
         for (name, node) in nodes
         where node.annotations[NodeAnnotation.reboot]?.string == "\(machines[name]?.boot ?? -1)" { reboot(name) }
         for (name, machine) in machines.sorted(by: { $0.key < $1.key }) {
@@ -111,7 +134,37 @@ actor Fleet: MachineControl, KubernetesAPI {
         }
     }
 
+    private func advanceTrials() {
+        for (name, machine) in machines where machine.trialLeft > 0 {
+            var next = machine
+            next.trialLeft -= 1
+            if trials.deaths[name] == trials.ticks - next.trialLeft {
+                next.isDead = true
+                next.isReady = false
+            }
+            // The run reports the verdict.
+            if next.trialLeft == 0, next.run == nil { next.run = (1, false) }
+            machines[name] = next
+        }
+    }
+
+    private func isAnotherOnTrial(than name: String) -> Bool {
+        machines.contains { $0.key != name && $0.value.isOnTrial }
+    }
+
+    private func health(of name: String) -> HealthReport? {
+        guard trials.ticks > 0, let machine = machines[name] else { return nil }
+        if machine.trialLeft > 0 {
+            var report = HealthReport(.unknown)
+            if trials.reportsFirstPass, !machine.isDead { report.hasPassedOnce = true }
+            return report
+        }
+        let fault = AgentFailure(code: "kubelet-unhealthy", message: "kubelet does not stay up")
+        return machine.isDead ? HealthReport(.failed, reasons: [fault]) : HealthReport(.passed)
+    }
+
     private func reboot(_ name: String) {
+        if isAnotherOnTrial(than: name) { disturbedEarly.append(name) }
         #expect(!pods.contains(name) && machines.values.allSatisfy { $0.isReady }, "\(name) could not be spared")
         boots += 1
         machines[name]?.boot = boots
@@ -127,10 +180,14 @@ actor Fleet: MachineControl, KubernetesAPI {
         if let old = machine.config, let change = DisruptiveChange(from: old, to: config) {
             guard case .drain = change, isAttended else { return }
             #expect(!pods.contains(name), "\(name) was updated under its pods")
+            if isAnotherOnTrial(than: name) { disturbedEarly.append(name) }
         }
         let isBroken = config.flags["kubelet"]?["feature-gates"] != nil
         if machine.config != nil, machine.config != config { log.append("apply \(name)") }
-        (machines[name]!.config, machines[name]!.isReady) = (config, !isBroken)
+        (machines[name]!.config, machines[name]!.isReady) = (config, !isBroken && !machine.isDead)
+        if machine.found.role == .node, machine.config != config || nodes[name]?.boot != machine.boot {
+            machines[name]?.trialLeft = trials.ticks
+        }
         if nodes[name]?.boot != machine.boot { nodes[name]?.needsReboot = false }
         nodes[name, default: Node()].boot = machine.boot
         for agent in machine.found.role == .node ? ["nodeup"] : ["nodeup", "protokube"] {
@@ -141,6 +198,7 @@ actor Fleet: MachineControl, KubernetesAPI {
             status.looksForGenerations = true
             status.featureLevel = FeatureLevel.current
             if agent == "nodeup" { status.programDigest = config.ownNodeup?.sha256 }
+            if agent == "nodeup" { status.health = health(of: name) }
             if isBroken { status.workingGenerations = [1] }
             let key = try ClusterLayout(clusterName: Self.cluster).status(of: agent, on: name)
             try await repository.store.write(try status.encoded(), to: key, when: .always)
@@ -213,6 +271,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     }
 
     private func destroy(_ name: String) {
+        if isAnotherOnTrial(than: name) { disturbedEarly.append(name) }
         #expect(!pods.contains(name), "\(name) was deleted under its pods")
         if machines.removeValue(forKey: name)?.found.role == .controlPlane {
             let others = machines.values.filter { $0.found.role == .controlPlane }
@@ -283,6 +342,10 @@ actor Fleet: MachineControl, KubernetesAPI {
         if path.contains("/leases/") { return try leases.patch(path, with: patch) }
         let name = String(path.dropFirst(14))
         if let value = patch["spec"]?["unschedulable"] { nodes[name]?.isCordoned = value == .bool(true) }
+        if patch["spec"]?["unschedulable"] == JSONValue.bool(true), isAnotherOnTrial(than: name) {
+            drainedEarly.append(name)
+        }
+        mostCordoned = max(mostCordoned, nodes.values.count { $0.isCordoned })
         for (key, value) in patch["metadata"]?["annotations"]?.object ?? [:] {
             nodes[name]?.annotations[key] = value == .null ? .none : .some(value)
         }

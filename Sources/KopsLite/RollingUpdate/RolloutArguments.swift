@@ -44,6 +44,8 @@ struct RolloutArguments: ParsableArguments {
         let checking: Duration? = validateCount > 1 ? Duration.seconds(10 * (Int(validateCount) - 1)) : nil
         options.intervals[.node] = nodeInterval?.duration ?? checking
         options.intervals[.controlPlane] = controlPlaneInterval?.duration ?? checking
+        // Questions and hooks come between one machine's trial and the next drain.
+        options.overlapsTrials = !interactive && preHook == nil && postHook == nil
         return options
     }
 

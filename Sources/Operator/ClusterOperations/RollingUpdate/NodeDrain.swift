@@ -48,6 +48,9 @@ struct NodeDrain {
         return try await drain.takeBack(name, removing: others)
     }
 
+    /// Takes only the drain back, so that the node still leaves a change to the rolling update.
+    func takeBack(_ name: String) async throws { try await drain.takeBack(name) }
+
     /// Names the kubelet settings that a node has to leave to a rolling update; `nil` for none.
     func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
         guard let node else { return }

@@ -17,7 +17,7 @@ struct SuccessorTracker {
 
 /// The replacement of machines whose groups launch the successors.
 extension Rollout {
-    /// The steps from the beginning of a machine's turn until its successor serves and its pods have left.
+    /// The steps that take a machine out of its group, and then wait until its successor serves.
     ///
     /// `named` is told the successor's name; there is none if the group is complete without one.
     func succession(
@@ -25,7 +25,7 @@ extension Rollout {
         surging: Bool,
         named: @escaping (String) -> Void
     ) -> [RolloutStep] {
-        let (name, emptied) = (machine.name, [drain([machine.name]), watch.pause(update.options.postDrainDelay)])
+        let name = machine.name
         let leave = RolloutStep.action { [self] in
             // A machine that has come for another reason would be ready too early.
             if successors.open == 0 { successors.known.formUnion(try await watch.machines().map(\.name)) }
@@ -41,7 +41,7 @@ extension Rollout {
         }
         let arrival = successor(of: machine, named: named)
         // A drain may have taken minutes.
-        return surging ? [leave, arrival] + emptied : emptied + [watch.untilTurn(of: machine), leave, arrival]
+        return surging ? [leave, arrival] : [watch.untilTurn(of: machine), leave, arrival]
     }
 
     /// Comes before any machine leaves the group, which would take its successor from the warm pool.
@@ -52,10 +52,11 @@ extension Rollout {
         try await published.withdraw(.discard(group.outdatedWarmed))
     }
 
-    /// Waits until a group has all its machines, and those that the plan has not seen serve.
+    /// Waits until a group has all its machines, and those that the plan has not seen, or has seen on trial, serve.
     func settle(_ group: RolloutPlan.Group) async throws {
         guard published.launcher.launchesSuccessors else { return }
         guard group.cost == .replace || !group.spares.isEmpty || !departed(from: group).isEmpty else { return }
+        let onTrial = group.machines.filter { $0.isHealthy && !$0.isProven && !$0.needsUpdate }.map(\.name)
         var new: [String] = []
         let complete = polling("instance group \(group.name) did not get its machines") { [self] in
             let (members, vacancy) = try await look(at: group.name)
@@ -63,7 +64,7 @@ extension Rollout {
             return vacancy
         }
         try await watch.complete(complete)
-        try await watch.complete(watch.untilReady(new))
+        try await watch.complete(watch.untilReady(new + onTrial))
     }
 
     /// Ends the turns of machines that an earlier run has deleted, now that their successors serve.

@@ -9,28 +9,37 @@ import KubeAPI
 
 /// What happens to machines when it is their turn.
 extension Rollout {
-    /// Updates a machine, and ends once it or its successor is ready and in service.
-    func turn(of machine: RolloutPlan.Machine, maySurge: Bool) -> RolloutStep {
+    /// Updates a machine, and ends once it or its successor is in service; the rest of its trial may follow.
+    func turn(of machine: RolloutPlan.Machine, in lane: Int, maySurge: Bool) -> RolloutStep {
         let (elapsed, isLaunched) = (update.world.stopwatch(), machine.successor != nil)
         let isLeftToGroup = machine.cost == .replace && published.launcher.launchesSuccessors
         var machine = machine
         if maySurge, machine.cost == .replace { machine.successor = machine.twin }
         if isLeftToGroup { machine.successor = "" }
         watch.busy.formUnion([machine.name, machine.successor].compactMap(\.self))
-        var steps: [RolloutStep] = [.action { [self] in try await check([machine]) }]
+        let surges = isLeftToGroup ? maySurge || machine.isDetached : machine.successor != nil
+        // Only a drain may begin during another machine's trial.
+        var steps: [RolloutStep] = surges || machine.updateCost == .restart ? [overlap.untilTrialIsOver(in: lane)] : []
+        steps.append(.action { [self] in try await check([machine]) })
         if machine.cost >= .drain { steps.append(watch.untilDispensable(machine)) }
         steps.append(.action { [self] in try await begin(machine) })
-        let surges = isLeftToGroup ? maySurge || machine.isDetached : machine.successor != nil
+        // The steps that change the machine or launch its successor; the last one ends with the trial.
+        var change: [RolloutStep]
         if isLeftToGroup {
-            steps += succession(of: machine, surging: surges) { machine.successor = $0 }
+            change = succession(of: machine, surging: surges) { machine.successor = $0 }
+        } else if let successor = machine.successor {
+            change = [launch([successor], prompting: isLaunched)]
         } else {
-            if let successor = machine.successor { steps.append(launch([successor], prompting: isLaunched)) }
-            if machine.cost >= .drain { steps += [drain([machine.name]), watch.pause(update.options.postDrainDelay)] }
-            if !surges { steps += machine.reboots ? reboot(machine) : inPlace(machine) }
+            change = machine.reboots ? reboot(machine) : inPlace(machine)
         }
+        let trial = change.removeLast()
+        let draining: [RolloutStep] =
+            machine.cost >= .drain ? [drain([machine.name]), watch.pause(update.options.postDrainDelay)] : []
+        let emptied = overlap.guarding(draining, of: machine.name, in: lane)
         let serving = { [machine.successor ?? machine.name].filter { !$0.isEmpty } }
+        var ending: [RolloutStep] = []
         if let interval = update.options.intervals[machine.role] {
-            steps += [watch.pause(interval), .deferred { [self] in watch.untilReady(serving()) }]
+            ending = [watch.pause(interval), .deferred { [self] in watch.untilReady(serving()) }]
         }
         let last = RolloutStep.action { [self] in
             try await end(machine, isDeleted: isLeftToGroup && !surges)
@@ -40,7 +49,22 @@ extension Rollout {
             let result = machine.successor.map { $0.isEmpty ? "replaced" : "replaced by \($0)" } ?? "up to date"
             observer.progress("\(machine.name): \(result) after \(elapsed().components.seconds) s")
         }
-        return .sequence(steps + [last])
+        ending.append(last)
+        let tried = overlap.untilNextDrain(
+            after: surges ? trial : RolloutStep.sequence([trial] + ending),
+            of: machine,
+            in: lane,
+            serving: { serving().first },
+            admit: { [self] in try await admit(machine) }
+        )
+        if surges {
+            steps += change + [tried, emptied]
+            steps += ending
+        } else {
+            steps.append(emptied)
+            steps += change + [tried]
+        }
+        return .sequence(steps)
     }
 
     /// Has machines apply a change that disturbs nothing, all at once.
@@ -150,6 +174,13 @@ extension Rollout {
         try await watch.kubernetes("releasing \(machine.name)") {
             try await $0.hold(machine.name, node: $0.node(machine.name), settings: nil)
         }
+    }
+
+    /// Gives pods to a machine that is still on trial; a later run then only waits for its verdict.
+    private func admit(_ machine: RolloutPlan.Machine) async throws {
+        guard machine.successor == nil else { return }
+        if machine.reboots { try await lease.change { $0.turns[machine.name]?.endedBoot = nil } }
+        try await uncordon(machine.name)
     }
 
     private func end(_ machine: RolloutPlan.Machine, isDeleted: Bool = false) async throws {

@@ -14,6 +14,7 @@ final class Rollout {
     let lease: RolloutLease
     let observer: any RolloutObserver
     let watch: RolloutWatch
+    let overlap: TrialOverlap
     /// Whether a machine of the current group has shown that the generation works; until then only one gets it.
     var isProven = false
     var successors = SuccessorTracker()
@@ -25,6 +26,7 @@ final class Rollout {
     init(_ update: RollingUpdate, lease: RolloutLease, observer: any RolloutObserver) {
         (self.update, self.lease, self.observer) = (update, lease, observer)
         watch = RolloutWatch(update, lease: lease, observer: observer)
+        overlap = TrialOverlap(watch, observer: observer)
     }
 
     func run(_ shown: RolloutPlan) async throws -> RollingUpdate.Outcome {
@@ -38,7 +40,12 @@ final class Rollout {
             try await update.requireSuccessors(in: plan)
         }
         try await prepare(plan)
-        for group in plan.groups where lease.record.request == nil { try await roll(group) }
+        do {
+            for group in plan.groups where lease.record.request == nil { try await roll(group) }
+        } catch {
+            await overlap.takeBackDrains()
+            throw error
+        }
         switch lease.record.request {
         case .pause: return .paused
         case .abort: return try await abandon()
@@ -145,9 +152,9 @@ final class Rollout {
         if waiting.allSatisfy(\.isHealthy) { try await endDepartedTurns(of: group) }
         let turns = RolloutStep.lanes(group.width) { [self] lane, hasCompany in
             guard !waiting.isEmpty, isProven || !hasCompany, try await mayContinue() else { return nil }
-            return turn(of: waiting.removeFirst(), maySurge: lane < group.surge)
+            return turn(of: waiting.removeFirst(), in: lane, maySurge: lane < group.surge)
         }
-        try await watch.complete(turns)
+        try await watch.complete(overlap.beside(turns))
         guard lease.record.request == nil else { return }
         try await endDepartedTurns(of: group)
         try await retire(group.surplus)

@@ -24,6 +24,10 @@ public struct RolloutOptions: Sendable {
     public var postDrainDelay = Duration.zero
     /// How long a machine has to be ready before its turn is over, by role.
     public var intervals: [InstanceRole: Duration] = [:]
+    /// Whether a worker's drain may begin while the last machine is on trial, unless workers have an interval.
+    ///
+    /// The observer then hears of a machine's turn before the last one has ended.
+    public var overlapsTrials = false
 
     /// Creates the options for updating whatever needs it.
     public init() {}

@@ -123,6 +123,16 @@ extension RolloutWatch {
         }
     }
 
+    /// Whether a worker is ready, and only has yet to stay up; a released nodeup never says so.
+    func hasPassedOnce(_ machine: String) async throws -> Bool {
+        let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store, machine: machine)
+        guard let report = board.report(of: "nodeup", on: machine), report.health?.hasPassedOnce == true,
+            report.generation == generation, report.phase != .failed, !report.isHeld
+        else { return false }
+        let reason = try await asking { try await obstacle(ofNode: machine, $0) }
+        return reason == nil
+    }
+
     /// Why a machine is not done yet; `nil` if it is.
     private func obstacle(of machine: String) async throws -> String? {
         let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store, machine: machine)

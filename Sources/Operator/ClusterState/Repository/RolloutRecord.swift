@@ -48,6 +48,8 @@ package struct RolloutRecord: Codable, Sendable, Equatable {
         package var formerBoot: String?
         /// The ID of the boot that the machine has been told to end.
         package var endedBoot: String?
+        /// Whether its drain has begun during another machine's trial, and has to be taken back if the update stops.
+        package var isDrainedEarly: Bool?
         /// The instance group and the address of a machine whose name will not come back, for the hook after its turn.
         package var group, address: String?
 
