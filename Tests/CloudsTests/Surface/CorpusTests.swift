@@ -48,7 +48,7 @@ struct CorpusTests {
 
     private static let table = ProcessInfo.processInfo.environment["KOPS_SURFACE"]
 
-    @Test(.enabled(if: table != nil, "on request: set KOPS_SURFACE to a table of kops' fields"))
+    @Test(.enabled(if: table != nil, "optional: set KOPS_SURFACE to a table of kops' fields"))
     func surfaceTestsSetEveryRowOfTheTable() throws {
         var known: Set<String> = []
         let types = ["Cluster": "cluster", "InstanceGroup": "instanceGroup", "SSHCredential": "sshCredential"]

@@ -14,12 +14,12 @@ struct KopsAccount: Sendable {
         && (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").contains {
             FileManager.default.isExecutableFile(atPath: "\($0)/micromamba")
         }
-    static let remedy: Comment = "the corpus or micromamba is missing; see CONTRIBUTING.md"
+    static let remedy: Comment = "the corpus or micromamba is missing; see Tests/README.md"
 
     /// Whether the accounts that the program kops has built are at hand.
     static let hasDirect =
         AddonCorpus.folder.map { FileManager.default.fileExists(atPath: "\($0)/../kops-direct") } == true
-    static let directRemedy: Comment = "on request: the corpus has no folder kops-direct; see Tests/README.md"
+    static let directRemedy: Comment = "optional: the corpus has no folder kops-direct; see Tests/README.md"
 
     let cluster: String
     /// A snapshot of a real etcd.

@@ -112,7 +112,7 @@ struct UsedClusterTests {
     @Test(
         .enabled(
             if: !AddonCorpus.missing.contains("cilium") && AddonCorpus.hasHelm,
-            "on request: name the folder with Cilium's chart in ADDON_FILES"
+            "optional: name the folder with Cilium's chart in ADDON_FILES"
         )
     )
     func ciliumAndTheOthersAreHandedOverOnARealAPIServer() async throws {
