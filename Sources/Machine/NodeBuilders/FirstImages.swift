@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
+import Core
 package import NodeAPI
 package import NodeTasks
 
