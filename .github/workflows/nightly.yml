@@ -12,6 +12,28 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: make check-pins
+  # A cluster's life under a writer, with the optimised programs. It belongs to no area.
+  life:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container:
+      image: swift:6.3-bookworm
+      options: --privileged --cgroupns=host --init --volume /dev:/dev --volume /lib/modules:/lib/modules:ro --volume /var/lib/kopslite
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - uses: ./.github/actions/micromamba
+      - run: make soak ONLY=181-life
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-life
+          include-hidden-files: true
+          path: |
+            .build/*.log
+            .build/e2e-logs
   list:
     runs-on: ubuntu-24.04
     outputs:
@@ -36,12 +58,8 @@ jobs:
         with:
           fetch-depth: 0
       - uses: ./.github/actions/prepare
-      # For Terraform and its providers, and for older releases of Kubernetes.
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-          generate-run-shell: false
+      - uses: ./.github/actions/micromamba
+      - run: make host
       - run: make e2e AREA=${{ matrix.area }}
       - if: failure()
         uses: actions/upload-artifact@v6

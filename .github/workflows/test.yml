@@ -33,3 +33,15 @@ jobs:
           path: |
             .build/*.log
             .build/e2e-logs
+  # Some code compiles only without optimisation, which should not first show at a tag.
+  optimised:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: swift:6.3-bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - run: make release

@@ -5,5 +5,5 @@ runs:
   steps:
     - shell: bash
       run: |
+        packaging/prerequisites make git ca-certificates
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
-        packaging/prerequisites make
