@@ -86,6 +86,9 @@ public struct MemberMachine: MemberHost {
     public func write(_ note: VolumeNote) async throws { try await volume.write(note) }
     /// Moves the data out of etcd's way.
     public func setAside(_ kind: DisplacedData) async throws { try await volume.setAside(kind) }
+
+    /// Moves the data to `data.damaged`.
+    public func setAsideDamaged() async throws { try await volume.setAsideDamaged() }
     /// Restores a backup into etcd's data directory, to be served by the declared release from now on.
     public func lay(backup: String, for start: EtcdStart) async throws {
         try await supervisor.checkStart()

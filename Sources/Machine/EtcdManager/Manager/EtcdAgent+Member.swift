@@ -58,13 +58,14 @@ extension EtcdAgent {
         if observation.isRunning { try await dependencies.host.stop() }
         if rules.allow(.format(observation: observation, member: place.member)) {
             try await dependencies.host.format()
+        } else if observation.hasData, observation.note?.damage != nil {
+            try await dependencies.host.setAsideDamaged()
         } else if observation.hasData {
             try await dependencies.host.setAside(kind(of: observation, record))
         }
     }
 
     private func kind(of observation: MemberObservation, _ record: ClusterRecord) -> DisplacedData {
-        if observation.note?.damage != nil { return .damaged }
         guard case .restore(let restore)? = record.operation, let served = restore.served, let note = observation.note,
             note.isOf(record), note.epoch > served
         else { return .replaced }

@@ -16,6 +16,8 @@ public protocol MemberHost: Sendable {
     func write(_ note: VolumeNote) async throws
     /// Moves the data to where etcd does not find it, deleting only what was previously set aside as the same kind.
     func setAside(_ kind: DisplacedData) async throws
+    /// Does the same with data that etcd cannot open, which must not push out data that has served.
+    func setAsideDamaged() async throws
     /// Restores a backup into etcd's data directory, as a cluster of this one member.
     func lay(backup: String, for start: EtcdStart) async throws
     /// Makes the members' names resolve to these addresses on the machine.
@@ -36,11 +38,11 @@ public enum DisplacedData: String, Sendable {
     case replaced
     /// Data restored by an attempt at the current restore, which must not push out what served before.
     case unfinished
-    /// A member's data that etcd cannot open.
-    case damaged
 }
 
 extension MemberHost {
+    /// Sets it aside as replaced data.
+    public func setAsideDamaged() async throws { try await setAside(.replaced) }
     /// Does nothing: the host runs whatever is declared.
     public func checkStart() async throws {}
     /// Returns `nil`: unknown.

@@ -24,8 +24,6 @@ public enum RiskyAction: Sendable, Equatable {
     case start(EtcdUnit.ClusterState, member: String, observation: MemberObservation, record: ClusterRecord)
     /// Starts etcd from the volume alone, because the store cannot be read.
     case startUnrecorded(note: VolumeNote, hasData: Bool, isConfirmed: Bool)
-    /// Starts etcd on the word of the other voters' volumes, or of an operator, because the store cannot be read.
-    case startTogether(note: VolumeNote, answers: [VolumeNote], isForced: Bool)
     /// Runs a release on data that another one may have written; `data` is `nil` if the member has none.
     case run(release: String?, member: String, data: ReleaseRange?, record: ClusterRecord?)
     /// Stops a running etcd to start it with other settings.
@@ -56,6 +54,8 @@ public struct SafetyRules: Sendable {
         var remedy: String?
         /// Why the act must not be done now; `nil` if the rule does not object.
         let objection: @Sendable (RiskyAction) -> String?
+        /// The same for a start without the store.
+        var objectionToJointStart: @Sendable (JointStart) -> String? = { _ in nil }
     }
 
     /// The rules in force.
@@ -88,10 +88,19 @@ public struct SafetyRules: Sendable {
         }
     }
 
-    private static func hint(for act: RiskyAction) -> String {
-        guard case .begin(let spec, _, _, true) = act else {
-            return "nothing was changed; this is retried automatically"
+    /// The refusal of the first rule that objects to a start; `nil` if none does.
+    func refusal(of start: JointStart) -> Failure? {
+        for rule in rules {
+            guard let reason = rule.objectionToJointStart(start) else { continue }
+            return Failure(.waiting, code: rule.name, reason, hint: rule.remedy ?? Self.retryHint)
         }
+        return nil
+    }
+
+    private static let retryHint = "nothing was changed; this is retried automatically"
+
+    private static func hint(for act: RiskyAction) -> String {
+        guard case .begin(let spec, _, _, true) = act else { return retryHint }
         return
             "if a quorum of members is running, they rewrite the record within two minutes; otherwise restore a backup"
             + " (this prints the plan, and --yes carries it out):"

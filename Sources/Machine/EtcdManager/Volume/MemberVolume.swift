@@ -135,10 +135,14 @@ public struct MemberVolume: Sendable {
     }
 
     /// Moves the data to a name that etcd does not use, deleting earlier data of the same kind.
-    public func setAside(_ kind: DisplacedData) async throws {
+    public func setAside(_ kind: DisplacedData) async throws { try await moveData(to: directory(of: kind)) }
+
+    func setAsideDamaged() async throws { try await moveData(to: directory.appending("data.damaged")) }
+
+    private func moveData(to target: FilePath) async throws {
         guard try await node.status(of: dataDirectory) != nil else { return }
-        try await node.remove(directory(of: kind))
-        try await node.rename(dataDirectory, to: directory(of: kind))
+        try await node.remove(target)
+        try await node.rename(dataDirectory, to: target)
     }
 
     /// Removes an empty data directory to make way for a restored one.
