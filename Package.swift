@@ -98,31 +98,35 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String? 
     .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: strict)
 }
 
+/// The tests of a module, whose folder below `Tests` is named like the module's below `Sources`.
 func tests(
-    _ name: String,
+    _ folder: String,
     _ dependencies: [Target.Dependency],
     exclude: [String] = [],
     resources: [Resource] = []
 ) -> Target {
+    let name = folder.split(separator: "/").suffix(1).joined()
     let others = dependencies.filter {
         if case .byNameItem(name, _) = $0 { false } else { true }
     }
     return .testTarget(
         name: name + "Tests",
         dependencies: [.byName(name: name), "NodeTesting", "TestSupport"] + others,
+        path: "Tests/\(folder)Tests",
         exclude: exclude,
         resources: resources,
         swiftSettings: strict + testingSearchPath
     )
 }
 
-func testLibrary(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
+func testLibrary(_ name: String, _ dependencies: [Target.Dependency], path: String) -> Target {
     .testTarget(name: name, dependencies: dependencies, path: path, swiftSettings: strict + testingSearchPath)
 }
 
 /// SwiftPM takes the file `XCTMain.swift` beside this target for the tests' entry point, which only `make` needs.
 let staticEntryPoint =
-    testingSearchPath.isEmpty ? [] : [testLibrary("StaticEntryPoint", [], path: "Tests/StaticEntryPoint/Sources")]
+    testingSearchPath.isEmpty
+    ? [] : [testLibrary("StaticEntryPoint", [], path: "Tests/Harness/StaticEntryPoint/Sources")]
 
 /// What tests need to run commands.
 let commands: [Target.Dependency] =
@@ -314,29 +318,37 @@ let testTargets: [Target] = [
     library(
         "NodeTesting",
         ["CLinux", "ClusterAPI", "Convergence", "Core", "HTTP", "NodeOS", "NodeTasks", "StateStore", system],
-        path: "Tests/NodeTesting"
+        path: "Tests/Fakes/NodeTesting"
     ),
-    library("EtcdSimulation", ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"], path: "Tests/EtcdSimulation"),
-    program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser], path: "Tests/SimulateEtcd"),
-    testLibrary("TurnTesting", ["Core", "KubeAPI", "NodeAPI", "Turns"]),
-    testLibrary("TestSupport", ["NodeTesting", subprocess, system]),
-    testLibrary("CommandTesting", commands + ["NodeTesting", "TestSupport", "TurnTesting"]),
-    tests("ClusterAPI", ["Core", "NodeAPI", "Operations"], resources: [.copy("Golden")]),
-    tests("HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
-    tests("PKI", [subprocess, system]),
-    tests("StateStore", ["ClusterAPI", "Core", "ObjectStores", subprocess, system]),
+    library(
+        "EtcdSimulation",
+        ["ClusterAPI", "Core", "EtcdManager", "NodeTesting"],
+        path: "Tests/Fakes/EtcdSimulation"
+    ),
+    program("SimulateEtcd", ["EtcdManager", "EtcdSimulation", argumentParser], path: "Tests/Fakes/SimulateEtcd"),
+    testLibrary("TurnTesting", ["Core", "KubeAPI", "NodeAPI", "Turns"], path: "Tests/Fakes/TurnTesting"),
+    testLibrary("TestSupport", ["NodeTesting", subprocess, system], path: "Tests/Harness/TestSupport"),
+    testLibrary(
+        "CommandTesting",
+        commands + ["NodeTesting", "TestSupport", "TurnTesting"],
+        path: "Tests/Harness/CommandTesting"
+    ),
+    tests("Operator/ClusterAPI", ["Core", "NodeAPI", "Operations"], resources: [.copy("Golden")]),
+    tests("Shared/HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
+    tests("Shared/PKI", [subprocess, system]),
+    tests("Shared/StateStore", ["ClusterAPI", "Core", "ObjectStores", subprocess, system]),
     tests(
-        "ObjectStores",
+        "Shared/ObjectStores",
         ["ClusterAPI", "Core", "EtcdManager", "EtcdRecords", "HTTP", "StateStore", crypto, subprocess, system]
     ),
-    tests("NodeOS", ["CSystemd", "Core", "HostFiles", "NodeProtocols", "Processes", subprocess, system]),
+    tests("Machine/NodeOS", ["CSystemd", "Core", "HostFiles", "NodeProtocols", "Processes", subprocess, system]),
     tests(
         "NodeTasks",
         ["ClusterAPI", "Convergence", "Core", "NodeOS", "PKI", system],
         resources: [.copy("Golden")]
     ),
     tests(
-        "NodeBuilders",
+        "Machine/NodeBuilders",
         ["ClusterAPI", "Convergence", "Core", "NodeOS", "NodeTasks", "PKI", "StateStore", system],
         resources: [.copy("Golden")]
     ),
@@ -347,27 +359,27 @@ let testTargets: [Target] = [
             "NodeTasks", "PKI", "Peers", "Platform", "StateStore", "TurnTesting", "Turns", argumentParser, system,
         ]
     ),
-    tests("Turns", ["Core", "KubeAPI", "NodeAPI", "TurnTesting"]),
-    tests("KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
-    tests("Discovery", ["ClusterAPI", "StateStore", system]),
-    tests("Addons", ["Core", "KubeAPI", "PKI"]),
+    tests("Shared/Turns", ["Core", "KubeAPI", "NodeAPI", "TurnTesting"]),
+    tests("Shared/KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
+    tests("Machine/Discovery", ["ClusterAPI", "StateStore", system]),
+    tests("Machine/Addons", ["Core", "KubeAPI", "PKI"]),
     tests(
-        "EtcdManager",
+        "Machine/EtcdManager",
         [
             "ClusterAPI", "Core", "EtcdRecords", "EtcdSimulation", "HTTP", "NodeOS", "NodeTasks", "PKI", "StateStore",
             subprocess, system,
         ],
         resources: [.copy("Golden")]
     ),
-    tests("CloudObjects", ["Convergence", "Core"]),
-    tests("KnownPlatforms", ["ClusterAPI", "Core", "Platform", system] + machines),
+    tests("Operator/CloudObjects", ["Convergence", "Core"]),
+    tests("Machine/KnownPlatforms", ["ClusterAPI", "Core", "Platform", system] + machines),
     tests(
         "Clouds",
         commands + ["CommandTesting"],
-        exclude: (["GCE"] + ticketClouds).flatMap { ["\($0)/server", "\($0)/other-clients"] } + ["OpenStack/real"]
+        exclude: (["GCE"] + ticketClouds).map { "\($0)/other-clients" }
     ),
-    tests("Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
-    tests("Operations", commands + ["CommandTesting", "TurnTesting"]),
+    tests("Operator/Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
+    tests("Operator/Operations", commands + ["CommandTesting", "TurnTesting"]),
     tests(
         "Protokube",
         [

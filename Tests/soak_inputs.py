@@ -9,7 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 CASE = re.compile(r'Tests/e2e/(?:cases|soak|conformance)/([^/]+)/')
-SWIFT_MODULE = re.compile(r'Tests/(\w+Tests)/(?:.*\.swift$|Golden/)')
+SWIFT_MODULE = re.compile(r'Tests/(?:\w+/)?(\w+Tests)/(?:.*\.swift$|Golden/)')
 UNTESTED = re.compile(r'.*\.md$|.*\.docc/|docs/|bench/|Tests/(areas|cis/|fuzz/|docs/(elsewhere|error-))|\.ci/|\.git|LICENSE$')
 PATHS = {words[0]: tuple(words[1:]) for line in (ROOT / 'Tests/areas').read_text().splitlines() if (words := line.split('#')[0].split())}
 AREAS = [name for name in PATHS if name != '-']
@@ -49,6 +49,10 @@ def cases_in(area):
 @functools.cache
 def swift_files_in(area):
     return [name for name, text in contents().items() if SWIFT_MODULE.match(name) and f'.tier(.{area})'.encode() in text]
+
+
+def module_of(name):
+    return SWIFT_MODULE.match(name)[1]
 
 
 def commands_in(page):

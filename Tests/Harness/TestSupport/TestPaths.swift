@@ -25,7 +25,7 @@ public enum TestPaths {
 
     /// The command that runs a script in `Tests/servers`.
     public static func server(_ name: String) -> [String] {
-        let tests = FilePath(#filePath).removingLastComponent().removingLastComponent()
+        let tests = FilePath(#filePath).removingLastComponent().removingLastComponent().removingLastComponent()
         return [pythonPrograms.appending("python").string, tests.appending("servers/\(name)").string]
     }
 }

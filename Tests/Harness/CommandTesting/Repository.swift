@@ -3,5 +3,5 @@ import Foundation
 
 /// A path in this repository.
 func inRepository(_ path: String) -> String {
-    URL(fileURLWithPath: #filePath).appendingPathComponent("../../../\(path)").standardized.path
+    URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../\(path)").standardized.path
 }

@@ -39,7 +39,7 @@ struct MonitoringTests {
             return "|`\(metric.name)\(labels)`|\(metric.help)|\n"
         }
         let text = try page("monitoring").components(separatedBy: head)[0] + head + rows.joined()
-        try Golden.check(text, "../../../../docs/operate/monitoring.md")
+        try Golden.check(text, "../../../../../docs/operate/monitoring.md")
     }
 
     @Test(arguments: [-1.0, 29, 31, 89, 91]) func validateWarnsWhenTheAlertsDo(days: Double) {
