@@ -164,6 +164,9 @@ final class AgentScene: MemberHost {
     func setAside(_ kind: DisplacedData) {
         act("set aside \(kind.rawValue)") { $0.volume = .mounted(note: $0.volume.note, hasData: false) }
     }
+    func setAsideDamaged() {
+        act("set aside damaged") { $0.volume = .mounted(note: $0.volume.note, hasData: false) }
+    }
     func lay(backup: String, for start: EtcdStart) {
         act("lay \(backup)") { $0.volume = .mounted(note: $0.volume.note, hasData: true) }
     }

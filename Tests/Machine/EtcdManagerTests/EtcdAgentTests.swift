@@ -186,6 +186,19 @@ import Testing
         #expect(scene.acts.first == "set aside replaced" && scene.isRunning)
     }
 
+    @Test func damagedDataPushesOutNoDataThatHasServed() async throws {
+        let scene = try await AgentScene(["a", "b", "c"], data: "3.5.21", cluster: "3.5.21", process: .stopped)
+        var note = try #require(scene.note)
+        note.damage = "walpb: crc mismatch"
+        scene.write(note)
+        try await scene.change { record in
+            record.members["a"] = MemberRecord(incarnation: 4, state: .joining, etcdID: 4, machine: "m")
+            record.operation = .join(member: "a")
+        }
+        try await scene.tick("3.5.21", ["a", "b", "c"])
+        #expect(scene.acts.filter { $0.hasPrefix("set aside") } == ["set aside damaged"])
+    }
+
     /// It was written by another release of this program, or by hand.
     @Test func aReportThatCannotBeUnderstoodIsWrittenAnew() async throws {
         let scene = try await AgentScene(data: "3.5.21", cluster: "3.5.21", process: .stopped)
