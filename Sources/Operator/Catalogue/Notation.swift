@@ -19,6 +19,8 @@ struct Placeholder {
 
     /// The first placeholder in a text: its range with the braces, and what stands between them.
     static func first(in text: Substring) -> (range: Range<String.Index>, content: Substring)? {
+        // Few texts have one, and a search for a byte is much faster.
+        guard text.utf8.contains(UInt8(ascii: "$")) else { return nil }
         guard let start = text.firstRange(of: "${"), let end = text[start.upperBound...].firstIndex(of: "}") else {
             return nil
         }

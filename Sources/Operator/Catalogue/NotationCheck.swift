@@ -50,6 +50,7 @@ struct NotationCheck {
     }
 
     private func faults(inText text: String) -> [String] {
+        guard text.utf8.contains(UInt8(ascii: "$")) else { return [] }
         var found: [String] = []
         var rest = text[...]
         while let (range, content) = Placeholder.first(in: rest) {

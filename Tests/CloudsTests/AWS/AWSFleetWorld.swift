@@ -71,7 +71,9 @@ struct AWSFleetWorld: World {
             hooks.add((arguments + [variables["KOPSLITE_SUCCESSOR"] ?? "-"]).joined(separator: " "))
             return 0
         }
-        let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
+        let code = await Runner(context: context, parse: ParsedCommands.parse).run(
+            line.split(separator: " ").map(String.init)
+        )
         try? await wire.inform()
         return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
     }

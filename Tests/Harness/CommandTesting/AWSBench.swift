@@ -143,7 +143,9 @@ struct AWSBench: World {
         wire.startCommand()
         let transcript = Transcript()
         let context = CommandContext(world: self, console: transcript.console()) { _ in Array(input.utf8) }
-        let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
+        let code = await Runner(context: context, parse: ParsedCommands.parse).run(
+            line.split(separator: " ").map(String.init)
+        )
         return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
     }
 

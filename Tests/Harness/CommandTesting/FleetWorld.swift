@@ -61,7 +61,9 @@ struct FleetWorld: World {
             hooks.add((arguments + [variables["KOPSLITE_COST"] ?? ""]).joined(separator: " "))
             return hookStatus
         }
-        let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
+        let code = await Runner(context: context, parse: ParsedCommands.parse).run(
+            line.split(separator: " ").map(String.init)
+        )
         return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
     }
 

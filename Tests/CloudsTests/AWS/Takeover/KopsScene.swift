@@ -73,7 +73,9 @@ struct KopsScene: Sendable {
     func run(_ line: String, before interfere: @escaping Interference = { _ in }) async -> Bench.Result {
         let transcript = Transcript()
         let context = CommandContext(world: Process(self, interfere), console: transcript.console()) { _ in [] }
-        let code = await Runner(context: context).run(line.split(separator: " ").map(String.init))
+        let code = await Runner(context: context, parse: ParsedCommands.parse).run(
+            line.split(separator: " ").map(String.init)
+        )
         return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
     }
 
