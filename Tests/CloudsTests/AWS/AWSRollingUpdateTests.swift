@@ -127,6 +127,23 @@ struct AWSRollingUpdateTests {
         }
     }
 
+    @Test("a resumed update deletes no machine whose successor has frozen during its trial")
+    func frozenSuccessor() async throws {
+        try await AWSBench.run { bench in
+            let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 2)
+            await world.fleet.pretend(trials: Fleet.Trials(ticks: 16, killsAtEarlyDrain: true))
+            #expect(await world.run(Self.workers).code != 0)
+            let drained = try #require(await world.fleet.drainedEarly.first)
+            await world.fleet.freezeTrials()
+            await world.fleet.pretend(trials: Fleet.Trials(ticks: 16))
+            await world.fleet.kill(after: .max)
+            let result = await world.run("\(Self.roll) --instance-group nodes")
+            #expect(result.code == 1, "\(result.text)")
+            #expect(await world.verbs == ["launch", "delete", "launch"])
+            #expect(await world.fleet.nodes[drained]?.isCordoned == false)
+        }
+    }
+
     @Test("the CLI may be killed before any of its changes, and a detached machine is never forgotten")
     func killed() async throws {
         try await AWSBench.run { bench in

@@ -42,6 +42,8 @@ actor Fleet: MachineControl, KubernetesAPI {
         var reportsFirstPass = true
         /// The ticks of their trials after which the kubelets of some machines die.
         var deaths: [String: Int] = [:]
+        /// Whether the CLI is killed once it has cordoned a node during a trial.
+        var killsAtEarlyDrain = false
     }
 
     struct Node {
@@ -103,6 +105,14 @@ actor Fleet: MachineControl, KubernetesAPI {
     func pretend(trials: Trials) { self.trials = trials }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
+
+    /// Stops the machines that are on trial, which then report no verdict.
+    func freezeTrials() {
+        for (name, machine) in machines where machine.isOnTrial {
+            machines[name]?.isReady = false
+            machines[name]?.trialLeft = .max / 2
+        }
+    }
 
     /// Every request of the CLI passes here.
     func admit(isChange: Bool) throws {
@@ -344,6 +354,7 @@ actor Fleet: MachineControl, KubernetesAPI {
         if let value = patch["spec"]?["unschedulable"] { nodes[name]?.isCordoned = value == .bool(true) }
         if patch["spec"]?["unschedulable"] == JSONValue.bool(true), isAnotherOnTrial(than: name) {
             drainedEarly.append(name)
+            if trials.killsAtEarlyDrain { changesLeft = 0 }
         }
         mostCordoned = max(mostCordoned, nodes.values.count { $0.isCordoned })
         for (key, value) in patch["metadata"]?["annotations"]?.object ?? [:] {

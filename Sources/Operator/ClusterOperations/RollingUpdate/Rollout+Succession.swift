@@ -56,7 +56,11 @@ extension Rollout {
     func settle(_ group: RolloutPlan.Group) async throws {
         guard published.launcher.launchesSuccessors else { return }
         guard group.cost == .replace || !group.spares.isEmpty || !departed(from: group).isEmpty else { return }
-        let onTrial = group.machines.filter { $0.isHealthy && !$0.isProven && !$0.needsUpdate }.map(\.name)
+        let unproven = group.machines.filter { !$0.isProven && !$0.needsUpdate }
+        // A cordoned machine waits for nobody's health, so it would be deleted beside a successor that has died.
+        let hasEarlyDrain = group.machines.contains { lease.record.turns[$0.name]?.isDrainedEarly == true }
+        if hasEarlyDrain, !unproven.allSatisfy(\.isHealthy) { await overlap.takeBackDrains() }
+        let onTrial = unproven.filter { $0.isHealthy || hasEarlyDrain }.map(\.name)
         var new: [String] = []
         let complete = polling("instance group \(group.name) did not get its machines") { [self] in
             let (members, vacancy) = try await look(at: group.name)

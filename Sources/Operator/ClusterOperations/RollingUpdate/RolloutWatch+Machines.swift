@@ -133,6 +133,20 @@ extension RolloutWatch {
         return reason == nil
     }
 
+    /// Throws if a machine that has passed its probes has lost its Node's readiness, since a frozen one reports no fault.
+    func refuseUnready(_ machine: String) async throws {
+        var isReady = true
+        _ = try await asking { drain in
+            isReady = try await drain.node(machine)?.isReady == true
+            return nil
+        }
+        guard !isReady else { return }
+        throw CommandFailure(
+            "\(machine) has failed its trial: its Node is no longer ready",
+            remedy: "find the cause, and then run this command again: kopslite validate cluster \(cluster.name)"
+        )
+    }
+
     /// Why a machine is not done yet; `nil` if it is.
     private func obstacle(of machine: String) async throws -> String? {
         let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store, machine: machine)

@@ -6,10 +6,17 @@ import Core
 
 /// Lets a worker's trial go on beside the next drain in its lane, which unlike a deletion can be taken back.
 final class TrialOverlap {
+    /// What is left of a turn whose machine has passed its probes once.
+    private struct Trial {
+        let machine: String
+        let rest: RolloutStep
+        var reason = "it has yet to stay up"
+    }
+
     private let watch: RolloutWatch
     private let observer: any RolloutObserver
-    /// What is left of the turns whose machines have passed their probes once, by lane.
-    private var trials: [Int: RolloutStep] = [:]
+    /// By lane.
+    private var trials: [Int: Trial] = [:]
     /// The groups of which a machine has passed its whole trial in this run.
     private var proven: Set<String> = []
 
@@ -21,12 +28,16 @@ final class TrialOverlap {
     /// Advances the trials and the turns, until both are done.
     func beside(_ turns: RolloutStep) -> RolloutStep {
         RolloutStep { [self] in
-            var reasons: [String] = []
             for (lane, trial) in trials.sorted(by: { $0.key < $1.key }) {
-                if let reason = try await trial.advance() { reasons.append(reason) } else { trials[lane] = nil }
+                guard let reason = try await trial.rest.advance() else {
+                    trials[lane] = nil
+                    continue
+                }
+                trials[lane]?.reason = reason
+                try await watch.refuseUnready(trial.machine)
             }
             if let reason = try await turns.advance() { return reason }
-            return trials.isEmpty ? nil : reasons.first ?? "a machine is on trial"
+            return trials.min { $0.key < $1.key }?.value.reason
         }
     }
 
@@ -62,15 +73,15 @@ final class TrialOverlap {
             // From now on it has to be ready for a drain to begin, and its fault stops the update at once.
             watch.busy.remove(name)
             watch.updated.insert(name)
-            trials[lane] = trial
-            observer.progress("\(name) has passed its probes once; nothing is deleted or restarted during its trial")
+            trials[lane] = Trial(machine: name, rest: trial)
+            observer.progress("\(name) has passed its probes once; the next machine may be drained during its trial")
             return nil
         }
     }
 
     /// Waits until the lane has no machine on trial.
     func untilTrialIsOver(in lane: Int) -> RolloutStep {
-        RolloutStep { [self] in trials[lane] == nil ? nil : "the last machine is still on trial" }
+        RolloutStep { [self] in trials[lane].map { "\($0.machine) is still on trial: \($0.reason)" } }
     }
 
     /// Takes the steps of a drain, and then waits until the machine may be deleted or restarted.

@@ -78,13 +78,15 @@ import Testing
         try await expectSafety(of: change, in: world)
     }
 
-    @Test(arguments: [Change.replacement, .surge])
-    func aSuccessorThatDiesAfterTwentySecondsCostsNoMachine(change: Change) async throws {
+    /// In the long trial, the machine never gets to report its fault.
+    @Test(arguments: [(Change.replacement, 44), (.surge, 44), (.replacement, 120)])
+    func aSuccessorThatDiesAfterTwentySecondsCostsNoMachine(change: Change, ticks: Int) async throws {
         let successor = change == .surge ? "nodes-2b" : "nodes-2"
         let next = change == .surge ? "nodes-2" : "nodes-3"
-        let (world, line) = try await scene(change, Fleet.Trials(ticks: 44, deaths: [successor: 40]))
+        let (world, line) = try await scene(change, Fleet.Trials(ticks: ticks, deaths: [successor: 40]))
         let result = await world.run(line)
         #expect(result.code == 1 && result.notes.contains("\(successor) has failed"), "\(result.text)")
+        #expect(await world.fleet.machines[successor]?.trialLeft ?? 0 >= ticks - 44, "the update has waited")
         #expect(await world.fleet.drainedEarly == [next])
         #expect(await world.fleet.log.last == "launch \(successor)")
         let node = try #require(await world.fleet.nodes[next])
