@@ -19,8 +19,10 @@ struct InputsRun {
     let options: ConvergeOptions
     /// The digests of the files that the machine's image was baked with, by name.
     var baked: [String: String] = [:]
-    /// Whether the downloads are tasks beside the others, and what no pod needs comes last or is left to ``DeferredPackages``.
+    /// Whether the downloads are tasks beside the others, and what no pod needs comes last.
     var isFirstBoot = false
+    /// Whether the packages that no pod needs are left to ``DeferredPackages``.
+    var defersPackages = false
 
     static func list(
         _ tasks: [any NodeTask],
@@ -74,7 +76,7 @@ struct InputsRun {
         }
         if !isFirstBoot { try await fetch(assets) }
         var tasks = try NodeGraph.tasks(for: inputs)
-        if isFirstBoot { tasks = try DeferredPackages.removed(from: tasks, of: config) }
+        if defersPackages { tasks = try DeferredPackages.removed(from: tasks, of: config) }
         if request.expected == nil, try await NodeStage(on: node) == .new {
             tasks = FirstImages.ordering(tasks, of: config, baked: baked)
         }

@@ -108,7 +108,13 @@ struct NodeRun {
             run.baked = try await ImageReceipt.read(on: node)?.assets ?? [:]
         }
         // Whoever has seen a plan gets just its tasks.
-        run.isFirstBoot = sealed == nil && loader.stage == .new && !isAttended && run.request.expected == nil
+        let mayDefer = !isAttended && run.request.expected == nil
+        run.isFirstBoot = sealed == nil && loader.stage == .new && mayDefer
+        // A first run that is retried has sealed its inputs already.
+        let startsPackages = loader.stage == .new && mayDefer
+        // In doubt, this run installs them itself.
+        let arePackagesUnderWay = run.isFirstBoot ? false : (try? await DeferredPackages.isUnderWay(on: node)) == true
+        run.defersPackages = startsPackages || mayDefer && arePackagesUnderWay
 
         let former = sealed?.boot == boot ? sealed : nil
         let trial = SettingsTrial(of: outcome.inputs, after: former?.config, with: run)
@@ -159,7 +165,7 @@ struct NodeRun {
                 try await check(&result, of: inputs, at: loader.stage, by: trial)
                 if outcome.obstacle?.code != TrialCode.waiting { result.warning = try await trial.gate.settle() }
             }
-            if result.failure == nil, run.isFirstBoot {
+            if result.failure == nil, startsPackages, !arePackagesUnderWay {
                 let limit = DeferredPackages.runLimit - start.duration(to: ContinuousClock.now)
                 result = try await installLastPackages(of: inputs, with: run, waitingUpTo: limit) ?? result
             }
@@ -187,6 +193,7 @@ struct NodeRun {
         if try await packages.delegate(with: SubprocessRunner(), waitingUpTo: limit) { return nil }
         var run = run
         run.isFirstBoot = false
+        run.defersPackages = false
         let result = RunResult(try await run.apply(inputs), of: inputs)
         return result.failure == nil ? nil : result
     }

@@ -111,7 +111,10 @@ struct Baseline: Codable, Equatable {
         try await baseline.write(on: node)
         let result = try await run()
         try await baseline.notePackages(on: node)
-        try await baseline.write(on: node)
+        // The deferred packages are installed beside other runs, whose notes must stay.
+        var latest = try await read(on: node) ?? baseline
+        latest.packages.formUnion(baseline.packages)
+        try await latest.write(on: node)
         return result
     }
 
