@@ -22,7 +22,7 @@ struct GetTimings: ContextCommand {
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
             try nameOption.resolve(clusterName, in: context)
         )
-        let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
+        let board = try await StatusBoard.read(of: cluster.name, in: repository.store, withSpans: true)
         let ready = try await readyTimes(of: cluster, repository, context)
         let machines = try await context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
             .inventory(

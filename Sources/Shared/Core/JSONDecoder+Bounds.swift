@@ -17,6 +17,7 @@ extension JSONDecoder {
 
     private static func isBounded(_ value: Any) -> Bool {
         switch value {
+        case is String: true
         case let number as Double: number.magnitude <= 0x1p48
         case let number as Int: isBounded(Double(number))
         case let number as Int64: isBounded(Double(number))

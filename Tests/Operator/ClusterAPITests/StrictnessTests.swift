@@ -259,6 +259,9 @@ struct RoundTripTests {
         )
         #expect(try AgentStatus(parsing: status.encoded()) == status)
         #expect(try AgentStatus(parsing: [UInt8](JSONEncoder().encode(status))) == status)
+        var lean = status
+        lean.spans = []
+        #expect(try AgentStatus(parsing: status.encoded(), withSpans: false) == lean)
         #expect(throws: (any Error).self) { try AgentStatus(parsing: Array("{}".utf8)) }
     }
 }

@@ -17,15 +17,18 @@ package struct StatusBoard: Sendable, Equatable {
     }
 
     /// Reads all reports, or those of one machine, skipping those that are deleted meanwhile.
+    ///
+    /// Only a chart needs the spans, which take most of the time to decode.
     package static func read(
         of cluster: String,
         in store: any StateStore,
-        machine: String? = nil
+        machine: String? = nil,
+        withSpans: Bool = false
     ) async throws -> StatusBoard {
         let layout = ClusterLayout(clusterName: cluster)
         let keys = try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
             .filter { $0.parts.last?.hasSuffix(".json") == true && $0.parts.last != DriftBoard.name }
-        let batch = try await ReportBatch.read(keys, of: layout, in: store)
+        let batch = try await ReportBatch.read(keys, of: layout, in: store, withSpans: withSpans)
         // If no report can be read, the reader's own access is the likelier cause.
         if let refusal = batch.refusal, batch.reports.isEmpty { throw StoreError.refused(refusal) }
         let reports = batch.reports.sorted { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
@@ -84,14 +87,19 @@ private struct ReportBatch: Sendable {
     static func read(
         _ keys: [StoreKey],
         of layout: ClusterLayout,
-        in store: any StateStore
+        in store: any StateStore,
+        withSpans: Bool
     ) async throws -> ReportBatch {
-        guard keys.count > least else { return try await readInOrder(keys, of: layout, in: store) }
+        guard keys.count > least else {
+            return try await readInOrder(keys, of: layout, in: store, withSpans: withSpans)
+        }
         let size = max(least, (keys.count + width - 1) / width)
         return try await withThrowingTaskGroup(of: (Int, ReportBatch).self, returning: ReportBatch.self) { group in
             for first in stride(from: 0, to: keys.count, by: size) {
                 let share = Array(keys[first...].prefix(size))
-                group.addTask { (first, try await ReportBatch.readInOrder(share, of: layout, in: store)) }
+                group.addTask {
+                    (first, try await ReportBatch.readInOrder(share, of: layout, in: store, withSpans: withSpans))
+                }
             }
             var batches: [(Int, ReportBatch)] = []
             while let batch = try await group.next() { batches.append(batch) }
@@ -108,7 +116,8 @@ private struct ReportBatch: Sendable {
     private static func readInOrder(
         _ keys: [StoreKey],
         of layout: ClusterLayout,
-        in store: any StateStore
+        in store: any StateStore,
+        withSpans: Bool
     ) async throws -> ReportBatch {
         var batch = ReportBatch()
         for key in keys {
@@ -121,7 +130,7 @@ private struct ReportBatch: Sendable {
             }
             guard let object = found else { continue }
             // A machine's key proves only where it wrote, not whom the report claims to be from.
-            if let report = try? AgentStatus(parsing: object.bytes),
+            if let report = try? AgentStatus(parsing: object.bytes, withSpans: withSpans),
                 key == (try? layout.status(of: report.agent, on: report.instance))
             {
                 batch.reports.append(report)

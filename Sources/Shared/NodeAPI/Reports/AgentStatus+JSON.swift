@@ -8,8 +8,12 @@ extension AgentStatus {
     /// Times are ISO 8601, or seconds since 2001, the default of `JSONEncoder`.
     ///
     /// - Throws: `DecodingError` if the bytes are not a valid report.
-    public init(parsing bytes: [UInt8]) throws {
+    public init(parsing bytes: [UInt8]) throws { try self.init(parsing: bytes, withSpans: true) }
+
+    /// The same, but it can leave out the ``spans``, which take most of the time.
+    package init(parsing bytes: [UInt8], withSpans: Bool) throws {
         let decoder = JSONDecoder()
+        if let key = Self.skipsSpans, !withSpans { decoder.userInfo[key] = true }
         decoder.dateDecodingStrategy = .custom { decoder in
             let container = try decoder.singleValueContainer()
             if let seconds = try? container.decode(Double.self) { return Date(timeIntervalSinceReferenceDate: seconds) }
@@ -37,4 +41,14 @@ extension AgentStatus {
     }
 
     private static let timeStyle = Date.ISO8601FormatStyle(includingFractionalSeconds: true)
+    fileprivate static let skipsSpans = CodingUserInfoKey(rawValue: "skipsSpans")
+}
+
+extension KeyedDecodingContainer {
+    /// The synthesized decoder of ``AgentStatus`` prefers this to the generic method.
+    func decode(_ type: [AgentStatus.Span].Type, forKey key: Key) throws -> [AgentStatus.Span] {
+        let decoder = try superDecoder(forKey: key)
+        if let key = AgentStatus.skipsSpans, decoder.userInfo[key] != nil { return [] }
+        return try [AgentStatus.Span](from: decoder)
+    }
 }
