@@ -93,9 +93,18 @@ struct OptionEffectTests {
     }
 
     @Test(.tier(.integration)) func eachSampleChangesWhatTheCommandDoes() async throws {
+        try await compare(Self.all.filter { !$0.line.starts(with: ["create", "cluster"]) })
+    }
+
+    /// A debug build takes half a second to parse each of these lines.
+    @Test(.tier(.guides)) func eachSampleChangesANewCluster() async throws {
+        try await compare(Self.all.filter { $0.line.starts(with: ["create", "cluster"]) })
+    }
+
+    private func compare(_ all: [OptionSamples]) async throws {
         let local = try await OptionBench()
         let metal = try await OptionBench(onMetal: true)
-        for samples in Self.all {
+        for samples in all {
             let isEnrolling = samples.line.contains("--host")
             try await compare(samples, on: isEnrolling ? metal : local)
         }
