@@ -91,6 +91,19 @@ import Testing
         #expect(await differences(node) == [])
     }
 
+    @Test("what a run changes while the deferred packages are installed is undone too")
+    func runBesidePackages() async throws {
+        let node = try await joined()
+        let tasks: [any NodeTask] = [FileTask("/etc/later.conf", contents: "x")]
+        let graph = try NodeTaskGraph(tasks)
+        let report = try await Baseline.keep(during: [], on: node) {
+            try await Baseline.keep(during: tasks, on: node) { await graph.converge(on: node, reader: node) }
+        }
+        try #require(!report.failed, "\(report.text)")
+        try await reset(node)
+        #expect(await differences(node) == [])
+    }
+
     @Test("etcd's data, other people's containers and their files stay")
     func sparing() async throws {
         let node = try await joined()
