@@ -83,7 +83,10 @@ import Testing
         #expect(names.contains("conntrack") && !names.contains("socat") && !names.contains("ethtool"), "\(names)")
     }
 
-    @Test("kubelet waits for the images of kube-proxy's pod unless they are baked", arguments: [false, true])
+    @Test(
+        "the images of kube-proxy's pod come before kubelet and other unpacking, unless baked",
+        arguments: [false, true]
+    )
     func images(areBaked: Bool) throws {
         var inputs = inputs
         var baked: [String: String] = [:]
@@ -92,9 +95,26 @@ import Testing
             if areBaked { baked[name] = name.utf8.sha256 }
         }
         let tasks = FirstImages.ordering(try NodeGraph.tasks(for: inputs), of: inputs.config, baked: baked)
-        let needs = try NodeTaskGraph(tasks).dependencies(of: TaskID.service(KubeletBuilder.service))
-        let images: [String] = needs.map(\.name).filter { $0.hasPrefix("image:") }.sorted()
         let expected: [String] = areBaked ? [] : ["image:kube-proxy", "image:pause"]
-        #expect(images == expected)
+        let later: [TaskID] = [.service(KubeletBuilder.service), .image("kube-dns"), .archive(NodePaths.cniBinaries)]
+        for task in later {
+            let needs = try NodeTaskGraph(tasks).dependencies(of: task)
+            let images: [String] = needs.map(\.name).filter { $0.hasPrefix("image:") }.sorted()
+            #expect(images == expected, "\(task)")
+        }
+    }
+
+    @Test("a file among the CNI plugins may come before the runtime")
+    func pluginBeforeRuntime() throws {
+        var inputs = inputs
+        inputs.config.assets["kube-proxy"] = Asset(sha256: "a".utf8.sha256, sources: [], image: "example.com/proxy:1")
+        let path = NodePaths.cniBinaries.appending("own").string
+        let file: JSONValue = ["file": ["path": .string(path), "contents": "x"]]
+        inputs.config.tasks = [
+            OperatorTask(name: "file:\(path)", field: "spec.tasks", task: file, stage: .beforeRuntime)
+        ]
+        let tasks = FirstImages.ordering(try NodeGraph.tasks(for: inputs), of: inputs.config, baked: [:])
+        let needs = try NodeTaskGraph(tasks).dependencies(of: TaskID("file:\(path)"))
+        #expect(needs.contains(.archive(NodePaths.cniBinaries)))
     }
 }

@@ -10,6 +10,8 @@ package import NodeTasks
 /// and after a failure wait for at least 10 s. A control plane imports them while its API server starts.
 package enum FirstImages {
     /// The tasks, where kubelet comes after the imports; `baked` has the digests of the image's files, by name.
+    ///
+    /// What only later pods need comes after them too. It then runs in the second that kubelet is idle after its start.
     package static func ordering(
         _ tasks: [any NodeTask],
         of config: NodeConfig,
@@ -19,10 +21,17 @@ package enum FirstImages {
         let missing = ["pause", "kube-proxy"].filter { name in
             config.assets[name].map { $0.sha256 != baked[name] } ?? false
         }
+        let imports = missing.map(TaskID.image)
+        var later = Set(config.assets.keys.map(TaskID.image)).subtracting([.image("pause"), .image("kube-proxy")])
+        later.insert(.service(KubeletBuilder.service))
+        // With another pod network kubelet waits for the plugins, and a task before the runtime may put a file among them.
+        if config.network.hasExternalCNI != true, config.tasks(.beforeRuntime).isEmpty {
+            later.insert(.archive(NodePaths.cniBinaries))
+        }
         return tasks.map { task -> any NodeTask in
-            guard var kubelet = task as? ServiceTask, kubelet.name == KubeletBuilder.service else { return task }
-            kubelet.after += missing.map(TaskID.image)
-            return kubelet
+            guard later.contains(task.id), var waiting = task as? any DeclaredTask else { return task }
+            waiting.after += imports
+            return waiting
         }
     }
 }
