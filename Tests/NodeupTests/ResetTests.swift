@@ -104,6 +104,21 @@ import Testing
         #expect(await differences(node) == [])
     }
 
+    @Test(
+        "what protokube keeps to go back from a change or from damage is removed",
+        arguments: [
+            "/var/lib/kopslite/working-manifests/kube-apiserver.json",
+            "/var/lib/kopslite/failed-manifests/kube-apiserver.json", "/srv/etcd/settings.json",
+            "/srv/etcd/data.damaged/db",
+        ]
+    )
+    func keptByProtokube(path: String) async throws {
+        let node = try await joined()
+        await node.change { $0.put("x", at: FilePath(path)) }
+        try await reset(node)
+        #expect(await differences(node) == [])
+    }
+
     @Test("etcd's data, other people's containers and their files stay")
     func sparing() async throws {
         let node = try await joined()

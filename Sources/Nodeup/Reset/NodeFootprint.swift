@@ -30,7 +30,8 @@ enum NodeFootprint {
 
     /// Whether a name in a member's directory is etcd's or protokube's; the administrator may have added others.
     static func isEtcdData(_ name: ByteString) -> Bool {
-        ["data", "data.replaced", "data.unfinished", "identity.json"].contains(name) || name.hasSuffix(".scratch")
+        ["data", "data.damaged", "data.replaced", "data.unfinished", "identity.json", "settings.json"].contains(name)
+            || name.hasSuffix(".scratch")
     }
 
     /// The agents' own state; lists of tasks and the local cloud use the same directory.
@@ -38,11 +39,12 @@ enum NodeFootprint {
         [
             "addons", "assets", "converged", "endpoints.json", "filesystems", "formatting", "holds", "images",
             "inputs.json", "journal.jsonl",
-            "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json", "recovery",
+            "kubeadm", "manifests", "nodeup-status.json", "protokube-status.json", "recovery", "standby-ended",
         ].map { FilePath("/var/lib/kopslite").appending($0 as String) } + [
             "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip", UndoRecord.path, UndoRecord.copies,
             Fallback.path, NodePaths.spareCertificate, PendingReboot.ordered, PendingReboot.triedKernel,
-            ServedLog.directory, ChangeGate.path, NodeupUpgrade.state,
+            ServedLog.directory, ChangeGate.path, NodeupUpgrade.state, NodePaths.workingManifests,
+            NodePaths.failedManifests, WarmStart.marker,
         ]
 
     static let controlPlaneFiles: [FilePath] =
