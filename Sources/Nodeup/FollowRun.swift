@@ -6,6 +6,7 @@ import NodeBuilders
 import NodeOS
 import StateStore
 import SystemPackage
+import Turns
 
 /// Checks whether this machine has to follow a new generation.
 ///
@@ -19,9 +20,17 @@ struct FollowRun: Sendable {
         var began: Date
     }
 
+    /// When the store was last read, and when it last had something else.
+    private struct Look: Codable {
+        var found: String
+        var time: Date
+        var timeBefore: Date?
+    }
+
     static let service = NodeupService.name
     /// The last attempt; below `/run`, because nodeup.service runs at every boot anyway.
     static let memory: FilePath = "/run/kopslite/follow.json"
+    private static let lastLook: FilePath = "/run/kopslite/look.json"
 
     let node: any NodeWriter
     let open: @Sendable (String) throws -> any StateStore
@@ -39,6 +48,7 @@ struct FollowRun: Sendable {
         let inputs = try await SealedInputs.required(on: node, by: "follow", for: "there is no cluster to follow")
         let lookup = try await look(inputs)
         await FollowNote.keep(nil, on: node)
+        if inputs.config.hasSeveralControlPlanes { await noteLook(finding: lookup.found) }
         let last = try? JSONDecoder().decode(Attempt.self, from: Data(try await node.read(Self.memory)))
         var status = try? AgentStatus(parsing: try await node.read(StatusReporter.journal))
         // Another run would only repeat this warning, until the machine's name servers change.
@@ -47,7 +57,7 @@ struct FollowRun: Sendable {
         {
             status?.failure = nil
         }
-        let isAnnounced = await status?.failedGeneration == nil ? true : ChangeGate.isSettled(on: node)
+        let isAnnounced = await status?.failedGeneration == nil ? true : MachineGateSite.note(on: node).isSettled
         let isReported = try await node.status(of: StatusPublisher.owed) == nil && isAnnounced
         guard Self.isDue(lookup, status: status, isReported: isReported, last: last, at: now()),
             try await !isTrying(lookup, last)
@@ -59,6 +69,25 @@ struct FollowRun: Sendable {
             try await node.changeUnit(Self.service, .restart)
         } catch let failure as Failure where ["unit-failed", "unit-timeout"].contains(failure.code) {}
         return lookup.text
+    }
+
+    /// When a control plane has last found another generation than that of a manifest; `nil` if not in this boot.
+    static func lastLook(before manifest: String, on node: any NodeReader) async -> Date? {
+        await look(on: node).flatMap { $0.found == manifest ? $0.timeBefore : $0.time }
+    }
+
+    private static func look(on node: any NodeReader) async -> Look? {
+        try? await JSONDecoder().decode(Look.self, from: Data(node.read(lastLook)))
+    }
+
+    /// Without this note, the time of a generation's publication decides whether it is older than an outage.
+    private func noteLook(finding found: String) async {
+        let look = Look(found: found, time: now(), timeBefore: await Self.lastLook(before: found, on: node))
+        try? await node.write(
+            [UInt8](JSONEncoder().encode(look)),
+            to: Self.lastLook,
+            attributes: FileAttributes(mode: 0o600)
+        )
     }
 
     /// Withdraws the verdict of a monitor that no longer runs.

@@ -44,10 +44,11 @@ struct InputsRun {
         }
     }
 
-    /// Fills the cache for some inputs, without sealing them.
-    func download(_ inputs: NodeInputs) async throws {
-        await reporter.enter(.downloading, "\(inputs.config.assets.count) assets", inputs: inputs)
-        let assets = try await Downloads.needed(by: inputs.config, besides: baked, on: node)
+    /// Fills the cache for some inputs and a new nodeup, without sealing them or reporting their generation.
+    func download(_ inputs: NodeInputs, and nodeup: Asset?) async throws {
+        await reporter.enter(.downloading, "\(inputs.config.assets.count) assets")
+        var assets = try await Downloads.needed(by: inputs.config, besides: baked, on: node)
+        assets["nodeup"] = nodeup
         try await Downloads(http: CurlClient()).fetch(assets, for: inputs, from: store, to: node)
     }
 
@@ -96,6 +97,8 @@ struct InputsRun {
         let report = try await Baseline.keep(during: run.tasks.filter { !($0 is DownloadTask) }, on: node) {
             try await run.converge(request, pid: getpid(), options: options, observer: reporter)
         }
+        await FailedTasks.note(report, on: node)
+        try await UrgentWait.release(podsOf: inputs, on: node)
         guard !report.failed else { return report }
         try await undo.finish(besides: tasks, on: node)
         if let former, former.config.assets != config.assets {

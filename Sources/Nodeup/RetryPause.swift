@@ -3,6 +3,7 @@ import Core
 import FoundationEssentials
 import NodeAPI
 import NodeOS
+import Turns
 
 /// Adds a growing pause between runs that keep failing.
 ///
@@ -29,7 +30,9 @@ struct RetryPause {
     ///
     /// There is no pause if someone has converged the machine manually since.
     func keep(beforeRestart number: Int, publish: ([UInt8]) -> Void) async throws {
-        let length = Self.length(beforeRestart: number)
+        var length = Self.length(beforeRestart: number)
+        // A place in a wave is lost after three minutes, and other machines wait for it until then.
+        if await !MachineGateSite.note(on: node).isSettled { length = min(length, .seconds(45)) }
         let last = try? AgentStatus(parsing: await node.read(StatusReporter.journal))
         guard length > .zero, last?.phase != .converged else { return }
         if let last, let report = await StatusReporter.note(status(after: last, length), on: node) { publish(report) }

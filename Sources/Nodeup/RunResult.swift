@@ -3,6 +3,7 @@ import Convergence
 import Core
 import NodeAPI
 import NodeBuilders
+import Turns
 
 /// How a run for a cluster has ended.
 struct RunResult: Sendable {
@@ -17,6 +18,10 @@ struct RunResult: Sendable {
     var isRolledBack = false
     /// Whether the machine has neither passed nor failed what the run has waited for.
     var isUndecided = false
+    /// How the machine has fared with its settings.
+    var standing = UrgentStep.Standing.pending
+    /// Whether a newer generation has come meanwhile.
+    var isSuperseded = false
 
     /// Why the command fails, besides the tasks in its report.
     ///

@@ -64,6 +64,7 @@ struct Run: Sendable {
         async let _ = copying.run()
         let keeping = BackgroundQueue()
         async let _ = keeping.run()
+        let outage = await OutageRecord(on: node) { Date() }
         let reported = ReportedRun(node: node, clusterState: clusterState, clock: clock, log: log, devices: devices)
         let watched = LocalAPIServer(nodeState: nodeState, http: http)
         let watches = ClusterWatches { try await watched.client() }
@@ -103,7 +104,7 @@ struct Run: Sendable {
             let address = blueprint.apiAddress == nil ? [] : addressSteps(found, keeper, recess, places)
             // The machine that holds the API address decides; without such an address, every machine does.
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
-            let server = StaticPodSteps(of: self, reporter: reporter, etcd: places, recess: recess)
+            let server = StaticPodSteps(of: self, reporter: reporter, etcd: places, recess: recess, outage: outage)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
             let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
             let publishing: [any Step] =
@@ -227,7 +228,8 @@ struct Run: Sendable {
                     turn: turn,
                     identity: boot.instance,
                     address: boot.address,
-                    now: now
+                    now: now,
+                    isUrgent: { [node] in try await NodeState(node: node).inputs().urgency != nil }
                 ),
                 exits: EtcdExits(of: name, runner: runner)
             )

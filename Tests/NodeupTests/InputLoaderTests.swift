@@ -48,26 +48,36 @@ import Testing
             try await publish(config, lock: lock)
         }
 
-        func publish(_ config: NodeConfig, lock: AssetLock? = nil, signers: [SigningKey]? = nil) async throws {
+        func publish(
+            _ config: NodeConfig,
+            lock: AssetLock? = nil,
+            signers: [SigningKey]? = nil,
+            urgency: Urgency? = nil
+        ) async throws {
             var config = config
             config.secrets = ["login"]
             var objects = ["nodes/nodes.json": try [UInt8](JSONEncoder().encode(config))]
             if let lock { objects[AssetLock.objectName] = try [UInt8](JSONEncoder().encode(lock)) }
             let reader = GenerationReader(store: store, layout: layout, trust: HeadTrust(keyring.trust))
-            try await GenerationWriter(
+            var writer = GenerationWriter(
                 store: store,
                 layout: layout,
                 signers: signers ?? keyring.signing,
                 author: "a@b"
-            ).publish(objects: objects, previous: try await reader.head(), message: "m", now: InputLoaderTests.now)
+            )
+            writer.urgency = urgency
+            try await writer.publish(
+                objects: objects,
+                previous: try await reader.head(),
+                message: "m",
+                now: InputLoaderTests.now
+            )
         }
 
         func acquire(
             _ sealed: NodeInputs? = nil,
             key: ReaderKey? = nil,
-            at time: Date = InputLoaderTests.now,
-            stage: NodeStage = .new,
-            isAttended: Bool = false
+            at time: Date = InputLoaderTests.now
         ) async throws -> InputLoader.Outcome {
             let key = try key ?? keyring.key(of: .node)
             // With the permissions of a worker, and no others.
@@ -77,9 +87,7 @@ import Testing
                 store: RestrictedStore(store, to: access),
                 facts: fixture.inputs.facts,
                 readerKey: { key },
-                now: { time },
-                stage: stage,
-                isAttended: isAttended
+                now: { time }
             ).run(sealed: sealed, clock: SimulatedClock())
         }
     }
@@ -186,29 +194,6 @@ import Testing
         #expect(try await scene.acquire(sealed).inputs.secrets == ["login": [2]])
     }
 
-    static let changes:
-        [(to: String, runtime: ContainerRuntime, stage: NodeStage, isAttended: Bool, isFollowed: Bool)] = [
-            ("1.30.9", .containerd, .serving, false, true), ("1.31.0", .containerd, .serving, false, false),
-            ("1.31.0", .containerd, .serving, true, true), ("1.31.0", .containerd, .booted, false, true),
-            ("1.30.6", .docker, .serving, true, false), ("1.30.6", .docker, .booted, true, false),
-            ("1.30.6", .docker, .new, false, true), ("1.31.0", .containerd, .rebooted, false, false),
-        ]
-
-    /// The machine stays entirely as it is, and reports how to make it follow.
-    @Test(.tier(.integration), arguments: changes) func whatPodsWouldNotSurviveWaitsForAnOperator(
-        _ change: (to: String, runtime: ContainerRuntime, stage: NodeStage, isAttended: Bool, isFollowed: Bool)
-    ) async throws {
-        let scene = try await Scene()
-        let sealed = try await scene.acquire().inputs
-        var config = scene.fixture.inputs.config
-        config.kubernetesVersion = change.to
-        config.containerRuntime = change.runtime
-        try await scene.publish(config)
-        let outcome = try await scene.acquire(sealed, stage: change.stage, isAttended: change.isAttended)
-        #expect(outcome.obstacle?.code == (change.isFollowed ? nil : "waits-for-operator"))
-        #expect((outcome.inputs == sealed) == !change.isFollowed)
-    }
-
     @Test func aMachineThatWaitsForItsDrainGetsTheNextKubeProxy() async throws {
         let scene = try await Scene()
         let sealed = try await scene.acquire().inputs
@@ -216,10 +201,32 @@ import Testing
         let image = Asset(sha256: String(repeating: "7", count: 64), sources: ["http://a/b.tar"], image: "proxy:next")
         (config.kubernetesVersion, config.assets["kube-proxy"]) = ("1.31.0", image)
         try await scene.publish(config)
-        let held = try await scene.acquire(sealed, stage: .serving).inputs
+        let fresh = try await scene.acquire(sealed).inputs
+        let held = sealed.preloadingProxy(of: fresh)
         #expect(held.followed == sealed.followed && held.config.kubernetesVersion == sealed.config.kubernetesVersion)
         #expect(held.config.assets["next-kube-proxy"] == image)
-        #expect(try await scene.acquire(held, stage: .serving).inputs == held)
+        #expect(held.preloadingProxy(of: fresh) == held)
+    }
+
+    @Test func onlyTheSignedManifestOfAGenerationMarksItAsUrgent() async throws {
+        let scene = try await Scene()
+        let urgency = Urgency(order: ["a"])
+        try await scene.publish(scene.fixture.inputs.config, urgency: urgency)
+        let marked = try await scene.acquire().inputs
+        #expect(marked.urgency == urgency)
+        try await scene.publish(scene.fixture.inputs.config)
+        let plain = try await scene.acquire(marked).inputs
+        #expect(plain.urgency == nil)
+        let place = try scene.layout.manifest(plain.followed.number)
+        var added = try JSONValue(parsing: try #require(await scene.store.read(place)).bytes)
+        added["urgency"] = ["order": ["a"]]
+        let copied = try #require(await scene.store.read(scene.layout.manifest(marked.followed.number))).bytes
+        for forged in [try added.encoded(), copied] {
+            try await scene.store.write(forged, to: place, when: .always)
+            let outcome = try await scene.acquire(plain)
+            #expect(outcome.obstacle != nil)
+            #expect(outcome.inputs == plain)
+        }
     }
 
     @Test func aMachineKnowsWhetherItsPodsRun() async throws {

@@ -88,6 +88,17 @@ import Testing
         #expect(first.memory.value?.rollback == nil)
     }
 
+    @Test func withADamagedWayBackAMemberTriesNothingAndSaysSo() async throws {
+        let member = Member(store: store)
+        try await member.follow(1)
+        await member.node.change { $0.put("{", at: "/settings.json") }
+        #expect(try await member.follow(2) == 1)
+        #expect(member.memory.value?.rollback?.code == "way-back-damaged")
+        try await member.follow(1)
+        #expect(member.memory.value?.rollback == nil)
+        #expect(try await member.follow(2) == 1, "it can go back again")
+    }
+
     @Test func ifTheWayBackFailsTooBothErrorsAreReported() async throws {
         var member = Member(store: store)
         try await member.follow(1)

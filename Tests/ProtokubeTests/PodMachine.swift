@@ -57,6 +57,8 @@ struct PodMachine {
     /// Units of a fake node start at time zero.
     let uptime = SharedValue<Duration>()
     let etcdServes = SharedValue<Bool>()
+    /// The flags with which its API server refuses writes.
+    let refusing = SharedValue<[String]>()
     let step: APIServerStep
     let restart: APIServerRestartStep
     let pods: StaticPods
@@ -80,7 +82,12 @@ struct PodMachine {
             logs: PodLogs(node: node),
             boot: boot,
             now: elapsed,
-            isAlone: { machines == 1 }
+            isAlone: { machines == 1 },
+            writes: { [pods, refusing] in
+                let flag = try? await pods.handed(NodePaths.apiServerManifest)?.manifest["spec"]?["flag"]?.string
+                return refusing.value?.contains(flag ?? "") == true ? .refused : .work
+            },
+            reachesAPI: { await leases.answers(about: name) }
         )
         let state = APIServerRestart(now: elapsed)
         step = APIServerStep(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import KubeAPI
 import NodeBuilders
 import NodeOS
 import NodeTesting
@@ -143,8 +144,10 @@ import Turns
 
     @Test(arguments: [true, false]) func onlyATrialHasADeadline(isOnTrial: Bool) async {
         let machine = await working("a")
-        await machine.declare(Self.manifest("new"), as: "kube-apiserver")
-        if isOnTrial { _ = await code(machine.restart) }
+        if isOnTrial {
+            await machine.declare(Self.manifest("new"), as: "kube-apiserver")
+            _ = await code(machine.restart)
+        }
         await machine.run()
         let handed = await machine.handed()
         machine.server.answer(PodMachine.silent)
@@ -154,6 +157,100 @@ import Turns
         }
         #expect(await machine.flag == "old")
         #expect(await (machine.handed() == handed) != isOnTrial)
+    }
+
+    /// Lets time pass in which kubelet runs whatever it is handed, and returns the last failure of the restart.
+    @discardableResult
+    private func serve(_ machine: PodMachine, for seconds: Int) async -> Failure? {
+        var last: Failure?
+        for _ in 0..<seconds / 5 {
+            await machine.run()
+            last = await failure(machine.restart)
+            machine.clock.advance(by: .seconds(5))
+        }
+        return last
+    }
+
+    @Test(arguments: [1, 3]) func aServerThatRefusesWritesGoesBack(machines: Int) async throws {
+        let machine = await working("a", machines: machines)
+        machine.refusing.value = ["deny"]
+        await machine.declare(Self.manifest("deny"), as: "kube-apiserver")
+        #expect(await serve(machine, for: 60)?.message.contains("takes no writes; the machine has gone back") == true)
+        #expect(await machine.flag == "old")
+    }
+
+    @Test(arguments: [true, false]) func writesThatFailWithoutTheChangeBlameNothing(failedBefore: Bool) async throws {
+        let machine = await working("a", machines: 1)
+        machine.refusing.value = failedBefore ? ["old", "new"] : ["new"]
+        await machine.declare(Self.manifest("new"), as: "kube-apiserver")
+        await serve(machine, for: 10)
+        machine.refusing.value = ["old", "new"]
+        #expect(await serve(machine, for: 90) == nil)
+        #expect(await machine.flag == "new")
+        #expect(try await machine.pods.working.read(NodePaths.apiServerManifest)?.manifest == Self.manifest("old"))
+        #expect(try await StaticPodRecords(node: machine.node).hasPassed(NodePaths.apiServerManifest))
+    }
+
+    @Test(arguments: [true, false]) func whileNoServerTakesWritesOnlyALaterManifestNeedsNoTurn(
+        wasWaiting: Bool
+    ) async throws {
+        let machine = await working("a")
+        await machine.declare(Self.manifest("new"), as: "kube-apiserver")
+        if wasWaiting {
+            _ = try await leases.turn.take(for: .etcd, on: "b", at: "")
+            await serve(machine, for: 5)
+            try await leases.turn.giveBack(.etcd, on: "b")
+        }
+        machine.refusing.value = ["old"]
+        leases.failWrites(with: KubeError(code: 403, reason: "Forbidden", message: "denied"))
+        await serve(machine, for: 50)
+        #expect(await machine.flag == "old")
+        await serve(machine, for: 20)
+        #expect(await machine.flag == (wasWaiting ? "old" : "new"))
+        await machine.node.change { $0.put("", at: NodePaths.urgentTrial) }
+        await serve(machine, for: 5)
+        #expect(await machine.flag == "new")
+    }
+
+    @Test func aServerThatNeverGetsReadyTakesACorrection() async {
+        let machine = await working("a")
+        await machine.declare(Self.manifest("remedy"), as: "kube-apiserver")
+        machine.server.answer(PodMachine.silent)
+        machine.clock.advance(by: .seconds(60))
+        for _ in 0..<32 {
+            _ = await code(machine.step)
+            machine.clock.advance(by: .seconds(10))
+        }
+        #expect(await machine.flag == "remedy")
+    }
+
+    @Test func aDamagedWayBackIsReportedAndWrittenAnew() async throws {
+        let machine = await working("a")
+        let path = NodePaths.workingManifests.appending(NodePaths.apiServerManifest)
+        await machine.node.change { $0.put("{", at: path) }
+        await machine.declare(Self.manifest("fatal"), as: "kube-apiserver")
+        #expect(await serve(machine, for: 15)?.code == "way-back-damaged")
+        #expect(await machine.flag == "old", "no trial begins without a way back")
+        await serve(machine, for: 15)
+        #expect(await crash(machine)?.code == Self.rolledBack)
+        await machine.node.change { $0.put("{", at: path) }
+        _ = await code(machine.step)
+        #expect(await crash(machine)?.message.contains("is damaged") == true)
+    }
+
+    @Test func aStandbyThatWasDownNeedNotLead() async throws {
+        let pod = "kube-controller-manager"
+        let machine = PodMachine("a", leases)
+        let step = machine.controllers(
+            RestartTurn(subject: .controllers, turn: leases.turn, identity: "a", api: machine.server) { 3 }
+        )
+        await machine.declare("wrong", pod)
+        try await machine.pods.start(pod + ".json")
+        await machine.declare("corrected", pod)
+        #expect(await code(step) == "controller-restarts")
+        await machine.run(pod)
+        machine.server.lease.value = ["spec": ["holderIdentity": "b_1"]]
+        #expect(await code(step) == nil)
     }
 
     @Test(arguments: [true, false]) func kubeletIsRestartedOnceIfItIgnoresAManifest(ignores: Bool) async {

@@ -143,7 +143,7 @@ import Testing
             plane.paths == [
                 "/api/v1/namespaces/default/configmaps/bootstrap", "/api/v1/namespaces/default/configmaps/kube-dns",
                 "/api/v1/namespaces/kube-system/configmaps/kopslite-addons",
-                "/api/v1/nodes/cp-1",
+                "/api/v1/nodes/cp-1", "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kopslite-turn",
             ]
         )
         #expect(

@@ -167,6 +167,11 @@ struct RollbackOption: ParsableArguments {
     }
 }
 
+struct UrgencyOption: ParsableArguments {
+    @Flag(help: "Publish a generation that waits for no turn, wave, drain or paused update; it needs only the store.")
+    var urgent = false
+}
+
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
     case table
     case yaml

@@ -44,6 +44,7 @@ struct WatchClusterCommand: ContextCommand {
         let cloud = try? context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
         var screen = WatchScreen(console: context.console)
         var elapsed = context.world.stopwatch()
+        var watch = ChangeWatch()
         while true {
             let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
             // Machines report an untrusted head themselves.
@@ -64,7 +65,7 @@ struct WatchClusterCommand: ContextCommand {
             )
             let change = FollowProgress(cluster: cluster, head: head ?? 0, board: board).change
             screen.show(view, summary: change.summary)
-            if untilConverged, change.isMoving(at: context.world.now) { elapsed = context.world.stopwatch() }
+            if untilConverged, watch.isMoving(change, at: context.world.now) { elapsed = context.world.stopwatch() }
             if once || (untilConverged && view.isConverged && head != nil) { return }
             let left = timeout.map { $0.duration - elapsed() } ?? .seconds(1)
             guard left > .zero else { throw timedOut(view, of: cluster.name) }

@@ -38,7 +38,9 @@ public struct StoreCarrier: Carrier {
     /// Writes the machine's record, unless the store already has its address.
     public func carry(_ records: Endpoints, from machine: String) async throws {
         guard let own = records[machine], !own.isWithdrawal else { return try await endpoints.remove(machine) }
-        if let found = try await self.records()[machine], found.address == own.address, found.port == own.port {
+        if let found = try await self.records()[machine], found.address == own.address, found.port == own.port,
+            found.minor == own.minor
+        {
             return
         }
         try await endpoints.publish(own, of: machine)

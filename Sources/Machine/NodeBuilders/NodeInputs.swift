@@ -34,6 +34,8 @@ public struct NodeInputs: Codable, Sendable, Equatable {
     public var apiAddressesDate: Date?
     /// Facts about the machine that influence its tasks.
     public var facts: NodeFacts
+    /// The generation's mark; `nil` if it has none.
+    package var urgency: Urgency?
 
     /// The path of the sealed inputs.
     public static let path: FilePath = "/var/lib/kopslite/inputs.json"

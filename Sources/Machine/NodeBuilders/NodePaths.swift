@@ -21,6 +21,10 @@ public enum NodePaths {
     package static let workingManifests: FilePath = "/var/lib/kopslite/working-manifests"
     /// The declared manifests that have failed; protokube tries one again once its file here is removed.
     package static let failedManifests: FilePath = "/var/lib/kopslite/failed-manifests"
+    /// Exists while nodeup waits for the static pods of an urgent generation, which protokube then restarts without a turn.
+    package static let urgentTrial: FilePath = "/run/kopslite/urgent-trial"
+    /// Has the time since which this machine's API server has not been ready, in seconds since 1970.
+    package static let apiOutage: FilePath = "/var/lib/kopslite/api-outage"
     /// The API server's file in both directories.
     public static let apiServerManifest = "kube-apiserver.json"
     /// The file name of the controller manager's manifest.

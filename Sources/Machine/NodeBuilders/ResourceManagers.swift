@@ -23,7 +23,7 @@ struct ResourceManagers {
     private static let stamp = "/var/lib/kubelet/kopslite-managers"
 
     /// Those that differ from kubelet's defaults, by their keys in its configuration.
-    private var settings: [String: [String]] = [:]
+    private(set) var settings: [String: [String]] = [:]
 
     init(_ config: NodeConfig) {
         func parts(_ flag: String, _ key: String) -> [String] {

@@ -39,8 +39,9 @@ package struct ControlPlaneProbe: Sendable {
 
     /// Asks every member whose address is known; `nil` if there is no other one.
     package func survey() async throws -> ControlPlaneSurvey? {
-        let members = try await addresses()
-        guard members.count > 1 else { return nil }
+        let parked = config.controlPlane?.parkedMembers ?? []
+        let members = try await addresses().filter { !parked.contains($0.key) }
+        guard members.count + parked.count > 1 else { return nil }
         var ports: [ControlPlaneSurvey.Service: [Int]] = [.apiServer: [config.network.apiPort]]
         for etcd in etcdClusters { ports[.etcd(etcd.name)] = [etcd.clientPort, etcd.peerPort] }
         let open = try await PortProbe.open(
@@ -58,10 +59,15 @@ package struct ControlPlaneProbe: Sendable {
             for await case (let member, let service)? in group { serving[member, default: []].insert(service) }
             return serving
         }
-        return ControlPlaneSurvey(
-            services: ports.keys.sorted(),
-            machines: members.sorted(by: <).map { .init(member: $0, address: $1, serving: serving[$0] ?? []) }
-        )
+        var machines = members.sorted(by: <).map {
+            ControlPlaneSurvey.Machine(member: $0, address: $1, serving: serving[$0] ?? [])
+        }
+        for member in parked {
+            var machine = ControlPlaneSurvey.Machine(member: member, address: "", serving: [])
+            machine.isParked = true
+            machines.append(machine)
+        }
+        return ControlPlaneSurvey(services: ports.keys.sorted(), machines: machines)
     }
 
     /// Whether each kind of connection works with at least one other control plane, so that a dead one changes nothing.
@@ -69,7 +75,7 @@ package struct ControlPlaneProbe: Sendable {
     /// The inbound ones are left out if no other protokube answers, as released ones never do.
     package func links(of address: String) async throws -> [Link: Bool] {
         guard let own = try await survey() else { return [:] }
-        let others = own.machines.filter { $0.address != address }
+        let others = own.machines.filter { $0.address != address && $0.isParked != true }
         let seen = await withTaskGroup(of: Set<ControlPlaneSurvey.Service>?.self) { group in
             for other in others {
                 group.addTask { try? await survey(by: other.address).machine(at: address)?.serving }
@@ -95,6 +101,15 @@ package struct ControlPlaneProbe: Sendable {
             http: http,
             timeouts: Self.timeouts
         )
+    }
+
+    /// Clients for the API servers of all control planes that are not parked.
+    package func clients(beginningWith own: String) async throws -> [KubeClient] {
+        let parked = config.controlPlane?.parkedMembers ?? []
+        let others = try await addresses().filter { !parked.contains($0) && $1 != own }.values.sorted()
+        var clients: [KubeClient] = []
+        for address in [own] + others { clients.append(try await client(at: address)) }
+        return clients
     }
 
     private func survey(by address: String) async throws -> ControlPlaneSurvey {

@@ -26,4 +26,10 @@ extension APIEndpoints {
         }
         return all.isEmpty ? nil : (all.sorted(), date)
     }
+
+    /// The minor release that every API server has reached; `nil` if there is none, or one does not say.
+    func oldestMinor(for config: NodeConfig) async throws -> Int? {
+        let minors = try await records().filter { $1.isSigned(for: $0, by: config.endpointKeys) }.map(\.value.minor)
+        return minors.contains(nil) ? nil : minors.compactMap(\.self).min()
+    }
 }

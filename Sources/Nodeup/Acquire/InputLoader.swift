@@ -22,8 +22,6 @@ struct InputLoader {
     var machineKey: MachineKey?
     /// How far this machine has come, which decides what it may change.
     var stage = NodeStage.new
-    /// Whether an operator is present, who has drained the node if necessary.
-    var isAttended = true
     /// How long a worker waits for the control plane's address.
     var patience: Duration = .seconds(600)
 
@@ -31,31 +29,17 @@ struct InputLoader {
     struct Outcome {
         var inputs: NodeInputs
         var obstacle: Failure?
-        /// The generation that waits for an operator.
-        var deferred: Int?
+        /// When the generation was published, if that is known.
+        var created = Date.distantPast
     }
 
-    /// Reads the store, or falls back to the inputs that an earlier run sealed; it also falls back if a change has to
-    /// wait for an operator.
+    /// Reads the store, or falls back to the inputs that an earlier run sealed.
     ///
     /// - Throws: ``Failure`` if the store cannot be read and nothing is sealed, or if its contents are not for this
     ///   machine.
     func run(sealed: NodeInputs?, clock: some Clock<Duration>) async throws -> Outcome {
         do {
-            let fresh = try await fresh(sealed: sealed, clock: clock)
-            guard let sealed, sealed.boot == boot, let change = DisruptiveChange(from: sealed.config, to: fresh.config),
-                !stage.allows(change, isAttended: isAttended)
-            else { return Outcome(inputs: fresh) }
-            return Outcome(
-                inputs: sealed.preloadingProxy(of: fresh),
-                obstacle: change.failure(
-                    of: boot.instance,
-                    in: boot.clusterName,
-                    generation: fresh.followed.number,
-                    cloud: fresh.config.facts
-                ),
-                deferred: fresh.followed.number
-            )
+            return try await fresh(sealed: sealed, clock: clock)
         } catch {
             let failure = Failure(acquiringFrom: store.url, error)
             guard let sealed, sealed.boot == boot else { throw failure }
@@ -90,7 +74,7 @@ struct InputLoader {
         sealed?.boot.trust == boot.trust ? sealed?.followed : nil
     }
 
-    private func fresh(sealed: NodeInputs?, clock: some Clock<Duration>) async throws -> NodeInputs {
+    private func fresh(sealed: NodeInputs?, clock: some Clock<Duration>) async throws -> Outcome {
         let (generation, config) = try await boot.configuration(in: store, after: followed(sealed), now: now())
         let secrets = MachineSecrets(store: store, layout: layout, config: config, key: try await readerKey())
         var inputs = NodeInputs(
@@ -111,7 +95,9 @@ struct InputLoader {
             sealed: sealed,
             clock: clock
         )
-        return inputs
+        inputs.urgency = generation.manifest.urgency
+        let created = try? Date(generation.manifest.created, strategy: .iso8601)
+        return Outcome(inputs: inputs, created: created ?? .distantPast)
     }
 
     /// The addresses at which this machine reaches the API server.
@@ -145,21 +131,6 @@ struct InputLoader {
             try await clock.sleep(until: clock.now.advanced(by: pause), tolerance: nil)
             pause = min(pause * 3 / 2, .seconds(2))
         }
-    }
-}
-
-extension NodeInputs {
-    /// The same inputs with a newer kube-proxy image, whose DaemonSet reaches a machine long before its turn does.
-    fileprivate func preloadingProxy(of fresh: NodeInputs) -> NodeInputs {
-        let (current, next) = ("kube-proxy", "next-kube-proxy")
-        guard let image = fresh.config.assets[current], image != config.assets[current] else { return self }
-        var inputs = self
-        inputs.config.assets[next] = image
-        inputs.lock?.assets.removeAll { $0.name == next }
-        inputs.lock?.assets.append(
-            .init(name: next, sha256: image.sha256, size: image.size, path: "", sources: image.sources, roles: [])
-        )
-        return inputs
     }
 }
 

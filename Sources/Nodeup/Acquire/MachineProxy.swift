@@ -4,6 +4,7 @@ import FoundationEssentials
 import NodeAPI
 import NodeBuilders
 import NodeOS
+import StateStore
 import SystemPackage
 
 /// The proxy through which nodeup reaches the store and its downloads.
@@ -17,6 +18,16 @@ enum MachineProxy {
         if let sealed = try? await SealedInputs.read(from: node) { return sealed.config.egressProxy }
         guard let bytes = try? await node.read(boot) else { return nil }
         return (try? JSONDecoder().decode(Boot.self, from: Data(bytes)))?.egressProxy
+    }
+
+    /// Changes this process to another proxy, and returns why the present one stays.
+    static func change(to new: EgressProxy?, reading store: any StateStore, of boot: BootConfig) async -> Failure? {
+        await change(
+            from: EgressProxy.current,
+            to: new,
+            use: { EgressProxy.current = $0 },
+            readStore: { _ = try await store.read(ClusterLayout(clusterName: boot.clusterName).head()) }
+        )
     }
 
     /// Changes to another proxy, but only if the store can be read through it: otherwise no correction would arrive.

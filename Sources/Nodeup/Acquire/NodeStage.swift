@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeBuilders
 import NodeOS
 import SystemPackage
 
@@ -44,14 +43,5 @@ enum NodeStage: Sendable {
             to: path,
             attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0)
         )
-    }
-
-    /// Whether a machine may make a change, with or without an operator present.
-    func allows(_ change: DisruptiveChange, isAttended: Bool) -> Bool {
-        switch (self, change) {
-        case (.new, _), (.booted, .drain): true
-        case (.serving, .drain), (.rebooted, .drain): isAttended
-        case (_, .replacement): false
-        }
     }
 }

@@ -33,6 +33,14 @@ struct Fallback: Codable, Sendable {
     let generation: Int
     let config: NodeConfig
     private let lock: AssetLock?
+    /// The secrets that these settings name, since the store keeps only the newest; `nil` from older releases.
+    private let secrets: [String: [UInt8]]?
+    /// The tasks that failed before the change; `nil` from older releases.
+    var earlierFailures: [String]?
+    /// Those that the former nodeup has left to its successor.
+    var inheritedFailures: [String]?
+    /// Whether other machines have been told that the trial is over, although it has not passed; `nil` means no.
+    var isConcluded: Bool?
     /// The subjects of the symptoms that the machine had before the change, which is not to blame for them.
     let earlierSymptoms: [String]
     /// The links of a control plane that worked before the change.
@@ -45,7 +53,18 @@ struct Fallback: Codable, Sendable {
         generation = inputs.followed.number
         config = inputs.config
         lock = inputs.lock
+        secrets = inputs.secrets.filter { inputs.config.revocableSecrets.contains($0.key) }
         self.earlierSymptoms = earlierSymptoms
+    }
+
+    /// Whether the machine is on trial, so that others wait for it.
+    var isRunning: Bool { rollback == nil && isConcluded != true }
+
+    /// The same way back for the trial of a newer generation.
+    var reopened: Self {
+        var fallback = self
+        fallback.isConcluded = nil
+        return fallback
     }
 
     static func read(on node: any NodeReader) async throws -> Self? {
@@ -58,7 +77,8 @@ struct Fallback: Codable, Sendable {
                 .permanent,
                 code: "fallback-damaged",
                 "\(path) cannot be parsed",
-                hint: "delete it; the machine then applies the current generation, and cannot roll that back"
+                hint:
+                    "delete it, or publish a generation with \(Urgency.option); the machine then cannot go back beyond its present settings"
             )
         }
     }
@@ -73,8 +93,7 @@ struct Fallback: Codable, Sendable {
 
     /// The same inputs with these settings.
     func restored(in inputs: NodeInputs) -> NodeInputs {
-        var restored = inputs
-        restored.config = inputs.config.withKubeletSettings(of: config)
+        var restored = inputs.goingBack(to: config, secrets: secrets ?? inputs.secrets)
         let known = Set(inputs.lock?.assets.map(\.sha256) ?? [])
         restored.lock?.assets += (lock?.assets ?? []).filter { !known.contains($0.sha256) }
         return restored

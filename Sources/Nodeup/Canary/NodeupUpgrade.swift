@@ -19,6 +19,8 @@ struct NodeupUpgrade {
     private static let previous = NodePaths.binaries.appending(".nodeup.previous")
     private static let failed = state.appending("failed")
     private static let rejected = state.appending("rejected")
+    /// Has the digest of a new nodeup that has once given way because it could not read the store.
+    private static let excused = state.appending("excused")
 
     let node: any NodeWriter
     var runner: any CommandRunner = SubprocessRunner()
@@ -66,6 +68,18 @@ struct NodeupUpgrade {
 
     /// Asks for the former nodeup, once this run has ended.
     func reject() async throws { try await node.write([], to: Self.rejected, attributes: FileAttributes(mode: 0o600)) }
+
+    /// Asks for the former nodeup without blame, since the store may just be away; that is allowed once.
+    func excuse() async throws {
+        let digest = try await installed()?.sha256 ?? ""
+        try await node.write(Array(digest.utf8), to: Self.excused, attributes: FileAttributes(mode: 0o600))
+        try await reject()
+    }
+
+    func wasExcused() async throws -> Bool {
+        guard let digest = try await node.text(at: Self.excused) else { return false }
+        return try await digest == installed()?.sha256
+    }
 
     /// Why the script has put this nodeup back in place of the declared one, which is told only once.
     func takeFailure(for config: NodeConfig) async throws -> Failure? {

@@ -12,11 +12,15 @@ enum ProtokubeProbe {
     /// Longer than a machine waits for the API, so that an outage is not blamed on protokube.
     private static let timeout = Duration.seconds(200)
 
+    static func status(on node: any NodeReader) async -> AgentStatus? {
+        try? await AgentStatus(parsing: node.read(journal))
+    }
+
     /// When the protokube has started that works; `nil` if none does.
     ///
     /// Some steps may wait for other control planes, which in turn wait for the end of this trial.
     static func start(on node: any NodeReader) async -> Date? {
-        guard let status = try? await AgentStatus(parsing: node.read(journal)) else { return nil }
+        guard let status = await status(on: node) else { return nil }
         return status.phase == .converged || status.tasksDone * 2 > status.tasksTotal ? status.started : nil
     }
 
@@ -31,6 +35,14 @@ enum ProtokubeProbe {
             "the new protokube does not get through its steps",
             hint: "see journalctl -u protokube on the machine"
         )
-        return [Symptom(.fault(after: timeout), of: "protokube's steps", failure, concernsSettings: true)]
+        let lacksStore = await status(on: node)?.failure?.code.hasPrefix("store-") == true
+        return [
+            Symptom(
+                lacksStore ? .unknown : .fault(after: timeout),
+                of: "protokube's steps",
+                failure,
+                concernsSettings: true
+            )
+        ]
     }
 }

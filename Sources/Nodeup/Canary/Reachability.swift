@@ -51,12 +51,10 @@ struct Reachability {
     /// A control plane connects to a worker's kubelet, and notes the result in its grant.
     private func kubelet(of inputs: NodeInputs) async throws -> [Symptom] {
         let admission = gate.admission
-        let trial = gate.trial(.checking, of: inputs)
-        guard let grant = try await admission.turn.state().grants[admission.machine], grant.change == trial.change,
-            grant.wasReached == true
+        guard let grant = try await admission.turn.state().grants[admission.machine], grant.wasReached == true
         else { return [] }
         let hasAsked = try await admission.turn.api.node(admission.machine)?.trial?.phase == .checking
-        if !hasAsked { try await admission.noteApplied(trial) }
+        if !hasAsked { try await admission.noteApplied(Trial(.checking, of: inputs, since: admission.turn.now())) }
         guard hasAsked, let isReached = grant.isReached else {
             let failure = Failure(
                 .waiting,

@@ -2,6 +2,7 @@
 import Core
 import FoundationEssentials
 import HTTP
+import KubeAPI
 import NodeAPI
 import NodeBuilders
 import NodeOS
@@ -11,22 +12,20 @@ import Turns
 
 extension SettingsTrial {
     /// The trial of a real machine, which has run with `former` so far.
-    init(of inputs: NodeInputs, after former: NodeConfig?, with run: InputsRun) {
+    init(of inputs: NodeInputs, after former: NodeConfig?, with run: InputsRun, watch: GenerationWatch) {
         var run = run
         let node = run.node
         let boot = inputs.boot
-        let gate = ChangeGate(
-            boot: boot,
-            node: node,
-            admission: TrialAdmission(
-                of: boot.instance,
-                at: boot.address,
-                role: inputs.config.role,
-                turn: Self.turn(of: inputs, after: former ?? inputs.config, on: node)
-            ),
-            clock: ContinuousClock(),
-            cloud: inputs.config.facts
-        )
+        let turn = Self.turn(of: inputs, after: former ?? inputs.config, on: node)
+        var admission = TrialAdmission(of: boot.instance, at: boot.address, role: inputs.config.role, turn: turn)
+        admission.hasGrants = inputs.config.nodeup != nil
+        var site = MachineGateSite(node: node, clock: ContinuousClock())
+        if inputs.config.hasSeveralControlPlanes { site.board = TrialBoard(of: inputs.config, in: run.store, on: node) }
+        site.isReady = {
+            let probe = ControlPlaneProbe(of: former ?? inputs.config, on: node, http: CurlClient())
+            return (try? await probe.client(at: boot.address).healthz()) != nil
+        }
+        let gate = ChangeGate(admission: admission, site: site)
         let reachability = Reachability(gate: gate) { inputs in
             try await ControlPlaneProbe(of: inputs.config, on: node, http: CurlClient()).links(of: boot.address)
         }
@@ -41,6 +40,7 @@ extension SettingsTrial {
             reachability: reachability,
             upgrade: upgrade,
             clock: ContinuousClock(),
+            isSuperseded: { watch.hasNewer },
             context: { ProbeContext(required: try NodeRequirements($0), node: node) },
             apply: { inputs in
                 // The way back is in no plan.
@@ -61,7 +61,7 @@ extension SettingsTrial {
         let api = AgentTurnAPI {
             try await probe().client(at: nil)
         } or: {
-            [try await probe().client(at: inputs.boot.address)]
+            try await probe().clients(beginningWith: inputs.boot.address)
         }
         var turn = ControlPlaneTurn(api: api) { Date() }
         turn.survey = { try await probe().survey() }
@@ -74,6 +74,7 @@ extension NodeConfig {
     /// This configuration without the etcd clusters and members that another one drops, for which nobody may wait.
     fileprivate func keepingEtcd(of next: NodeConfig) -> NodeConfig {
         var config = self
+        config.controlPlane?.parkedMembers = next.controlPlane?.parkedMembers
         config.controlPlane?.etcdClusters = (controlPlane?.etcdClusters ?? []).compactMap { etcd in
             guard let members = next.controlPlane?.etcd(etcd.name)?.members else { return nil }
             var etcd = etcd

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
 import Core
+import FoundationEssentials
 import KubeAPI
 import NodeAPI
 import NodeBuilders
@@ -19,9 +20,7 @@ struct SettingsTrial {
         var result: RunResult
         /// A failure for which the settings are to blame.
         var cause: Failure?
-        /// Whether it has a fault that it did not have before.
-        var hasNewFault = false
-        var reachesAPI = true
+        var outcome = TrialObservation.Outcome()
     }
 
     /// How long a machine may take to show that it works.
@@ -33,6 +32,8 @@ struct SettingsTrial {
     let reachability: Reachability
     let upgrade: NodeupUpgrade
     let clock: any Clock<Duration>
+    /// Whether a newer generation has been published.
+    var isSuperseded: () -> Bool = { false }
     let context: (NodeInputs) throws -> ProbeContext
     /// Seals inputs, and runs their tasks.
     let apply: (NodeInputs) async throws -> ConvergeReport
@@ -42,7 +43,15 @@ struct SettingsTrial {
 
     /// What to go back to; a machine that has just booted has no symptoms yet that could be told from its start.
     func fallback(to sealed: NodeInputs, stage: NodeStage) async throws -> Fallback {
-        guard stage == .serving else { return Fallback(to: sealed, earlierSymptoms: [Subject.readiness, Subject.api]) }
+        var fallback = Fallback(to: sealed, earlierSymptoms: try await symptoms(of: sealed, at: stage))
+        fallback.earlierFailures = await FailedTasks.read(on: node)
+        fallback.links = try await reachability.links(sealed).filter(\.value).map(\.key)
+        if stage == .serving { fallback.protokubeStart = await ProtokubeProbe.start(on: node) }
+        return fallback
+    }
+
+    private func symptoms(of sealed: NodeInputs, at stage: NodeStage) async throws -> [String] {
+        guard stage == .serving else { return [Subject.readiness] + (await gate.reachesAPI() ? [] : [Subject.api]) }
         var check = HealthCheck(try context(sealed), scope: .node)
         // One exit just before the change must not excuse all later ones.
         let diagnosis = try await check.settle(on: node, clock: clock) { diagnosis in
@@ -53,67 +62,103 @@ struct SettingsTrial {
         if subjects.contains(Subject.api) { subjects.append(Subject.readiness) }
         // No state of the Node is a reason to go back to a kubelet that does not run.
         if diagnosis.faults.contains(where: \.concernsSettings) { subjects += Subject.all }
-        var fallback = Fallback(to: sealed, earlierSymptoms: subjects)
-        fallback.links = try await reachability.links(sealed).filter(\.value).map(\.key)
-        fallback.protokubeStart = await ProtokubeProbe.start(on: node)
-        return fallback
+        return subjects
     }
 
     /// Tries some inputs; nodeup itself is only upgraded, or confirmed, if they are those of the current generation.
     func run(_ inputs: NodeInputs, keeping fallback: Fallback, areCurrent: Bool = true) async throws -> RunResult {
         var fallback = fallback
+        if fallback.rollback?.isFinished == true { fallback.earlierFailures = await FailedTasks.read(on: node) }
         fallback.rollback = nil
         try await fallback.write(on: node)
         await reporter.note(fallback)
-        // During an outage, no nodeup could have finished its trial.
-        if let cause = try await upgrade.takeFailure(for: inputs.config), await gate.reachesAPI() {
-            return try await condemn(inputs, for: cause, keeping: fallback)
-        }
-        let attempt = try await attempt(inputs, beside: fallback)
-        if let cause = attempt.cause {
-            let mayBeOutage = cause.code == Reachability.code && !attempt.reachesAPI
-            if mayBeOutage, let result = try await acquit(inputs, of: cause, by: fallback) {
+        var cause = try await upgrade.takeFailure(for: inputs.config)
+        var seen = TrialObservation()
+        seen.hasReadStore = areCurrent
+        seen.isSuspect = try await gate.site.note().suspect == TrialSettings(inputs.config).digest
+        seen.nodeup = try await nodeup(for: inputs, isOverdue: cause != nil)
+        var result = RunResult()
+        while true {
+            switch TrialStep.next(seen) {
+            case .attempt:
+                let attempt = try await attempt(inputs, beside: fallback)
+                result = attempt.result
+                cause = attempt.cause
+                seen.attempt = attempt.outcome
+            case .compare:
+                let attempt = try await attempt(fallback.restored(in: inputs), beside: fallback)
+                result = attempt.result
+                seen.comparison = attempt.outcome
+            case .postpone(let isSuspect):
+                if isSuspect { try await gate.suspect(TrialSettings(inputs.config).digest) }
+                try await node.remove(Fallback.path)
+                result.warning = waiting(inputs, "has gone back, and will try again, because \(cause?.chain ?? "")")
                 return result
+            case .rollBack:
+                guard let cause else { return result }
+                return try await condemn(inputs, for: cause, keeping: fallback)
+            case .yield: return result
+            case .upgradeNodeup: return try await handOver(inputs, after: result, keeping: fallback)
+            case .retryNodeup:
+                try await upgrade.excuse()
+                fallthrough
+            case .stay:
+                let reason = result.health?.reasons.first?.message ?? "it has not read the current generation"
+                result.warning = waiting(inputs, "has not been seen to work with its new settings: \(reason)")
+                return result
+            case .conclude(let phase): return try await conclude(phase, of: inputs, after: result, keeping: fallback)
             }
+        }
+    }
+
+    private func nodeup(for inputs: NodeInputs, isOverdue: Bool) async throws -> TrialObservation.Nodeup {
+        // During an outage, no nodeup could have finished its trial.
+        if isOverdue, await gate.reachesAPI() { return .overdue }
+        if try await upgrade.isUnconfirmed() { return try await upgrade.wasExcused() ? .retried : .unconfirmed }
+        return try await upgrade.due(for: inputs.config) == nil ? .current : .due
+    }
+
+    private func handOver(
+        _ inputs: NodeInputs,
+        after result: RunResult,
+        keeping fallback: Fallback
+    ) async throws -> RunResult {
+        guard let program = try await upgrade.due(for: inputs.config) else { return result }
+        var fallback = fallback
+        fallback.inheritedFailures = result.report?.rootFailures.map(\.id.name)
+        try await fallback.write(on: node)
+        if let cause = try await upgrade.start(program, for: inputs) {
             return try await condemn(inputs, for: cause, keeping: fallback)
         }
-        var result = attempt.result
-        if result.failure != nil || attempt.hasNewFault { try await gate.finish(gate.trial(.failed, of: inputs)) }
-        guard result.failure == nil else { return result }
-        let isUnconfirmed = try await upgrade.isUnconfirmed()
-        guard !result.isUndecided, areCurrent || !isUnconfirmed else {
-            let reason = result.health?.reasons.first?.message ?? "it has not read the current generation"
-            result.warning = waiting(inputs, "has not been seen to work with its new settings: \(reason)")
-            return result
-        }
-        if isUnconfirmed { try await upgrade.confirm() }
-        if areCurrent, let program = try await upgrade.due(for: inputs.config) {
-            if let cause = try await upgrade.start(program, for: inputs) {
-                return try await condemn(inputs, for: cause, keeping: fallback)
-            }
-            result.warning = waiting(inputs, "goes on with its new nodeup")
-            return result
-        }
-        try await node.remove(Fallback.path)
-        result.warning = try await gate.finish(gate.trial(.passed, of: inputs))
+        var result = result
+        result.warning = waiting(inputs, "goes on with its new nodeup")
         return result
     }
 
-    /// Goes back from a change with which the machine has lost the API, to see whether the change is the cause.
-    ///
-    /// An outage of the API may end just then, so it has to happen twice.
-    ///
-    /// - Returns: The result of a run that leaves the change for another trial; `nil` if it is to blame.
-    private func acquit(_ inputs: NodeInputs, of cause: Failure, by fallback: Fallback) async throws -> RunResult? {
-        let back = try await attempt(fallback.restored(in: inputs), beside: fallback)
-        if back.cause == nil, back.result.failure == nil {
-            if try await gate.suspect(inputs.config.trialSettings) { return nil }
-        } else if back.cause?.code != Reachability.code {
-            return nil
+    private func conclude(
+        _ phase: Trial.Phase,
+        of inputs: NodeInputs,
+        after result: RunResult,
+        keeping fallback: Fallback
+    ) async throws -> RunResult {
+        var result = result
+        // A new nodeup stays if it does no worse than its predecessor.
+        let known = (fallback.earlierFailures ?? []) + (fallback.inheritedFailures ?? [])
+        let isWorse = result.report?.rootFailures.contains { !known.contains($0.id.name) } == true
+        if !isWorse, try await upgrade.isUnconfirmed() { try await upgrade.confirm() }
+        if phase == .passed {
+            try await node.remove(Fallback.path)
+        } else {
+            var fallback = fallback
+            fallback.isConcluded = true
+            try await fallback.write(on: node)
+            let reason = result.health?.reasons.first?.message ?? "a task fails"
+            result.warning = waiting(inputs, "has not been seen to work with its new settings: \(reason)")
         }
-        try await node.remove(Fallback.path)
-        var result = back.result
-        result.warning = waiting(inputs, "has gone back, and will try again, because \(cause.chain)")
+        result.standing = phase == .passed ? .passed : phase == .failed ? .failed : .pending
+        if let error = try await gate.finish(request(phase, of: inputs)) {
+            result.warning = unannounced(error, in: inputs)
+        }
         return result
     }
 
@@ -124,7 +169,7 @@ struct SettingsTrial {
         fallback.rollback = .init(
             generation: inputs.followed.number,
             settings: inputs.config.kubeletSettings,
-            change: inputs.config.trialSettings,
+            change: try TrialSettings(inputs.config).digest,
             changesAgents: agents[0] == agents[1] ? nil : true,
             cause: AgentFailure(cause)
         )
@@ -132,7 +177,26 @@ struct SettingsTrial {
         return try await rollBack(inputs, to: fallback)
     }
 
-    private func waiting(_ inputs: NodeInputs, _ predicate: String) -> Failure {
+    func request(_ phase: Trial.Phase, of inputs: NodeInputs) throws -> Trial {
+        try Trial(phase, of: inputs, since: gate.admission.turn.now())
+    }
+
+    func unannounced(_ error: any Error, in inputs: NodeInputs) -> Failure {
+        queued("\(inputs.boot.instance) cannot tell other machines that its trial is over: \(error)", in: inputs)
+    }
+
+    func queued(_ message: String, in inputs: NodeInputs) -> Failure {
+        let advice = MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts)
+        return Failure(
+            .waiting,
+            code: TrialCode.waiting,
+            message,
+            hint: "it looks again every minute; to go ahead regardless: "
+                + advice.running("nodeup apply", on: inputs.boot.instance)
+        )
+    }
+
+    func waiting(_ inputs: NodeInputs, _ predicate: String) -> Failure {
         Failure(
             .waiting,
             code: TrialCode.waiting,
@@ -154,38 +218,41 @@ struct SettingsTrial {
                 let attempt = try await attempt(restored, beside: fallback, checksConnections: false)
                 result = attempt.result
                 fallback.rollback?.failure = attempt.cause.map(AgentFailure.init)
-                fallback.rollback?.isFinished = result.failure == nil
+                fallback.rollback?.isFinished = attempt.outcome.tasks != .failed && !attempt.outcome.isSuperseded
                 try await fallback.write(on: node)
             }
             result.isRolledBack = result.failure == nil && fallback.rollback?.failure == nil
         }
         // Until now its Node has said that it is on trial, for which other machines wait just as well.
-        let unannounced = try await announce(fallback.rollback)
+        let unannounced = try await announce(fallback.rollback, of: inputs)
+        result.standing = .failed
         result.activity = result.isRolledBack ? "rolled back" : "stopped"
         let other = fallback.rollback?.failure == nil ? result.failure : nil
         result.failure = fallback.failure(on: inputs.boot)
         if let other { result.failure?.message += ", except that a task fails: \(other.chain)" }
-        if let unannounced { Console.error("nodeup: \(unannounced.message)") }
+        if let unannounced { Console.error("nodeup: \(self.unannounced(unannounced, in: inputs).message)") }
         try await judgeNodeup(by: result, keeping: fallback)
         return result
     }
 
-    private func announce(_ rollback: Fallback.Rollback?) async throws -> Failure? {
+    private func announce(_ rollback: Fallback.Rollback?, of inputs: NodeInputs) async throws -> (any Error)? {
         guard let rollback else { return nil }
-        let trial = Trial(
+        var trial = Trial(
             .failed,
             of: rollback.change ?? rollback.settings,
             kubeletSettings: rollback.settings,
             generation: rollback.generation,
             since: gate.admission.turn.now()
         )
+        trial.group = inputs.config.instanceGroup
         return try await gate.finish(trial)
     }
 
     /// A new nodeup stays if the machine works with it again; otherwise the former one has its own try at the way back.
     private func judgeNodeup(by result: RunResult, keeping fallback: Fallback) async throws {
         guard try await upgrade.isUnconfirmed() else { return }
-        if result.isRolledBack { return try await upgrade.confirm() }
+        let isBack = fallback.rollback?.isFinished == true && fallback.rollback?.failure == nil
+        if isBack { return try await upgrade.confirm() }
         var fallback = fallback
         fallback.rollback?.failure = nil
         fallback.rollback?.isFinished = false
@@ -200,6 +267,7 @@ struct SettingsTrial {
     ) async throws -> Attempt {
         let report = try await apply(inputs)
         var attempt = Attempt(result: RunResult(report, of: inputs))
+        attempt.outcome.tasks = Self.tasks(in: report, beside: fallback)
         let context = try context(inputs)
         let isNew = { (subject: String) in !fallback.earlierSymptoms.contains(subject) }
         for unit in ([context.required.runtime, NodeRequirements.kubelet] + NodeupService.agents).filter(isNew) {
@@ -209,7 +277,10 @@ struct SettingsTrial {
             if let error = await ServiceLog.lastError(of: unit, with: context.runner), cause.code == "unit-failed" {
                 cause.message = "\(unit) does not stay up: \(error)"
             }
-            if cause.code != "plan-outdated" { return Attempt(result: attempt.result, cause: cause) }
+            guard cause.code != "plan-outdated" else { continue }
+            attempt.cause = cause
+            attempt.outcome.fault = .other
+            return attempt
         }
         await reporter.enter(.converging, "checking that kubelet and the runtime stay up")
         var check = HealthCheck(context, scope: .node)
@@ -225,17 +296,47 @@ struct SettingsTrial {
             check.onWait = { diagnosis in await reporter.noteInterim(diagnosis.report) }
         }
         // Only a run that has changed something can have restarted the API server.
-        let awaitsAPI = !report.failed && report.changedCount > 0
+        let awaitsAPI = attempt.outcome.tasks == .done && report.changedCount > 0
         let diagnosis = try await check.settle(on: node, clock: clock) {
-            $0.pending.isEmpty && (!awaitsAPI || $0.report.verdict != .unknown)
+            isSuperseded() || $0.pending.isEmpty && (!awaitsAPI || $0.report.verdict != .unknown)
         }
         attempt.result.health = diagnosis.report
-        attempt.result.isUndecided =
-            diagnosis.symptoms.contains { $0.kind == .unknown }
-            || (diagnosis.faults + diagnosis.pending).contains { $0.concernsSettings || isNew($0.subject) }
-        attempt.hasNewFault = diagnosis.faults.contains { isNew($0.subject) }
-        attempt.reachesAPI = !diagnosis.symptoms.contains { $0.subject == Subject.api }
         attempt.cause = diagnosis.faults.first { $0.concernsSettings && isNew($0.subject) }?.failure
+        attempt.outcome.fault = attempt.cause.map { $0.code == Reachability.code ? .cutOff : .other }
+        attempt.outcome.health = Self.health(by: diagnosis, isNew: isNew)
+        attempt.outcome.reachesAPI = !diagnosis.symptoms.contains { $0.subject == Subject.api }
+        attempt.outcome.isSuperseded = isSuperseded() && attempt.cause == nil && attempt.outcome.health != .passed
+        attempt.result.isUndecided = attempt.outcome.health != .passed
         return attempt
+    }
+
+    private static func tasks(in report: ConvergeReport, beside fallback: Fallback) -> TrialObservation.Outcome.Tasks {
+        let earlier = fallback.earlierFailures ?? []
+        if report.rootFailures.contains(where: { !earlier.contains($0.id.name) }) { return .failed }
+        return report.tasks.contains { !$0.isAsDeclared && $0.failure == nil } ? .blocked : .done
+    }
+
+    private static func health(by diagnosis: Diagnosis, isNew: (String) -> Bool) -> TrialObservation.Outcome.Health {
+        if diagnosis.faults.contains(where: { isNew($0.subject) }) { return .failed }
+        let isOpen =
+            diagnosis.pending.contains { isNew($0.subject) } || diagnosis.symptoms.contains { $0.kind == .unknown }
+        if isOpen { return .unknown }
+        if diagnosis.faults.contains(where: \.concernsSettings) { return .asBefore }
+        return diagnosis.pending.contains(where: \.concernsSettings) ? .unknown : .passed
+    }
+}
+
+extension Trial {
+    /// What a machine says about its trial of some inputs.
+    init(_ phase: Phase, of inputs: NodeInputs, since: Date) throws {
+        self.init(
+            phase,
+            of: try TrialSettings(inputs.config).digest,
+            kubeletSettings: inputs.config.kubeletSettings,
+            generation: inputs.followed.number,
+            since: since
+        )
+        maxUnavailable = inputs.config.maxUnavailable
+        group = inputs.config.instanceGroup
     }
 }

@@ -45,38 +45,8 @@ struct PullCommand: AsyncParsableCommand {
     func run() async throws {
         let node = LiveNode()
         let inputs = try await SealedInputs.required(on: node, by: "pull", for: "it has no runtime")
-        let name = ImageName(image)
-        if try await !node.images(in: ContainerRuntime.containerd.rawValue).contains(name.text) {
-            var login = inputs.registryLogin?.userAndPassword(for: image)
-            if inputs.config.isInCloudRegistry(image) {
-                let found = try await CredentialProvider(cloud: inputs.boot.services).credentials(for: name.registry)
-                login = "\(found.user):\(found.password)"
-            }
-            try await ctr(
-                ["pull", "--hosts-dir=\(NodePaths.registryHosts)"] + (login.map { ["--user=\($0)"] } ?? []) + [
-                    name.text
-                ]
-            )
-        }
-        if pin { try await ctr(["label", name.text, "io.cri-containerd.pinned=pinned"]) }
-    }
-
-    /// The usual failure of a command would quote its arguments, and with them the password.
-    private func ctr(_ arguments: [String]) async throws {
-        let command = Command(
-            "ctr",
-            ["--namespace=k8s.io", "images"] + arguments,
-            timeout: .seconds(3600),
-            outputLimit: 256 << 20
-        )
-        let result = try await ProxiedRunner().result(of: command)
-        guard result.code != 0 else { return }
-        let reason = String(decoding: result.errors, as: UTF8.self).split(whereSeparator: \.isNewline).last ?? ""
-        throw Failure(
-            .transient,
-            code: "image-not-pulled",
-            "cannot pull \(image): \(reason)",
-            hint: "check its name, and that this machine reaches its registry and may read it"
-        )
+        let images = ImagePull(inputs: inputs, node: node)
+        try await images.pull(image)
+        if pin { try await images.pin(image) }
     }
 }

@@ -43,8 +43,8 @@ enum NodeFootprint {
         ].map { FilePath("/var/lib/kopslite").appending($0 as String) } + [
             "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip", UndoRecord.path, UndoRecord.copies,
             Fallback.path, NodePaths.spareCertificate, PendingReboot.ordered, PendingReboot.triedKernel,
-            ServedLog.directory, ChangeGate.path, NodeupUpgrade.state, NodePaths.workingManifests,
-            NodePaths.failedManifests, WarmStart.marker,
+            ServedLog.directory, MachineGateSite.path, NodeupUpgrade.state, NodePaths.workingManifests,
+            NodePaths.failedManifests, WarmStart.marker, FailedTasks.path, NodePaths.apiOutage,
         ]
 
     static let controlPlaneFiles: [FilePath] =

@@ -18,6 +18,8 @@ struct EtcdSettingsTrial: EtcdSupervisor {
     struct Record: Codable, Equatable {
         var working: EtcdSettings?
         var failed: FailedEtcdSettings?
+        /// Whether the file could not be parsed; it is never stored.
+        var isDamaged: Bool?
     }
 
     /// What lasts from pass to pass.
@@ -63,6 +65,12 @@ struct EtcdSettingsTrial: EtcdSupervisor {
         let failed = try await failure(in: record)
         let wanted = failed == nil ? declared : record.working ?? failed?.working ?? declared
         let process = try await service(wanted).process()
+        if record.isDamaged == true {
+            state.rollback = damage
+            if process == .running(isCurrent: true), await serves() { await write(Record(working: declared)) }
+            // Without a way back, the member tries no new settings.
+            return process == .stopped ? process : .running(isCurrent: true)
+        }
         let isSettled = record.working == declared && process == .running(isCurrent: true)
         if isSettled { state = Memory() }
         state.rollback = failed.map { report(of: $0, formerError: state.formerError) }
@@ -153,10 +161,20 @@ struct EtcdSettingsTrial: EtcdSupervisor {
         )
     }
 
-    /// A file that cannot be parsed only costs the way back.
+    private var damage: Failure {
+        Failure(
+            .permanent,
+            code: "way-back-damaged",
+            "\(path) is damaged, so member \(member) of etcd \(etcdCluster) cannot go back, and takes no new settings",
+            hint: "it is written anew when the member serves with the declared settings, so revert a change that waits;"
+                + " to try that change without a way back, delete the file"
+        )
+    }
+
     private func read() async throws -> Record {
         guard try await node.status(of: path) != nil else { return Record() }
-        return (try? JSONDecoder().decode(Record.self, from: Data(await node.read(path)))) ?? Record()
+        let bytes = try await node.read(path)
+        return (try? JSONDecoder().decode(Record.self, from: Data(bytes))) ?? Record(isDamaged: true)
     }
 
     /// A full volume must not keep the member from being looked after; the next pass tries again.

@@ -17,13 +17,15 @@ struct MemberTurn: Sendable {
     let identity: String
     let address: String
     let now: @Sendable () -> Duration
+    /// Whether the machine's generation waits for no turn.
+    var isUrgent: @Sendable () async throws -> Bool = { false }
     let failingSince = SharedValue<Duration>()
 
     /// Takes the turn for a restart; ``TurnStep`` gives it back once the API server has its member again.
     ///
     /// - Throws: ``Failure`` `etcd-turn` (waiting).
     func takeForRestart() async throws {
-        guard let reason = await obstacle(to: .etcd, on: identity, at: address) else { return }
+        guard let reason = await obstacle(to: .etcd, on: identity, at: address), try await !isUrgent() else { return }
         throw Failure(
             .waiting,
             code: "etcd-turn",

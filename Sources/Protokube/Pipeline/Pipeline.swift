@@ -111,6 +111,7 @@ struct Pipeline: Sendable {
             let failure = Failure(error, during: step.name)
             var pace = pace
             pace.poll = step.poll(after: failure) ?? pace.poll
+            pace.slow = step.overduePoll ?? pace.slow
             let isPassable = !step.blocks(after: failure)
             if isPassable { pace = .besideOthers }
             states[index].failed(failure, at: stopwatch.elapsed(), patience: step.patience, pace: pace)

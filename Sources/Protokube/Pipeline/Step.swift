@@ -26,6 +26,9 @@ protocol Step: Sendable {
     func blocks(after failure: Failure) -> Bool
     /// How long to wait before the next attempt after `failure`; `nil` for the default.
     func poll(after failure: Failure) -> Duration?
+    /// The same once it has missed its deadline.
+    var overduePoll: Duration? { get }
+
     /// Whether a device event is a reason to run the step now.
     func concerns(_ event: DeviceEvent, hasConverged: Bool) -> Bool
 
@@ -38,6 +41,7 @@ protocol Step: Sendable {
 extension Step {
     var isEssential: Bool { true }
     var lane: String? { nil }
+    var overduePoll: Duration? { nil }
     var isIndependent: Bool { false }
     func blocks(after failure: Failure) -> Bool { true }
     func poll(after failure: Failure) -> Duration? { nil }

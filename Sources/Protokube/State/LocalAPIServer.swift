@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
 import Core
+import FoundationEssentials
 import HTTP
 import KubeAPI
 import NodeAPI
 import NodeBuilders
 import NodeOS
 import SystemPackage
+import Turns
 
 /// The API server on this machine's loopback address, accessed with the administrator's certificate.
 ///
@@ -45,6 +47,16 @@ actor LocalAPIServer: ControlPlaneAPI {
                 hint: "check its container and kubelet: `journalctl -u kubelet`",
                 cause: error
             )
+        }
+    }
+
+    /// Writes a time to the turn's Lease, without which no later change could reach this server.
+    func probeWrites() async -> ReadyPodObservation.Writes {
+        do {
+            try await TurnLease.touch(in: AgentTurnAPI { try await self.client() }, at: Date())
+            return .work
+        } catch {
+            return error is KubeError ? .refused : .unanswered
         }
     }
 

@@ -31,10 +31,15 @@ struct RestartTurn: Sendable {
     /// - Parameters:
     ///   - change: The digest of what is to be tried.
     ///   - isPatient: Whether to wait for another API server to appear, as when a cluster grows.
+    ///   - isUrgent: Whether to go ahead without it; it is still taken if it is free, so that others wait.
     /// - Throws: ``Failure`` `api-server-turn` or `controllers-turn` (waiting), which names the obstacle, or
     ///   `api-server-alone` (waiting), or `control-plane-change-blocked` (permanent).
-    func take(for change: String, isPatient: Bool = false) async throws {
+    func take(for change: String, isPatient: Bool = false, isUrgent: Bool = false) async throws {
         guard try await machines() > 1 else { return }
+        if isUrgent {
+            _ = try? await turn.take(for: purpose, on: identity, at: address, change: change)
+            return
+        }
         if isPatient, try await api.servers() < 2 {
             throw Failure(
                 .waiting,

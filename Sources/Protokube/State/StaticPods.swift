@@ -65,6 +65,9 @@ struct StaticPods: Sendable {
         return status?.phase == .converged ? status?.generation : nil
     }
 
+    /// Whether nodeup has applied an urgent generation, and waits for its pods.
+    func isUrgent() async throws -> Bool { try await node.status(of: NodePaths.urgentTrial) != nil }
+
     func podState(of name: String) async throws -> PodState {
         guard let declared = try await declared(name) else { return .undeclared }
         guard try await node.status(of: target.appending(name)) != nil else { return .absent }

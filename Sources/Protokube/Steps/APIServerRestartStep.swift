@@ -2,6 +2,7 @@
 import Core
 import KubeAPI
 import NodeBuilders
+import Turns
 
 /// Restarts a running API server whose manifest has changed, in its turn and after another machine has taken over the
 /// address.
@@ -15,6 +16,8 @@ struct APIServerRestartStep: Step {
     /// Receives the generation of the running API server.
     let runs: @Sendable (Int) async -> Void
     let holder = AddressSuspension.Holder()
+    /// Since when each request for the turn has failed.
+    let unansweredSince = SharedValue<Duration>()
 
     let name = "api-server-restart"
     let activity = "restarting the API server"
@@ -28,6 +31,9 @@ struct APIServerRestartStep: Step {
         // Read before the manifests, which may change in between.
         let applied = await pods.appliedGeneration()
         let change = try await recovery.change(of: [Self.manifest])
+        if try await recovery.rollback(of: Self.manifest) != nil, (try? await api.ready()) != nil {
+            try await recovery.reconsiderWrites()
+        }
         if let rollback = try await recovery.rollback(of: Self.manifest) {
             restart.end()
             recess.end(for: holder)
@@ -35,15 +41,19 @@ struct APIServerRestartStep: Step {
             try? await turn.block(change)
             throw rollback
         }
+        // A newer generation takes the place of a restart that has not ended.
+        if restart.isUnderWay, try await pods.podState(of: Self.manifest) == .outdated {
+            restart.end()
+            recess.end(for: holder)
+        }
         if !restart.isUnderWay {
             guard case .outdated = try await pods.podState(of: Self.manifest) else {
                 // protokube may have restarted since it took the turn.
                 let isTaken = try await turn.isTaken()
                 if isTaken { try await requireNewServer(hasStopped: true) }
                 try await api.ready()
-                guard try await recovery.noteReady(Self.manifest, generation: applied) || !isTaken else {
-                    throw onTrial
-                }
+                let isOver = try await recovery.noteReady(Self.manifest, generation: applied)
+                guard isOver || !isTaken else { throw onTrial }
                 if let applied { await runs(applied) }
                 restart.end()
                 return try await turn.giveBack(passing: change)
@@ -51,7 +61,8 @@ struct APIServerRestartStep: Step {
             try await api.ready()
             try await recovery.noteReady(Self.manifest, generation: nil)
             try await pods.requireSettledKubelet()
-            try await turn.take(for: change, isPatient: restart.isPatient())
+            try await takeTurn(for: change)
+            try await recovery.noteWrites(work: recovery.writes() == .work)
             await recess.begin(for: holder)
             restart.begin()
             try await pods.hand(Self.manifest)
@@ -72,6 +83,25 @@ struct APIServerRestartStep: Step {
         if !isStable, try await turn.machines() > 1 { throw onTrial }
     }
 
+    private func takeTurn(for change: String) async throws {
+        do {
+            try await turn.take(for: change, isPatient: restart.isPatient(), isUrgent: pods.isUrgent())
+        } catch let obstacle as Failure {
+            unansweredSince.value = nil
+            try await recovery.noteQueued(Self.manifest)
+            throw obstacle
+        } catch {
+            let since = unansweredSince.value ?? recovery.now()
+            unansweredSince.value = since
+            var alone = TurnlessRestart(unansweredFor: recovery.now() - since)
+            alone.takesWrites = await recovery.writes() == .work
+            alone.wasWaiting = try await recovery.wasQueued(Self.manifest)
+            guard try await alone.isDue(at: turn.address, in: turn.turn.survey()) else { throw error }
+            pods.log("restarting the API server without its turn, since no server takes writes: \(error)")
+        }
+        unansweredSince.value = nil
+    }
+
     private var onTrial: Failure {
         Failure(.waiting, code: "api-server-on-trial", "the new API server has to stay up before the next one restarts")
     }
@@ -80,6 +110,8 @@ struct APIServerRestartStep: Step {
 
     /// kubelet replaces the mirror pod when it takes a manifest; a stop alone proves nothing, since it may find an older copy.
     private func requireNewServer(hasStopped: Bool) async throws {
+        // It cannot do that through a server that takes no writes.
+        if hasStopped, try await recovery.hasStarted(Self.manifest) { return }
         if let mirror = try await api.systemPod("kube-apiserver-\(turn.identity)") {
             if try await pods.isHanded(mirror, as: NodePaths.apiServerManifest), hasStopped || mirror.isReady { return }
         } else if hasStopped {

@@ -25,6 +25,8 @@ struct APIServerStep: Step {
     let activity = "waiting for the API server"
     let patience: Duration = .seconds(300)
     let cadence: Duration = .seconds(15)
+    /// A corrected manifest may come at any time.
+    let overduePoll: Duration? = .seconds(2)
 
     private static let manifest = NodePaths.apiServerManifest
 

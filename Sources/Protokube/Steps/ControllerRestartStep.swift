@@ -14,12 +14,14 @@ struct ControllerRestartStep: Step {
     let leadership: LeadershipTrial
     /// Receives the generation that both run.
     let runs: @Sendable (Int) async -> Void
-    /// Whether a pod has been restarted, and has not been seen ready since.
-    let isRestarting = SharedValue<Bool>()
+    /// How a pod has been restarted that has not been seen ready since.
+    let restarted = SharedValue<Trial>()
 
-    private enum Trial {
+    enum Trial {
         /// Without a turn, as on an only control plane.
         case alone
+        /// Without a turn, but while the other control planes wait for this one.
+        case urgent
         case inTurn
         case inherited
     }
@@ -45,7 +47,8 @@ struct ControllerRestartStep: Step {
         let isTaken = try await turn.isTaken()
         // A successor starts with the declared manifests, and so goes on with the trial of the deleted machine.
         let isInherited = isTaken ? false : try await turn.isOrphaned(change)
-        let trial: Trial? = isInherited ? .inherited : isTaken ? .inTurn : isRestarting.value == true ? .alone : nil
+        var trial = isTaken ? .inTurn : restarted.value
+        if isInherited { trial = .inherited }
         for name in try await pods.dependents(.current) {
             do {
                 try await check(name, of: change, generation: applied, trial: trial)
@@ -58,7 +61,7 @@ struct ControllerRestartStep: Step {
         }
         if let fault = faults.first { throw fault }
         if trial != nil, let absent = try await pods.dependents(.absent).first { throw notReady(absent) }
-        isRestarting.value = false
+        restarted.value = nil
         try await turn.giveBack(passing: change)
         if let applied { await runs(applied) }
     }
@@ -71,13 +74,14 @@ struct ControllerRestartStep: Step {
             let isInBackOff = pod?.isInBackOff == true
             let fault = try await recovery.mend(name, isDown: true, isInBackOff: isInBackOff, awaitsReadiness: false)
             guard try await pods.podState(of: name) == .current else { throw fault ?? notReady(name) }
-            isRestarting.value = true
+            restarted.value = restarted.value ?? .alone
             return
         }
         if let rollback = try await recovery.rollback(of: name) { throw rollback }
         try await recovery.noteReady(name, generation: nil)
-        try await turn.take(for: change)
-        isRestarting.value = true
+        let isUrgent = try await pods.isUrgent()
+        try await turn.take(for: change, isUrgent: isUrgent)
+        restarted.value = isUrgent ? .urgent : .alone
         try await pods.hand(name)
     }
 
@@ -85,6 +89,8 @@ struct ControllerRestartStep: Step {
     private func check(_ name: String, of change: String, generation: Int?, trial: Trial?) async throws {
         guard let manifest = try await pods.declared(name) else { return }
         var mustLead = trial != nil && name == NodePaths.controllerManagerManifest
+        // Several may have restarted at once, and none of them may depose the one that leads.
+        if trial == .alone, try await turn.machines() > 1 { mustLead = false }
         if mustLead, trial != .inherited {
             let isKnown = try await pods.working.read(name)?.hasSettings(of: manifest) == true
             mustLead = isKnown ? false : try await !turn.hasPassed(change)

@@ -22,9 +22,8 @@ struct DiscoveryStep: Step {
 
     func converge(_ observer: any StepObserver) async throws {
         let inputs = try await nodeState.inputs()
-        try await clusterState.write(
-            EndpointRecord(address: inputs.boot.address, port: inputs.config.network.apiPort, updated: now()),
-            signedWith: nodeState.endpointKeys().first
-        )
+        var record = EndpointRecord(address: inputs.boot.address, port: inputs.config.network.apiPort, updated: now())
+        record.minor = try await WorkingManifests(node: nodeState.node).read(NodePaths.apiServerManifest)?.servedMinor
+        try await clusterState.write(record, signedWith: nodeState.endpointKeys().first)
     }
 }

@@ -12,6 +12,8 @@ struct IdlePodsStep: Step {
     /// Whether this machine's members of all etcd clusters serve, without which an API server does not start.
     let etcdServes: @Sendable () async -> Bool
     let now: @Sendable () -> Duration
+    /// Is told whether the API server is ready, since no other step looks while etcd is down.
+    let sees: @Sendable (Bool) async throws -> Void
     /// Since when the API server has refused every connection.
     private let silence = SharedValue<Duration>()
 
@@ -28,17 +30,22 @@ struct IdlePodsStep: Step {
         api: any ControlPlaneAPI,
         pods: StaticPods,
         etcdServes: @escaping @Sendable () async -> Bool,
-        now: @escaping @Sendable () -> Duration
+        now: @escaping @Sendable () -> Duration,
+        sees: @escaping @Sendable (Bool) async throws -> Void = { _ in }
     ) {
         self.api = api
         self.pods = pods
         self.etcdServes = etcdServes
         self.now = now
+        self.sees = sees
     }
 
     func converge(_ observer: any StepObserver) async throws {
-        var isDown = false
-        do { try await api.ready() } catch { isDown = APIServerStep.isDown(error) }
+        var fault: (any Error)?
+        do { try await api.ready() } catch { fault = error }
+        // On a full disk, nodeup only takes longer to call it an outage.
+        try? await sees(fault == nil)
+        let isDown = fault.map(APIServerStep.isDown) ?? false
         let since = silence.value ?? now()
         silence.value = isDown ? since : nil
         guard isDown, now() - since >= Self.patience else { return }

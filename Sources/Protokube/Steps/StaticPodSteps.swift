@@ -7,6 +7,7 @@ import NodeAPI
 import NodeBuilders
 import NodeOS
 import SystemPackage
+import Turns
 
 /// The steps for static pods.
 struct StaticPodSteps {
@@ -21,7 +22,7 @@ struct StaticPodSteps {
     /// A busy API server takes seconds, but the pipeline has to keep looking after etcd.
     private static let timeouts = Timeouts(connect: .seconds(5), total: .seconds(8), stall: .seconds(8))
 
-    init(of run: Run, reporter: Reporter, etcd: [EtcdPlace], recess: AddressSuspension) {
+    init(of run: Run, reporter: Reporter, etcd: [EtcdPlace], recess: AddressSuspension, outage: OutageRecord) {
         let nodeState = NodeState(node: run.node)
         let api = LocalAPIServer(nodeState: nodeState, http: run.http, timeouts: Self.timeouts)
         var pods = StaticPods(node: run.node, now: { Date() })
@@ -53,7 +54,9 @@ struct StaticPodSteps {
             boot: run.boot,
             now: elapsed,
             cloud: { try await nodeState.inputs().config.facts },
-            isAlone: { try await nodeState.controlPlaneCount() == 1 }
+            isAlone: { try await nodeState.controlPlaneCount() == 1 },
+            writes: { await api.probeWrites() },
+            reachesAPI: { await run.controlPlaneTurn().api.answers(about: run.boot.instance) }
         )
         let leadership = LeadershipTrial(
             api: api,
@@ -69,7 +72,8 @@ struct StaticPodSteps {
             api: LocalAPIServer(nodeState: nodeState, http: run.http, timeouts: KubeLeases.timeouts),
             pods: pods,
             etcdServes: etcdServes,
-            now: elapsed
+            now: elapsed,
+            sees: { try await outage.note(isReady: $0) }
         )
         early = EarlyAPIServerStep(nodeState: nodeState, pods: pods)
         apiServer = APIServerStep(

@@ -23,6 +23,7 @@ public import NodeAPI
 /// <cluster>/rollout/takeover.json                                           the progress of a takeover from kops
 /// <cluster>/discovery/api.json                                              where the API servers answer
 /// <cluster>/etcd/changed                                                    wakes control planes that are idle
+/// <cluster>/etcd/trials/<group>.json                                        how a control plane has fared with a generation
 /// <cluster>/etcd/<main|events>/identity.json                                the members, and which data they hold
 /// <cluster>/etcd/<main|events>/lease.json                                   which machine coordinates the members
 /// <cluster>/etcd/<main|events>/command.json                                 what an operator has requested
@@ -136,6 +137,14 @@ public struct ClusterLayout: Sendable, Equatable {
     public func rollout() throws(StoreError) -> StoreKey { try key("rollout", "progress.json") }
     /// Tells control planes, which may not read ``rollout()``, that a rolling update is unfinished.
     package func rolloutMarker() throws(StoreError) -> StoreKey { try key("etcd", "rolling-update") }
+    /// What control planes tell each other of their trials, where all of them may read and write.
+    package func trialReports() throws(StoreError) -> StoreKey { try key("etcd", "trials") }
+
+    /// One of those.
+    package func trialReport(of group: String) throws(StoreError) -> StoreKey {
+        try key("etcd", "trials", group + ".json")
+    }
+
     /// The last report of a worker that has been replaced by a repair.
     package func repairReport(of instance: String, turn: Int) throws(StoreError) -> StoreKey {
         try key("repairs", "\(turn)-\(instance).json")

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import NodeAPI
+
 /// What one machine has just found by connecting to every control plane.
 ///
 /// - Shape: JSON, which protokube serves at ``path`` on ``port``.
@@ -21,6 +23,8 @@ package struct ControlPlaneSurvey: Codable, Sendable, Equatable {
         package let address: String
         /// What takes new connections on it, and works.
         package var serving: Set<Service>
+        /// Whether its group has no machine on purpose; `nil` means no.
+        package var isParked: Bool?
 
         package init(member: String, address: String, serving: Set<Service>) {
             self.member = member
@@ -29,8 +33,7 @@ package struct ControlPlaneSurvey: Codable, Sendable, Equatable {
         }
     }
 
-    /// kops' etcd-manager uses the same port between control planes.
-    package static let port: UInt16 = 3996
+    package static let port = UInt16(ControlPlaneConfig.peerPort)
     package static let path = "/control-planes"
 
     /// What each machine should serve.
@@ -54,9 +57,10 @@ package struct ControlPlaneSurvey: Codable, Sendable, Equatable {
         let isWhole = own.serving.isSuperset(of: services)
         for service in services {
             let silent = others.filter { !$0.serving.contains(service) }
-            if isWhole, let other = silent.first, rules.contains(.liveCheck) {
-                return .down(service, member: other.member)
-            }
+            let broken = silent.first { $0.isParked != true }
+            if isWhole, let broken, rules.contains(.liveCheck) { return .down(service, member: broken.member) }
+            // Beside parked members, which count for the quorum too, only what leaves etcd running can go on.
+            if service != .apiServer, broken == nil, purpose.leavesEtcdRunning { continue }
             let needed = service == .apiServer ? 1 : machines.count / 2 + 1
             let matters = own.serving.contains(service) || purpose.removesMachine && service != .apiServer
             if matters, others.count - silent.count < needed, rules.contains(.quorumWithoutMachine) {

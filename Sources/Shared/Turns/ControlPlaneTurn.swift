@@ -44,7 +44,10 @@ package struct ControlPlaneTurn: Sendable {
             var lease = try await TurnLease(in: api)
             let nodes = try await nodes(named: lease.state, areAll: trial != nil)
             let turn = Turn(of: machine, for: purpose, change: change, at: now())
-            if rules.contains(.expiry) { lease.state.expire(among: nodes, at: turn.since) }
+            // Turns end on time by the ``WaveKeeper``, which has watched them.
+            if rules.contains(.expiry) {
+                lease.state.expire(among: nodes) { StampAges.leastAge(of: $0, at: turn.since) }
+            }
             var obstacle = lease.state.objection(to: turn, among: nodes, rules: rules)
             if obstacle == nil, let trial, let own = nodes.first(where: { $0.name == machine }) {
                 obstacle = Waves(nodes: nodes, state: lease.state, now: turn.since, rules: rules)

@@ -22,11 +22,17 @@ package enum Obstacle: Sendable, Equatable, CustomStringConvertible {
     case unanswered
     /// What a control plane has said about a worker's group.
     case reported(String)
+    /// The request for a turn has failed with this error.
+    case noAnswer(String)
+    /// That control plane comes first in an urgent generation.
+    case predecessor(String)
+    /// Other machines are on trial together with this one, so none of them may begin an untried change.
+    case trialUnderWay
 
     /// Whether it ends within minutes, unless something fails.
     package var isBrief: Bool {
         switch self {
-        case .taken, .contended, .releasedAgent, .canary, .unanswered: true
+        case .taken, .contended, .releasedAgent, .canary, .unanswered, .predecessor, .trialUnderWay: true
         default: false
         }
     }
@@ -50,6 +56,10 @@ package enum Obstacle: Sendable, Equatable, CustomStringConvertible {
         case .rollingUpdate: "it waits for its turn in a rolling update"
         case .unanswered: "no control plane has given it a place in a wave yet"
         case .reported(let words): words
+        case .noAnswer(let error): "the API server does not say whether it is its turn: \(error)"
+        case .predecessor(let machine):
+            "\(machine) has neither passed the urgent change nor been silent for five minutes"
+        case .trialUnderWay: "it finishes the trial of an earlier change first"
         }
     }
 

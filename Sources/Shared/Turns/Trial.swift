@@ -30,6 +30,10 @@ package struct Trial: Codable, Sendable, Equatable {
     package var maxUnavailable: String?
     /// Whether the machine has a released nodeup, for which others speak; `nil` means no.
     package var isReleased: Bool?
+    /// The machine's instance group, which may share its label with a copy; `nil` from older releases.
+    package var group: String?
+    /// Whether the machine has worked with these settings before; `nil` means no.
+    package var isReturn: Bool?
 
     package init(_ phase: Phase, of change: String, kubeletSettings: String, generation: Int, since: Date) {
         self.phase = phase
@@ -42,7 +46,12 @@ package struct Trial: Codable, Sendable, Equatable {
     var hasBegun: Bool { phase == .trying || phase == .checking }
 
     /// Other groups have other digests for the same change, so a trial also speaks for its whole generation.
-    func concerns(_ request: Trial) -> Bool { change == request.change || generation >= request.generation }
+    func concerns(_ request: Trial) -> Bool { change == request.change || generation == request.generation }
+
+    /// What has gone wrong in an earlier generation says nothing against settings that the asking machine has worked with.
+    func counts(against request: Trial) -> Bool {
+        request.isReturn == true ? generation == request.generation : concerns(request)
+    }
 
     package func entering(_ phase: Phase, at now: Date) -> Trial {
         var trial = self

@@ -8,6 +8,8 @@ package struct TrialAdmission: Sendable {
     private let address: String
     private let role: InstanceRole
     package let turn: ControlPlaneTurn
+    /// Whether the generation's control planes give workers their places.
+    package var hasGrants = true
 
     package init(of machine: String, at address: String, role: InstanceRole, turn: ControlPlaneTurn) {
         self.machine = machine
@@ -18,15 +20,22 @@ package struct TrialAdmission: Sendable {
 
     /// Returns why the machine has to wait; after `nil`, its Node says that it is on trial.
     ///
-    /// A released CLI holds a machine by its kubelet settings, which counts only with `changesKubelet`.
-    package func ask(for request: Trial, changesKubelet: Bool = true) async throws -> Obstacle? {
+    /// `holds` are the digests by which a rolling update may name the change. With `isOnTrial`, the machine asks to
+    /// replace its running trial.
+    package func ask(for request: Trial, holds: [String]? = nil, isOnTrial: Bool = false) async throws -> Obstacle? {
         guard let own = try await turn.api.node(machine) else { return nil }
         let said = own.trial?.isReleased == true ? nil : own.trial
-        if own.hold == request.change || changesKubelet && own.hold == request.kubeletSettings, !ReleasedHold.isOn(own)
-        {
+        let isHeld = own.hold.map((holds ?? [request.change]).contains) == true && !ReleasedHold.isOn(own)
+        if isOnTrial, said != nil, own.isOnTrial(at: turn.now()) {
+            guard !isHeld, try await hasPlaceOfItsOwn(own) else { return .trialUnderWay }
+            try await force(request)
+            return nil
+        }
+        if isHeld {
             if said?.phase == .waiting { try await tell(.withdrawn, request) }
             return .rollingUpdate
         }
+        if role == .node, !hasGrants { return try await elect(for: request, as: own) }
         let isAsked =
             own.isWaiting && said?.change == request.change && said?.generation == request.generation
         let hasBegun = own.isOnTrial(at: turn.now()) && said?.change == request.change
@@ -46,6 +55,8 @@ package struct TrialAdmission: Sendable {
             if hasBegun { try await tell(.waiting, request) }
             return obstacle
         }
+        // A machine that begins again and again must not put off its deadline.
+        if hasBegun, said?.generation == request.generation { return nil }
         // A control plane may be withdrawing a worker's request just now.
         return try await announce(.trying, request, ifAt: role == .node ? own.version : nil) ? nil : .contended
     }
@@ -56,11 +67,11 @@ package struct TrialAdmission: Sendable {
         if role == .controlPlane { _ = try await turn.take(for: .settings, on: machine, at: address) }
     }
 
-    /// Whether a change is known to have failed on another machine.
-    package func hasFailedElsewhere(_ request: Trial) async throws -> Bool {
-        try await turn.api.nodes(at: "/api/v1/nodes").map(TrialNode.init).contains {
-            $0.name != machine && $0.has(.failed, request)
-        }
+    /// Whether the machine has the turn, or the only place of its group.
+    private func hasPlaceOfItsOwn(_ own: TrialNode) async throws -> Bool {
+        let state = try await turn.state()
+        if role == .controlPlane { return state.turn(for: .settings, of: machine) != nil }
+        return Array(state.grants.filter { $1.group ?? own.group == own.group }.keys) == [machine]
     }
 
     /// Has the control planes try to reach a worker that has applied a change.

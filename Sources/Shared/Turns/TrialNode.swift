@@ -37,6 +37,9 @@ package struct TrialNode: Sendable {
     /// How long a trial may take, as long as a run of nodeup may.
     private static let trialTimeout: TimeInterval = 900
 
+    /// The grants of a wave have to fit into the Lease, whatever the machines ask for; in bytes.
+    private static let sizeLimits = (annotation: 1024, word: 64)
+
     package let name: String
     let version: String?
     let group: String
@@ -79,20 +82,36 @@ package struct TrialNode: Sendable {
         } else {
             kubelet = nil
         }
-        mark = node.annotation(ReleasedMark.annotation).flatMap(ReleasedMark.init)
-        // A machine writes this itself, so whatever it holds must not stop the others.
-        let own: Trial? = node.annotation(Trial.annotation).flatMap { try? AnnotationCoding.value(in: $0) }
+        // A machine writes these itself, so whatever they hold must not stop the others.
+        func bounded(_ name: String, to limit: Int) -> String? {
+            node.annotation(name).flatMap { $0.utf8.count <= limit ? $0 : nil }
+        }
+        mark = bounded(ReleasedMark.annotation, to: Self.sizeLimits.word).flatMap(ReleasedMark.init)
+        let said: Trial? = bounded(Trial.annotation, to: Self.sizeLimits.annotation).flatMap {
+            try? AnnotationCoding.value(in: $0)
+        }
+        let own = said.flatMap {
+            max($0.change.utf8.count, $0.group?.utf8.count ?? 0) <= Self.sizeLimits.word ? $0 : nil
+        }
         trial = own == nil || own?.isReleased == true ? mark?.trial(after: own) ?? own : own
     }
 
+    /// A copied group keeps the other one's label, and a machine must not be able to claim any group that it likes.
+    func sharesGroup(with other: TrialNode) -> Bool {
+        guard let own = trial?.group, let others = other.trial?.group else { return group == other.group }
+        return group == other.group && own == others
+    }
+
     /// Whether the machine has gone down so recently that it may just be restarting.
-    func isBrieflyDown(at now: Date) -> Bool { downSince.map { now.timeIntervalSince($0) < Self.downTimeout } ?? false }
+    func isBrieflyDown(at now: Date) -> Bool {
+        downSince.map { abs(now.timeIntervalSince($0)) < Self.downTimeout } ?? false
+    }
 
     /// Whether it has begun a trial whose deadline has not passed.
     func isOnTrial(at now: Date) -> Bool {
         guard let trial, trial.hasBegun, isReady || isBrieflyDown(at: now) else { return false }
         if trial.isReleased == true { return isOnReleasedTrial(at: now) }
-        return now.timeIntervalSince(trial.since) < Self.trialTimeout
+        return abs(now.timeIntervalSince(trial.since)) < Self.trialTimeout
     }
 
     /// Whether it waits, and has said so since it went down; an older request may be that of a dead machine.
@@ -100,17 +119,18 @@ package struct TrialNode: Sendable {
 
     /// Whether it has gone down after it had begun with a change, or has never ended its trial.
     func isLost(with request: Trial, at now: Date) -> Bool {
-        guard let trial, trial.concerns(request) else { return false }
+        guard let trial, trial.counts(against: request) else { return false }
         guard let downSince else { return trial.hasBegun && trial.isReleased != true && !isOnTrial(at: now) }
-        return trial.hasBegun || trial.phase == .passed && downSince >= trial.since
+        let isSoonAfter = (0..<Self.trialTimeout).contains(downSince.timeIntervalSince(trial.since))
+        return trial.hasBegun || trial.phase == .passed && isSoonAfter
     }
 
     /// Whether a drain of ours has begun so recently that it may still be under way.
     func isDraining(at now: Date) -> Bool {
-        cordonedSince.map { now.timeIntervalSince($0) < Self.trialTimeout } ?? false
+        cordonedSince.map { abs(now.timeIntervalSince($0)) < Self.trialTimeout } ?? false
     }
 
-    func has(_ phase: Trial.Phase, _ request: Trial) -> Bool {
-        trial?.phase == phase && trial?.concerns(request) == true
-    }
+    func hasPassed(_ request: Trial) -> Bool { trial?.phase == .passed && trial?.concerns(request) == true }
+
+    func hasFailed(_ request: Trial) -> Bool { trial?.phase == .failed && trial?.counts(against: request) == true }
 }

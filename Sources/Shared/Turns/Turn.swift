@@ -41,6 +41,8 @@ package struct Turn: Codable, Sendable, Equatable {
         /// Whether it tries new manifests, which must not reach another machine if this one never gives its verdict.
         var triesManifests: Bool { self == .apiServer || self == .controllers }
 
+        var leavesEtcdRunning: Bool { triesManifests || self == .settings }
+
         /// Whether the whole machine goes away.
         var removesMachine: Bool { [.reboot, .rollingUpdate, .deletion].contains(self) }
     }

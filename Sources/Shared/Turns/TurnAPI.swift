@@ -90,7 +90,15 @@ package struct AgentTurnAPI: TurnAPI {
         self.others = others
     }
 
-    package func object(at path: String) async throws -> JSONValue? { try await asking { try await $0.get(path) } }
+    package func object(at path: String) async throws -> JSONValue? {
+        if let object = try await asking({ try await $0.get(path) }) { return object }
+        guard path == LeasePath.of(TurnLease.name) else { return .none }
+        // A server that does not serve Leases says that there is none.
+        for client in try await others() {
+            if let object = try? await client.get(path) { return object }
+        }
+        return .none
+    }
 
     package func nodes(at path: String) async throws -> [JSONValue] {
         try await asking { client in
@@ -107,14 +115,15 @@ package struct AgentTurnAPI: TurnAPI {
     }
 
     private func asking<Value>(_ request: (KubeClient) async throws -> Value) async throws -> Value {
-        func isOutage(_ error: any Error) -> Bool {
-            error is FetchError || (error as? KubeError).map { $0.code >= 500 && !$0.isEtcdFull } == true
+        // A server with wrong settings refuses what the others would do.
+        func mayBeOwnFault(_ error: any Error) -> Bool {
+            error is FetchError || (error as? KubeError).map { $0.code != 409 && !$0.isEtcdFull } == true
         }
         do {
             return try await request(first())
-        } catch let error where isOutage(error) {
+        } catch let error where mayBeOwnFault(error) {
             for client in try await others() {
-                do { return try await request(client) } catch let error where isOutage(error) {}
+                do { return try await request(client) } catch let error where mayBeOwnFault(error) {}
             }
             throw error
         }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+package import FoundationEssentials
 import KubeAPI
 
 /// The Lease that holds the ``TurnState``, as it was read at one time.
@@ -27,6 +28,19 @@ package struct TurnLease {
         state = stored
         version = lease?["metadata"]?["resourceVersion"]?.string
         self.api = api
+    }
+
+    /// Makes a write that leaves the state as it is, to show that an API server takes writes.
+    package static func touch(in api: any TurnAPI, at now: Date) async throws {
+        let annotations: JSONValue = ["kopslite.io/written": .string(now.formatted(.iso8601))]
+        var lease: JSONValue = ["metadata": ["name": .string(name), "annotations": annotations]]
+        do {
+            try await api.patch(LeasePath.of(name), with: lease)
+        } catch let error as KubeError where error.code == 404 {
+            lease["apiVersion"] = "coordination.k8s.io/v1"
+            lease["kind"] = "Lease"
+            try await api.post(lease, to: LeasePath.collection)
+        }
     }
 
     /// Stores a changed state, and returns `false` if somebody else has been faster.

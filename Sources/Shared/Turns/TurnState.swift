@@ -20,6 +20,8 @@ package struct TurnState: Codable, Sendable, Equatable {
         package let change: String
         let generation: Int
         let since: Date
+        /// The label of the worker's group; `nil` from older releases.
+        var group: String?
         /// Whether a control plane could connect to its kubelet before the change, and whether one has afterwards.
         package internal(set) var wasReached: Bool?
         package internal(set) var isReached: Bool?
@@ -87,11 +89,11 @@ package struct TurnState: Codable, Sendable, Equatable {
     }
 
     /// Ends the turns that have lasted too long, and the trials of machines that are not among the Nodes.
-    mutating func expire(among nodes: [TrialNode], at now: Date) {
+    mutating func expire(among nodes: [TrialNode], age: (Date) -> TimeInterval) {
         for turn in turns {
             let isTrial = turn.purpose.triesManifests || turn.purpose == .settings
             let isOrphaned = isTrial && !nodes.contains { $0.name == turn.machine }
-            guard isOrphaned || now.timeIntervalSince(turn.renewed) >= turn.purpose.timeout else { continue }
+            guard isOrphaned || age(turn.renewed) >= turn.purpose.timeout else { continue }
             end(turn.purpose, of: turn.machine)
             if let change = turn.change { fail(change, for: turn.purpose, on: turn.machine) }
         }

@@ -4,10 +4,14 @@ import FoundationEssentials
 import KubeAPI
 
 /// A control plane's part in the waves; all of them may run it at once.
+///
+/// It times turns and grants from when it has first seen them, so one value has to make all passes.
 package struct WaveKeeper: Sendable {
     private let turn: ControlPlaneTurn
     /// Those of some endpoints that take a new connection.
     private let reaches: @Sendable ([TrialNode.Endpoint]) async throws -> Set<TrialNode.Endpoint>
+
+    private let ages = StampAges()
 
     package init(
         turn: ControlPlaneTurn,
@@ -30,13 +34,15 @@ package struct WaveKeeper: Sendable {
         }
         let nodes = objects.map(TrialNode.init)
         var waves = Waves(nodes: nodes, state: before, now: turn.now(), rules: turn.rules)
-        if turn.rules.contains(.expiry) { waves.state.expire(among: nodes, at: waves.now) }
+        waves.age = ages.watching(before, at: waves.now)
+        if turn.rules.contains(.expiry) { waves.state.expire(among: nodes, age: waves.age) }
         if let machine = before.turns.first?.machine, waves.state.turns.isEmpty {
             try await turn.released.withdraw(of: machine)
         }
         waves.advance()
         lease.state = try await checked(waves.state, among: nodes)
         guard try await lease.write(rules: turn.rules) else { return before }
+        _ = ages.watching(lease.state, at: waves.now)
         for node in nodes where lease.state.grants[node.name] != nil {
             try await ReleasedHold.lift(from: node, in: turn.api, at: waves.now)
         }

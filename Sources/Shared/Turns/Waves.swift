@@ -13,12 +13,14 @@ struct Waves {
     var state: TurnState
     let now: Date
     let rules: Set<TurnRule>
+    /// The age of a grant, by its stamp.
+    var age: (Date) -> TimeInterval = { _ in 0 }
 
     /// The workers that have not taken up their grants, and whose requests therefore have to be withdrawn.
     var unresponsive: [TrialNode] {
         nodes.filter { node in
             guard let grant = state.grants[node.name], node.trial?.phase == .waiting else { return false }
-            return now.timeIntervalSince(grant.since) >= Self.grantTimeout && rules.contains(.deadline)
+            return age(grant.since) >= Self.grantTimeout && rules.contains(.deadline)
         }
     }
 
@@ -33,13 +35,19 @@ struct Waves {
             guard let request = node.trial, node.isWaiting, state.grants[node.name] == nil,
                 state.grants.count < Self.mostGrants
             else { continue }
-            let kind = [node.group, request.change, "\(request.generation) \(node.isReady) \(node.isOutOfService)"]
+            let standing = "\(request.generation) \(node.isReady) \(node.isOutOfService) \(request.isReturn == true)"
+            let kind = [node.group, request.group ?? "", request.change, standing]
             guard !refused.contains(kind) else { continue }
             if let obstacle = objection(to: request, of: node) ?? limit(for: request, of: node) {
                 refused.insert(kind)
                 state.obstacles[node.group] = obstacle.description
             } else {
-                state.grants[node.name] = .init(change: request.change, generation: request.generation, since: now)
+                state.grants[node.name] = .init(
+                    change: request.change,
+                    generation: request.generation,
+                    since: now,
+                    group: node.group
+                )
             }
         }
     }
@@ -47,19 +55,21 @@ struct Waves {
     /// Why a machine has to wait for the first ones; a control plane is always the first of its group.
     func objection(to request: Trial, of node: TrialNode) -> Obstacle? {
         let others = nodes.filter { $0.name != node.name }
-        let witnesses = others.filter { $0.has(.passed, request) && ($0.isReady || !node.isReady) }
-        if !node.isControlPlane, witnesses.contains(where: { $0.group == node.group }) { return nil }
+        let witnesses = others.filter { $0.hasPassed(request) && ($0.isReady || !node.isReady) }
+        if !node.isControlPlane, witnesses.contains(where: node.sharesGroup) { return nil }
         // A failure in a group that has passed only counts against that group's limit.
-        let proven = Set(witnesses.filter { !$0.isControlPlane }.map(\.group))
-        let failed = others.first { $0.has(.failed, request) && !proven.contains($0.group) }
+        let proven = witnesses.filter { !$0.isControlPlane }
+        let failed = others.first { $0.hasFailed(request) && !proven.contains(where: $0.sharesGroup) }
         if let failed, rules.contains(.failureStops) { return .failed(on: failed.name) }
-        let dead = others.filter { $0.isLost(with: request, at: now) && (witnesses.isEmpty || $0.group == node.group) }
+        let dead = others.filter {
+            $0.isLost(with: request, at: now) && (witnesses.isEmpty || node.sharesGroup(with: $0))
+        }
         if dead.count > 1, rules.contains(.twoDeathsStop) { return .deaths(dead.map(\.name)) }
         let canary = others.first { other in
             // A released nodeup would wait for any other trial anyway, and let its grant run out.
             let isFirst =
                 (witnesses.isEmpty || request.isReleased == true) && rules.contains(.firstInCluster)
-                || other.group == node.group && rules.contains(.firstInGroup)
+                || node.sharesGroup(with: other) && rules.contains(.firstInGroup)
             return isFirst && (isBusy(other) || other.isLost(with: request, at: now) && other.isBrieflyDown(at: now))
         }
         return canary.map { .canary($0.name) }
@@ -68,10 +78,10 @@ struct Waves {
     /// Why a worker's group cannot spare it.
     private func limit(for request: Trial, of node: TrialNode) -> Obstacle? {
         guard rules.contains(.groupLimit) else { return nil }
-        let group = nodes.filter { $0.group == node.group }
+        let group = nodes.filter(node.sharesGroup)
         let limit = MachineCount.wave(of: group.count, limit: request.maxUnavailable.flatMap(MachineCount.init))
         let others = group.filter { $0.name != node.name }
-        let failed = others.filter { $0.has(.failed, request) && rules.contains(.failuresCount) }
+        let failed = others.filter { $0.hasFailed(request) && rules.contains(.failuresCount) }
         let dead = others.filter { $0.isLost(with: request, at: now) }
         let busy = others.filter(isBusy)
         let down = others.filter { $0.isOutOfService && rules.contains(.failuresCount) }
@@ -99,7 +109,7 @@ struct Waves {
     /// The Nodes may be older than the grant, so only what a machine has said since then ends it.
     private func needs(_ grant: TurnState.Grant, _ node: TrialNode) -> Bool {
         guard let trial = node.trial, trial.generation >= grant.generation else {
-            return now.timeIntervalSince(grant.since) < Self.grantTimeout
+            return age(grant.since) < Self.grantTimeout
         }
         return trial.phase == .waiting ? trial.change == grant.change : isOnTrial(node)
     }

@@ -257,6 +257,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         revert 1
           --yes
           --target=store --accept-rollback --allow-downgrade request
+          --urgent
           --full as update cluster
         rolling-update cluster
           --drain-timeout=1s --validation-timeout=1s --post-drain-delay=1s --node-interval=1s request
@@ -309,7 +310,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --template --snippets > TemplateTests
           --out > Tests/docs/kops-guides
         update cluster
-          --yes --output=json --detailed-exitcode --instance-group=nodes --instance-group-roles=node --out=TMP/a
+          --yes --urgent --output=json --detailed-exitcode --instance-group=nodes --instance-group-roles=node --out=TMP/a
           --target=terraform --ssh-public-key=none.pub !
           --accept-rollback --allow-downgrade --accept-new-digests --expect-digests=a request
         update cluster --yes

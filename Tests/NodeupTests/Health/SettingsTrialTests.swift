@@ -48,10 +48,17 @@ struct SettingsTrialTests {
     }
 
     private var said: Trial? { api.trial(of: new.boot.instance) }
-    private var gate: ChangeGate { ChangeGate(new.boot, on: machine.node, api: api, clock: machine.clock) }
+    private var gate: ChangeGate {
+        ChangeGate(
+            of: new.boot.instance,
+            at: MachineGateSite(node: machine.node, clock: machine.clock),
+            api: api,
+            clock: machine.clock
+        )
+    }
 
     /// `effect` is told whether the new settings are being applied.
-    private func trial(_ effect: @escaping (Bool) async -> Void) -> SettingsTrial {
+    private func trial(failing paths: [FilePath] = [], _ effect: @escaping (Bool) async -> Void) -> SettingsTrial {
         SettingsTrial(
             node: machine.node,
             reporter: StatusReporter(boot: new.boot, node: machine.node, now: { Fixture.now }, publish: { _ in }),
@@ -65,7 +72,8 @@ struct SettingsTrialTests {
                 let arguments = try NodeRequirements(inputs).kubeletArguments
                 await machine.node.change { $0.put(arguments.joined(separator: "\0"), at: "/proc/7/cmdline") }
                 await effect(inputs == new)
-                return try await NodeTaskGraph([any NodeTask]()).converge(on: machine.node, reader: machine.node)
+                let tasks: [any NodeTask] = paths.map { FileTask($0, contents: "a") }
+                return try await NodeTaskGraph(tasks).converge(on: machine.node, reader: machine.node)
             }
         )
     }
@@ -78,7 +86,7 @@ struct SettingsTrialTests {
     @Test func settingsThatWorkAreAnnounced() async throws {
         let result = try await run { _ in await machine.restart("kubelet.service") }
         #expect(result.health == HealthReport(.passed) && result.error(isAttended: true) == nil)
-        #expect(said?.phase == .passed && said?.change == new.config.trialSettings)
+        #expect(try said?.phase == .passed && said?.change == TrialSettings(new.config).digest)
         #expect(try await Fallback.read(on: machine.node) == nil)
     }
 
@@ -139,7 +147,7 @@ struct SettingsTrialTests {
     @Test(.tier(.integration), arguments: [true, false])
     func aWorkerGoesBackIfNoControlPlaneReachesItAnyMore(wasReached: Bool) async throws {
         let gate = gate
-        let request = gate.trial(.waiting, of: new)
+        let request = try Trial(.waiting, of: new, since: Fixture.now)
         _ = try await gate.admission.ask(for: request)
         _ = try await WaveKeeper(turn: gate.admission.turn) { wasReached ? Set($0) : [] }.pass { api.allNodes }
         #expect(try await gate.admission.ask(for: request) == nil)
@@ -225,7 +233,60 @@ struct SettingsTrialTests {
         machine.clock.advance(by: .seconds(60))
         let result = try await run { _ in }
         #expect(result.health?.verdict == .failed && result.failure == nil)
+        #expect(said?.phase == .withdrawn, "it neither vouches for the change nor holds it up")
+    }
+
+    @Test(arguments: [true, false]) mutating func aTaskThatFailedBeforeCondemnsNothingAndKeepsNoNodeupAway(
+        failedBefore: Bool
+    ) async throws {
+        await machine.node.change { $0.putDirectory("/srv/a") }
+        if failedBefore { await machine.node.change { $0.put(#"["file:/srv/a"]"#, at: FailedTasks.path) } }
+        var trial = trial(failing: ["/srv/a"]) { _ in }
+        let fallback = try await trial.fallback(to: machine.inputs, stage: .serving)
+        #expect(try await trial.run(new, keeping: fallback).failure != nil)
+        #expect(said?.phase == (failedBefore ? .passed : .failed))
+        await declareNodeup()
+        trial = self.trial(failing: ["/srv/a"]) { _ in }
+        #expect(try await trial.run(new, keeping: fallback).warning?.message.hasSuffix("its new nodeup") == true)
+    }
+
+    @Test func aNewerGenerationEndsTheWaitAndKeepsTheWayBack() async throws {
+        var trial = trial { _ in await machine.set(api: .down) }
+        let fallback = try await trial.fallback(to: machine.inputs, stage: .serving)
+        let start = machine.clock.now
+        trial.isSuperseded = { start.duration(to: machine.clock.now) >= .seconds(10) }
+        #expect(try await trial.run(new, keeping: fallback).failure == nil)
+        #expect(start.duration(to: machine.clock.now) < .seconds(15))
+        #expect(try await Fallback.read(on: machine.node)?.config == machine.inputs.config)
+        #expect(await recorder.applied.count == 1)
+    }
+
+    @Test mutating func aNewNodeupWithoutTheStoreGivesWayOnceWithoutBlame() async throws {
+        await declareNodeup()
+        await machine.node.change { files in
+            files.put("new", at: "/usr/local/bin/nodeup")
+            files.put("old", at: Self.previous)
+            files.putDirectory(NodeupUpgrade.state)
+        }
+        let trial = trial { _ in }
+        let fallback = try await trial.fallback(to: machine.inputs, stage: .serving)
+        for isFirst in [true, false] {
+            #expect(try await trial.run(new, keeping: fallback, areCurrent: false).failure == nil)
+            #expect(try await (machine.node.status(of: NodeupUpgrade.state.appending("rejected")) != nil) == isFirst)
+            await machine.node.change { $0.put("new".utf8.sha256 + "\n", at: NodeupUpgrade.state.appending("failed")) }
+        }
         #expect(said == nil)
+    }
+
+    @Test func aSecretThatAFlagNamesGoesBackWithIt() throws {
+        var old = machine.inputs
+        old.config.flags["kubelet"] = ["image-credential-provider-config": "/etc/kopslite/secrets/provider"]
+        old.config.secrets = ["other", "provider"]
+        old.secrets = ["provider": [1], "other": [1]]
+        var changed = old
+        changed.secrets["provider"] = [2]
+        let stored = try JSONEncoder().encode(Fallback(to: old, earlierSymptoms: []))
+        #expect(try JSONDecoder().decode(Fallback.self, from: stored).restored(in: changed) == old)
     }
 
     @Test func ifTheWayBackFailsTooBothErrorsStayAndNothingMoreIsTried() async throws {

@@ -39,7 +39,9 @@ extension SimulatedCluster {
 
     func keepWaves(on name: String) async throws {
         let client = client(of: name)
-        _ = try await WaveKeeper(turn: turn(of: name)) { Set($0) }.pass { try await client.nodes(at: "/api/v1/nodes") }
+        let keeper = keepers[name] ?? WaveKeeper(turn: turn(of: name)) { Set($0) }
+        keepers[name] = keeper
+        _ = try await keeper.pass { try await client.nodes(at: "/api/v1/nodes") }
     }
 
     func runNodeup(on name: String, isDue: Bool) async throws {

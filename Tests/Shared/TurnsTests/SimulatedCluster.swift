@@ -86,6 +86,7 @@ final class SimulatedCluster: @unchecked Sendable {
     var waves: Set<Date> = []
     var passed: [String] = []
     var killed: [String] = []
+    var keepers: [String: WaveKeeper] = [:]
     var triedManifests: Set<String> = []
     private(set) var violations: [String] = []
     private var ticks = 0

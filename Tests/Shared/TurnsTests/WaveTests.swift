@@ -3,6 +3,7 @@ import Core
 import FoundationEssentials
 import KubeAPI
 import NodeAPI
+import Synchronization
 import Testing
 import Turns
 
@@ -11,6 +12,19 @@ import Turns
 struct WaveTests {
     private let api = FakeTurnAPI(controlPlanes: ["c"], workers: ["w1", "w2", "w3"])
     private let start = Date(timeIntervalSince1970: 1_000_000)
+
+    private let offset = Offset()
+    private let keeper: WaveKeeper
+
+    /// The time on the clock of the one keeper, and whether it reaches kubelets.
+    private final class Offset: Sendable {
+        let state = Mutex<(seconds: TimeInterval, isReaching: Bool)>((0, true))
+    }
+
+    init() {
+        let turn = ControlPlaneTurn(api: api) { [start, offset] in start + offset.state.withLock(\.seconds) }
+        keeper = WaveKeeper(turn: turn) { [offset] in offset.state.withLock(\.isReaching) ? Set($0) : [] }
+    }
 
     private func turn(after seconds: TimeInterval = 0) -> ControlPlaneTurn {
         ControlPlaneTurn(api: api) { [start] in start + seconds }
@@ -26,7 +40,8 @@ struct WaveTests {
 
     @discardableResult
     private func pass(after seconds: TimeInterval = 0, reaching: Bool = true) async throws -> TurnState {
-        try await WaveKeeper(turn: turn(after: seconds)) { reaching ? Set($0) : [] }.pass { api.allNodes }
+        offset.state.withLock { $0 = (seconds, reaching) }
+        return try await keeper.pass { api.allNodes }
     }
 
     private func ask(_ name: String, _ request: Trial, after seconds: TimeInterval = 0) async throws -> Obstacle? {
@@ -88,9 +103,9 @@ struct WaveTests {
     @Test func aRollingUpdateHoldsOnlyTheSettingsThatItNames() async throws {
         _ = try await admission("w1").ask(for: request())
         try await api.annotate("w1", with: [TrialNode.holdAnnotation: "kx"])
-        #expect(try await ask("w1", request()) == .rollingUpdate)
+        #expect(try await admission("w1").ask(for: request(), holds: ["x", "kx"]) == .rollingUpdate)
         #expect(try await pass().grants.isEmpty)
-        #expect(try await admission("w1").ask(for: request(), changesKubelet: false) == .unanswered)
+        #expect(try await admission("w1").ask(for: request()) == .unanswered)
         #expect(try await ask("w1", request("y", of: 3)) == nil)
     }
 
@@ -109,6 +124,88 @@ struct WaveTests {
             with: [Trial.annotation: .string(text), "kopslite.io/kubelet-settings": .string(text)]
         )
         #expect(try await ask("w1", request()) == nil)
+    }
+
+    private func say(_ trial: Trial, on name: String) async throws {
+        try await api.annotate(name, with: [Trial.annotation: trial.encoded])
+    }
+
+    @Test(arguments: [Trial.Phase.failed, .trying]) func noTrialSpeaksForGenerationsOrTimesToCome(
+        phase: Trial.Phase
+    )
+        async throws
+    {
+        try await say(request("other", of: 1 << 48).entering(phase, at: start + 86400), on: "w3")
+        #expect(try await ask("w1", request()) == nil)
+    }
+
+    @Test func aWorkerCannotFillTheLease() async throws {
+        for length in [65, 140_000] {
+            try await say(request(String(repeating: "/", count: length)), on: "w1")
+            #expect(try await pass().grants.isEmpty)
+        }
+    }
+
+    @Test(arguments: [(60, true), (86400, false)]) func deathsLongAfterAPassStopNothing(
+        delay: Double,
+        stops: Bool
+    )
+        async throws
+    {
+        for name in ["w2", "w3"] {
+            try await say(request().entering(.passed, at: start), on: name)
+            api.set(name, isReady: false, at: start + delay)
+        }
+        var revert = request(of: 4)
+        #expect(try await (ask("w1", revert, after: delay + 600) != nil) == stops)
+        revert = request(of: 5)
+        revert.isReturn = true
+        #expect(try await ask("w1", revert, after: delay + 600) == nil)
+    }
+
+    @Test func aPassInACopiedGroupVouchesOnlyForThatOne() async throws {
+        var requests = [request(), request("y"), request("y")]
+        for (index, group) in ["nodes", "copy", "copy"].enumerated() {
+            requests[index].group = group
+            requests[index].maxUnavailable = "3"
+        }
+        try await say(requests[0].entering(.passed, at: start), on: "w1")
+        #expect(try await ask("w2", requests[1]) == nil)
+        #expect(try await ask("w3", requests[2]) == .reported("w2 tries the change first"))
+    }
+
+    @Test(arguments: [-600.0, 600]) func aTurnLastsAsLongWhateverTheClockOfItsHolderSays(
+        error: TimeInterval
+    ) async throws {
+        #expect(try await turn(after: error).take(for: .deletion, on: "c", at: "c") == nil)
+        #expect(try await turn().take(for: .etcd, on: "w1", at: "w1") != nil)
+        for seconds in [0.0, 119, 120] { #expect(try await pass(after: seconds).turns.isEmpty == (seconds == 120)) }
+    }
+
+    @Test func inAGenerationOfAnOldCLIWorkersNeedNoGrant() async throws {
+        var admissions = [admission("w1"), admission("w2")]
+        for index in admissions.indices { admissions[index].hasGrants = false }
+        #expect(try await admissions[0].ask(for: request()) == nil)
+        #expect(try await admissions[1].ask(for: request()) == .canary("w1"))
+        try await admissions[0].finish(request().entering(.passed, at: start))
+        #expect(try await admissions[1].ask(for: request()) == nil)
+    }
+
+    @Test(arguments: Turn.Purpose.allCases) func besideAParkedMemberOnlyWhatLeavesEtcdRunningGoesOn(
+        purpose: Turn.Purpose
+    )
+        async throws
+    {
+        let services: [ControlPlaneSurvey.Service] = [.etcd("main"), .apiServer]
+        var machines = ["c", "d", "e"].map {
+            ControlPlaneSurvey.Machine(member: $0, address: $0, serving: Set(services))
+        }
+        machines[2].serving = []
+        machines[2].isParked = true
+        var turn = turn()
+        turn.survey = { [machines] in ControlPlaneSurvey(services: services, machines: machines) }
+        let goesOn = [.settings, .apiServer, .controllers].contains(purpose)
+        #expect(try await turn.take(for: purpose, on: "c", at: "c") == (goesOn ? nil : .indispensable(.etcd("main"))))
     }
 
     @Test(arguments: [(3, nil, 1), (25, nil, 2), (500, nil, 50), (10, "0", 1), (10, "35%", 3), (3, "7", 3)])

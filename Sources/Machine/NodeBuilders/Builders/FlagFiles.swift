@@ -43,7 +43,7 @@ struct FlagFiles {
         files.append((isTaken ? "\(name)-\(files.count)" : name, path, isRequired ? flag : nil))
     }
 
-    private static func words(in text: String) -> [String] {
+    static func words(in text: String) -> [String] {
         text.split { $0.isWhitespace || ",:=\"'[]{}".contains($0) }.map(String.init)
     }
 

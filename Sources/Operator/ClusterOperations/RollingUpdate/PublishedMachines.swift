@@ -53,6 +53,7 @@ struct PublishedMachines: Sendable {
             objects: objects,
             machines: launcher.machines(cluster.machines, from: renderer)
         )
+        target.isUrgent = generation.manifest.urgency != nil
         target.groupDigests = try launcher.digests(of: groups, from: renderer)
         self.target = target
     }

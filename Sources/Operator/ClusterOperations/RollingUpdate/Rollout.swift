@@ -91,8 +91,7 @@ final class Rollout {
             for machine in machines {
                 let architecture = nodes[machine.name]?.member(at: "status.nodeInfo.architecture")?.string ?? ""
                 let config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
-                let change = machine.hasReleasedNodeup ? config?.kubeletSettings : config?.trialSettings
-                let settings = isHeld(machine) ? change : nil
+                let settings = isHeld(machine) ? try config?.digest(for: machine.nodeupLevel) : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
             }
             return nil

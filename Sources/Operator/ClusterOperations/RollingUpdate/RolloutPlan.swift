@@ -41,8 +41,8 @@ public struct RolloutPlan: Sendable {
         var isForced = false
         /// Whether its cost is only that of new agents.
         package internal(set) var isOfAgents = false
-        /// Whether its nodeup knows a change only by its kubelet settings.
-        var hasReleasedNodeup = false
+        /// What its nodeup understands, which decides on the digest by which it knows a change.
+        var nodeupLevel: FeatureLevel?
         /// Whether an operator has to upgrade its nodeup.
         var awaitsPackage = false
         /// What the generation alone costs, for a machine that is to be rebooted.

@@ -75,6 +75,7 @@ package struct RolloutPlanner {
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state,
             warnings: (options.reboots ? unaware(among: groups) : []) + packaged(among: groups) + spared
+                + costlyWhileParked(among: groups)
         )
     }
 
@@ -96,6 +97,25 @@ package struct RolloutPlanner {
     private func packaged(among groups: [RolloutPlan.Group]) -> [String] {
         let names = groups.flatMap(\.machines).filter(\.awaitsPackage).map(\.name)
         return names.isEmpty ? [] : ["\(TrafficCheck.listing(names)): \(NodeupAge.packageAdvice)"]
+    }
+
+    /// Parked members count for etcd's quorum too.
+    private func costlyWhileParked(among groups: [RolloutPlan.Group]) -> [String] {
+        let cluster = target.cluster
+        let members = cluster.etcd.etcdMembers.count
+        let parked = cluster.parkedGroups
+        guard !parked.isEmpty, members - parked.count <= EtcdQuorum.majority(of: members) else { return [] }
+        let names = groups.flatMap(\.machines).filter { machine in
+            guard machine.role == .controlPlane, !parked.contains(machine.group) else { return false }
+            guard machine.cost < .drain else { return true }
+            guard let old = running[machine.name], let new = target.configs[machine.group] else { return false }
+            return Aspect.all.contains { $0.guardedBy == .etcd && $0.differs(from: old, to: new) }
+        }.map(\.name)
+        guard !names.isEmpty else { return [] }
+        return [
+            "what restarts etcd on \(TrafficCheck.listing(names)), or takes the machine away, waits until"
+                + " \(parked.joined(separator: ", ")) has the size 1 again, because it would cost etcd its quorum"
+        ]
     }
 
     /// What is out of service anyway comes first.
@@ -205,7 +225,7 @@ package struct RolloutPlanner {
             change.cost = .drain
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
-        machine.hasReleasedNodeup = report?.understands(.turns) != true
+        machine.nodeupLevel = FeatureLevel.allCases.last { report?.understands($0) == true }
         machine.isOfAgents = change.isOfAgents
         machine.awaitsPackage = nodeup == .packaged && change.cost < .replace
         if machine.awaitsPackage, machine.reason.isEmpty { machine.reason = NodeupAge.packageAdvice }
@@ -226,7 +246,12 @@ package struct RolloutPlanner {
         var change = MachineChange()
         if let old = running[machine.name], let new = target.configs[machine.instanceGroup] {
             let architecture = report?.architecture
-            change = MachineChange(from: old.narrowed(to: architecture), to: new.narrowed(to: architecture))
+            let isUrgent = target.isUrgent && report?.understands(.urgency) == true
+            change = MachineChange(
+                from: old.narrowed(to: architecture),
+                to: new.narrowed(to: architecture),
+                isUrgent: isUrgent
+            )
         } else if let number = report?.generation, number != target.generation {
             change = MachineChange(cost: .restart, reason: "the store no longer has its generation")
         }

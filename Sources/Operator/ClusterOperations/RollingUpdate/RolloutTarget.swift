@@ -15,6 +15,8 @@ struct RolloutTarget: Sendable {
     let configs: [String: NodeConfig]
     /// What each group launches its machines from; empty unless the groups do that by themselves.
     var groupDigests: [String: LaunchDigest] = [:]
+    /// Whether machines take it by themselves even if it costs a drain.
+    var isUrgent = false
     let machines: [DesiredMachine]
     private let machineDigests: [String: LaunchDigest]
 

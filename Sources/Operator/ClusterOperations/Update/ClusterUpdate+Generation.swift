@@ -29,6 +29,7 @@ extension ClusterUpdate {
         if changes.isEmpty, request.isRecovery {
             changes = [Change("~", "number, so that every machine reports again")]
         }
+        if changes.isEmpty, request.isUrgent { changes = [Change("~", "number, so that it can be marked as urgent")] }
         if !changes.isEmpty || !notes.isEmpty {
             if let lifetime = cluster.cluster.generationLifetime {
                 changes.append(Change("~", "expiry: after \(Int(lifetime / 86400)) days"))
@@ -84,7 +85,11 @@ extension ClusterUpdate {
         }
         var writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
         writer.lifetime = cluster.cluster.generationLifetime
-        let message = try await message(for: objects, over: standing, keyring)
+        var message = try await message(for: objects, over: standing, keyring)
+        if request.isUrgent {
+            writer.urgency = UrgentPublication.urgency(of: cluster)
+            message += " (urgent)"
+        }
         var place = standing.place
         // The history starts again, instead of ending at a generation that is missing.
         if request.isRecovery { place.manifest = nil }

@@ -188,6 +188,7 @@ extension ClusterUpdate {
             changes.append(PlanEntry(.delete, PlanEntry.dnsRecordsKind, zone.names.zone))
         }
         if let change = try await declarationChange(beside: changes) { changes.append(change) }
+        if request.isUrgent { changes.append(UrgentPublication(cluster: cluster, board: stored.board).entry) }
         changes += request.past?.losses ?? []
         return changes + (try await agentChanges(for: checked.lock))
     }

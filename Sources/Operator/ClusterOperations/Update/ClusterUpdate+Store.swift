@@ -24,6 +24,9 @@ extension ClusterUpdate {
     package func warnings(about plan: UpdatePlan) async -> [String] {
         var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
         lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion)
+        if request.isUrgent, !request.isPreview {
+            lines += UrgentPublication(cluster: cluster, board: plan.board).warnings
+        }
         lines += plan.lock.imageWarnings + cluster.schedulingOffer
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
         if let exposure = await repository.keyringExposure(of: cluster.cluster, cluster.groups + cluster.bastions) {

@@ -199,6 +199,8 @@ struct GenerationRenderer {
         controlPlane.tokenWebhook = cluster.addonNeeds.lazy.compactMap(\.tokenWebhook).first
         controlPlane.names = names
         controlPlane.maintenance = cluster.maintenance
+        let parked = cluster.etcd.etcdMembers.filter { cluster.parkedGroups.contains($0.instanceGroup) }
+        if !parked.isEmpty, !cluster.isParked { controlPlane.parkedMembers = parked.map(\.name) }
         if cluster.canReturnToKops { controlPlane.awaitsSnapshot = true }
         var complete = config
         complete.controlPlane = controlPlane

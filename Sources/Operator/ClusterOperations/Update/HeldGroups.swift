@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Foundation
+import NodeBuilders
 import StateStore
 
 /// The instance groups that an update leaves as they were published.
@@ -38,32 +39,13 @@ struct HeldGroups: Sendable {
 
     /// A held group keeps its settings, but follows in what the whole cluster must agree on.
     func applied(to new: NodeConfig) -> NodeConfig {
-        guard var config = configs[new.instanceGroup] else { return new }
-        config.certificateAuthorities = new.certificateAuthorities
-        config.signingPairs = new.signingPairs
-        config.trustedPairs = new.trustedPairs
-        config.kubeletSigner = new.kubeletSigner
-        config.keysetRevisions = new.keysetRevisions
-        config.readerKeys = new.readerKeys
-        config.endpointKeys = new.endpointKeys
-        config.hasMachineKeys = new.hasMachineKeys
-        config.secrets = new.secrets
-        config.secretDigests = new.secretDigests
-        config.network = new.network
-        config.usesGossip = new.usesGossip
+        guard var config = configs[new.instanceGroup]?.taking(from: new, where: \.isShared) else { return new }
         // Workers with a newer nodeup would wait in vain for a released protokube to give them their turns.
         if config.nodeup == nil {
             config.nodeup = new.nodeup
             config.assets["protokube"] = new.assets["protokube"]
             config.arm64Assets?["protokube"] = new.arm64Assets?["protokube"]
         }
-        let old = config.controlPlane
-        config.controlPlane = new.controlPlane
-        config.controlPlane?.resources = old?.resources
-        config.controlPlane?.variables = old?.variables
-        config.controlPlane?.apiServerNames = old?.apiServerNames ?? []
-        config.controlPlane?.tokenWebhook = old?.tokenWebhook
-        config.controlPlane?.encryptsSecrets = old?.encryptsSecrets
         return config
     }
 

@@ -108,6 +108,7 @@ extension ClusterUpdate {
             overrides: [
                 "--accept-new-digests": request.acceptsNewDigests,
                 "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
+                Urgency.option: request.isUrgent,
             ].filter(\.value).keys.sorted() + (request.expectedDigests.map { ["--expect-digests \($0)"] } ?? [])
         )
     }

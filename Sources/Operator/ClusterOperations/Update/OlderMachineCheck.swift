@@ -13,9 +13,7 @@ struct OlderMachineCheck {
 
     /// Checks the objects of the next generation.
     func run(publishing objects: [String: [UInt8]], over inForce: CurrentConfiguration?) throws {
-        try check(Self.newerSettings, needing: .tasks, in: objects, over: inForce)
-        try check(Self.metricsSettings, needing: .metrics, in: objects, over: inForce)
-        try check(Self.etcdVariables, needing: .etcdVariables, in: objects, over: inForce)
+        for level in FeatureLevel.allCases { try check(needing: level, in: objects, over: inForce) }
         try checkMaintenance(over: inForce?.nodes.values.lazy.compactMap(\.controlPlane).first?.maintenance)
     }
 
@@ -37,7 +35,6 @@ struct OlderMachineCheck {
     }
 
     private func check(
-        _ settings: (NodeConfig) -> [String: String],
         needing level: FeatureLevel,
         in objects: [String: [UInt8]],
         over inForce: CurrentConfiguration?
@@ -47,46 +44,14 @@ struct OlderMachineCheck {
         }
         for (group, machines) in Dictionary(grouping: older, by: \.group).sorted(by: { $0.key < $1.key }) {
             guard let old = inForce?.nodes[group], let bytes = objects["nodes/\(group).json"] else { continue }
-            let before = settings(old.withoutSuccessor)
-            let after = settings(try JSONDecoder().decode(NodeConfig.self, from: Data(bytes)).withoutSuccessor)
+            let new = try JSONDecoder().decode(NodeConfig.self, from: Data(bytes))
+            let before = Aspect.settings(of: old.withoutSuccessor, needing: level)
+            let after = Aspect.settings(of: new.withoutSuccessor, needing: level)
             guard let setting = after.filter({ before[$0] != $1 }).keys.min() else { continue }
             try MachineReplacement(of: machines.map(\.name), in: cluster.name)?
                 .refuse(
                     "have a nodeup that is too old for the change of \(setting), so leave that out until they are replaced"
                 )
         }
-    }
-
-    private static func metricsSettings(of config: NodeConfig) -> [String: String] {
-        let urls = config.controlPlane?.etcdClusters.flatMap { $0.metricsURLs ?? [] } ?? []
-        return urls.isEmpty ? [:] : ["listenMetricsURLs": "\(urls)"]
-    }
-
-    private static func etcdVariables(of config: NodeConfig) -> [String: String] {
-        (config.controlPlane?.etcdClusters ?? []).reduce(into: [:]) { settings, etcd in
-            settings["the quota of etcd \(etcd.name)"] = etcd.quotaBytes?.description
-            for (name, value) in etcd.variables ?? [:] { settings["\(name) of etcd \(etcd.name)"] = value }
-        }
-    }
-
-    /// By their names in messages.
-    private static func newerSettings(of config: NodeConfig) -> [String: String] {
-        // An earlier nodeup mounts only the files for auditing.
-        let files = Set(config.controlPlaneFiles).subtracting(
-            ["audit-policy-file", "audit-webhook-config-file"].compactMap {
-                config.flags[Component.apiServer.rawValue]?[$0]
-            }
-        )
-        let others: [String: String?] = [
-            "the files that flags name": files.isEmpty ? nil : "\(files.sorted())",
-            "the images": config.images.flatMap {
-                $0.keys.contains { $0 != "kube-dns" } ? "\($0.values.sorted())" : nil
-            },
-            "spec.ntp": config.timeServers?.joined(), "spec.updatePolicy": config.updatePolicy?.rawValue,
-            "spec.containerd.skipInstall": config.containerd?.skipInstall == true ? "" : nil,
-            "spec.authentication": config.controlPlane?.tokenWebhook?.url,
-            "the components' variables": config.controlPlane?.variables?.keys.sorted().joined(),
-        ]
-        return config.nodeCustomisations.merging(others.compactMapValues(\.self)) { $1 }
     }
 }

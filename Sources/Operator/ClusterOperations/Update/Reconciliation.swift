@@ -87,6 +87,7 @@ extension ClusterUpdate {
             objects: plan.desired.objects,
             machines: plan.desired.cloud.machines
         )
+        target.isUrgent = plan.changes.publishes ? request.isUrgent : plan.standing.generation?.manifest.urgency != nil
         target.groupDigests = try await cluster.launcher.digests(ofGroupsIn: plan.desired.cloud, in: cloud)
         let launched = plan.launched.filter { !plan.removal.retired.contains($0.name) }
         var planner = try await RolloutPlanner(target: target, options: options, launched: launched, in: repository)

@@ -40,6 +40,8 @@ public struct UpdateRequest: Sendable {
     /// Whether to publish an older minor release of Kubernetes than the control plane has run.
     public var allowsDowngrade = false
 
+    /// Whether the generation waits for no turn, wave, drain or paused update; one is then published even without changes.
+    package var isUrgent = false
     /// Whether the store has lost the earlier generations and the reports, which machines write again for a new one.
     package var isRecovery = false
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
+import Core
 import FoundationEssentials
 
 extension ClusterValidation {
@@ -64,6 +65,18 @@ extension ClusterValidation {
     func changeWarnings() -> [ValidationReport.Problem] {
         guard let change = progress?.change, change.hasTurns, let summary = change.summary else { return [] }
         return [.init(kind: "Change", name: cluster.name, message: summary)]
+    }
+
+    /// The way past what has held up a change for long.
+    func stuckChange() -> [ValidationReport.Problem] {
+        guard let generation = observation.generation,
+            let obstacle = progress?.change.obstacle(publishedAt: generation.since, at: observation.taken)
+        else { return [] }
+        let message =
+            "generation \(generation.number) has not moved for ten minutes: \(obstacle.onOneLine); to publish it or a"
+            + " correction without waiting for turns, waves and drains, see the plan of kopslite update cluster"
+            + " \(cluster.name) --urgent, or give revert that option"
+        return [.init(kind: "Change", name: cluster.name, message: message)]
     }
 
     private var isOverdue: Bool {

@@ -57,7 +57,7 @@ struct ClusterValidation {
         warnings += changeWarnings() + healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
         warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []
-        warnings += parkingWarnings()
+        warnings += stuckChange() + parkingWarnings()
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
         if problems.contains(where: { $0.kind == "Machine" || $0.kind == "Pod" || $0.kind == "API" }) {

@@ -25,6 +25,7 @@ extension ValidationReport {
         let elapsed = world.stopwatch()
         var start = Duration.zero
         var summary: String?
+        var watch = ChangeWatch()
         let limit = wait ?? .zero
         var (progress, successes) = (WaitProgress(), 0)
         while true {
@@ -32,7 +33,7 @@ extension ValidationReport {
             let validation = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil)
             var report = validation.report()
             let change = validation.progress?.change
-            if change?.isMoving(at: observation.taken) == true { start = elapsed() }
+            if let change, watch.isMoving(change, at: observation.taken) { start = elapsed() }
             report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)
             report.warnings += try await rolloutWarnings(of: cluster.name, in: repository)
             report.warnings += LocalStore.warnings(of: cluster, in: repository.store.url)

@@ -104,6 +104,10 @@ package struct FollowProgress: Sendable {
                 let new = try? await NodeConfig(name, in: current),
                 let change = DisruptiveChange(from: old.narrowed(to: architecture), to: new.narrowed(to: architecture))
             else { continue }
+            let isUrgent =
+                current.manifest.urgency != nil
+                && board.report(of: "nodeup", on: machine.name)?.understands(.urgency) == true
+            if isUrgent, change.yieldsToUrgency(from: old, to: new) { continue }
             let failure = change.failure(of: machine.name, in: cluster.name, generation: head, cloud: cluster.facts)
             disruptions[machine.name] = AgentFailure(
                 code: failure.code,
@@ -187,10 +191,11 @@ extension FollowProgress {
     ) async throws -> Int? {
         var elapsed = world.stopwatch()
         var said = ""
+        var watch = ChangeWatch()
         while let progress = try await FollowProgress(of: cluster, in: repository) {
             let waiting = progress.rows.filter { !$0.hasFollowed }
             guard !waiting.isEmpty else { return progress.head }
-            if progress.change.isMoving(at: world.now) { elapsed = world.stopwatch() }
+            if watch.isMoving(progress.change, at: world.now) { elapsed = world.stopwatch() }
             let left = limit - elapsed()
             let hindered = waiting.first { $0.obstacle != nil }
             guard hindered == nil, left > .zero else {

@@ -34,6 +34,8 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     package var awaitsSnapshot: Bool?
     /// `nil` if machines are neither rebooted nor repaired.
     package var maintenance: MaintenanceConfig?
+    /// The members of etcd whose groups have no machine; `nil` if there are none.
+    package var parkedMembers: [String]?
 
     /// Creates a configuration from its parts.
     public init(
@@ -47,6 +49,9 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
         self.addons = addons
         self.nodeMarks = nodeMarks
     }
+
+    /// The TCP port at which control planes ask each other; kops' etcd-manager uses the same.
+    package static let peerPort = 3996
 
     /// The etcd cluster with a name.
     public func etcd(_ name: String) -> EtcdClusterConfig? { etcdClusters.first { $0.name == name } }

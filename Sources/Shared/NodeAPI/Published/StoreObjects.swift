@@ -12,6 +12,10 @@ public struct EndpointRecord: Codable, Sendable, Equatable {
     public var updated: Date
     /// By one of the generation's ``NodeConfig/endpointKeys``; `nil` from older releases.
     public var signature: Data?
+    /// The minor release of Kubernetes that has worked there; `nil` if that is not known.
+    ///
+    /// The signature does not cover it: it only says when a worker takes a release that the generation has signed.
+    package var minor: Int?
 
     /// Creates a record from its parts.
     public init(address: String, port: Int, updated: Date) {
@@ -27,6 +31,7 @@ public struct EndpointRecord: Codable, Sendable, Equatable {
         port = Int(try values.decode(UInt16.self, forKey: .port))
         updated = try values.decode(Date.self, forKey: .updated)
         signature = try values.decodeIfPresent(Data.self, forKey: .signature)
+        minor = try values.decodeIfPresent(Int.self, forKey: .minor)
         guard IPv4Address(address) != nil else {
             throw DecodingError.dataCorruptedError(
                 forKey: .address,

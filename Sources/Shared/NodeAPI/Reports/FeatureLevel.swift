@@ -18,6 +18,8 @@ package enum FeatureLevel: Int, CaseIterable, Sendable {
     case maintenance
     /// It shares the control planes' turn and the workers' waves, and nodeup upgrades itself.
     case turns
+    /// It takes urgent generations at once, and knows a change by the digest of `TrialSettings`.
+    case urgency
 
     /// The number that the agents of this release report.
     package static let current = allCases.count

@@ -28,6 +28,8 @@ public struct GenerationManifest: Codable, Sendable, Equatable {
     package var isUnlimited: Bool?
     /// The revision of the keyring that published it; `nil` if that was never changed.
     public var keyringRevision: Int?
+    /// `nil` unless the operator has published it as urgent.
+    package var urgency: Urgency?
 
     /// How long a generation is valid, in seconds, unless its publisher chooses otherwise.
     public static let lifetime: TimeInterval = 180 * 86400

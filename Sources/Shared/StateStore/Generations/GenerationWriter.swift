@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 public import FoundationEssentials
-import NodeAPI
+package import NodeAPI
 
 /// Publishes generations: the objects, then the manifest, then the head by compare-and-swap.
 ///
@@ -15,6 +15,8 @@ public struct GenerationWriter: Sendable {
     private var keyring: Keyring?
     /// How long the generations of a keyring are valid, in seconds; `nil` for ever.
     package var lifetime: TimeInterval? = GenerationManifest.lifetime
+    /// The mark of the generations that it publishes; `nil` for none.
+    package var urgency: Urgency?
 
     /// Creates a publisher of a cluster's generations.
     ///
@@ -97,6 +99,7 @@ public struct GenerationWriter: Sendable {
                 objects: Dictionary(uniqueKeysWithValues: objects.map { ($0.key, $0.value.sha256) })
             )
             list.keyringRevision = keyring?.revision
+            list.urgency = urgency
             if keyring != nil {
                 list.expires = lifetime.map { (now + $0).formatted(.iso8601) }
                 list.isUnlimited = lifetime == nil ? true : nil

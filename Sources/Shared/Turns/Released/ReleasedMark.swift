@@ -69,6 +69,6 @@ extension TrialNode {
     /// A released nodeup does not say when it begins unless it is the canary, and nothing if it has nothing to do.
     func isOnReleasedTrial(at now: Date) -> Bool {
         guard let trial else { return false }
-        return mark == .trying(trial.kubeletSettings) || now.timeIntervalSince(trial.since) < 240
+        return mark == .trying(trial.kubeletSettings) || abs(now.timeIntervalSince(trial.since)) < 240
     }
 }

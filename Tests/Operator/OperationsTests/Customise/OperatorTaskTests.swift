@@ -122,6 +122,6 @@ struct OperatorTaskTests {
         try await scene.bench.succeed(UpgradeScene.update)
         let after = try #require(await scene.published().nodes["nodes"])
 
-        #expect(before.trialSettings != after.trialSettings)
+        #expect(try TrialSettings(before) != TrialSettings(after))
     }
 }

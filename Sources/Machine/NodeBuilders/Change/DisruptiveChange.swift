@@ -17,40 +17,21 @@ public enum DisruptiveChange: Sendable, Equatable {
     /// A new patch release only restarts kubelet, which containers survive, and kernel settings can be changed at any
     /// time.
     public init?(from old: NodeConfig, to new: NodeConfig) {
-        let minors = [old, new].map { KubernetesVersion($0.kubernetesVersion)?.minor }
-        if old.role != new.role {
-            self = .replacement("its group's role changes from \(old.role.rawValue) to \(new.role.rawValue)")
-        } else if old.containerRuntime != new.containerRuntime {
-            self = .replacement(
-                "the container runtime changes from \(old.containerRuntime.rawValue) to \(new.containerRuntime.rawValue)"
-            )
-        } else if Self.snapshotter(of: old) != Self.snapshotter(of: new) {
-            self = .replacement("containerd's snapshotter changes")
-        } else if old.tasks?.filter(Self.isFixed) ?? [] != new.tasks?.filter(Self.isFixed) ?? [] {
-            self = .replacement("its volumeMounts change")
-        } else if minors[0] != minors[1] {
-            self = .drain("Kubernetes changes from \(old.kubernetesVersion) to \(new.kubernetesVersion)")
-        } else if old.assets["containerd"]?.sha256 != new.assets["containerd"]?.sha256 {
-            self = .drain("containerd changes from \(Self.containerd(of: old)) to \(Self.containerd(of: new))")
-        } else if let setting = ResourceManagers(new).difference(from: ResourceManagers(old)) {
-            self = .drain("kubelet's \(setting) changes")
-        } else if let addon = new.addonDigests?.filter({ old.addonDigests?[$0] ?? $1 != $1 }).keys.min() {
-            self = .drain("the add-on \(addon) changes, and has needsRollingUpdate")
+        if let reason = Aspect.reason(for: .replace, from: old, to: new) {
+            self = .replacement(reason)
+        } else if let reason = Aspect.reason(for: .drain, from: old, to: new) {
+            self = .drain(reason)
         } else {
             return nil
         }
     }
 
-    private static func isFixed(_ task: OperatorTask) -> Bool { task.needsNewMachine == true }
-
-    private static func containerd(of config: NodeConfig) -> String {
-        guard let asset = config.assets["containerd"] else { return "the distribution's" }
-        return config.containerd?.release?.number ?? "the archive \(asset.sha256.prefix(12))"
-    }
-
-    /// Containers and unpacked images belong to one snapshotter.
-    private static func snapshotter(of config: NodeConfig) -> String {
-        config.containerd?.settings[ContainerdSpec.cri + ["containerd", "snapshotter"]]?.string ?? "overlayfs"
+    /// Whether a machine makes the change by itself if its generation is urgent.
+    ///
+    /// A control plane does not go back to a minor that may be unable to read what is stored.
+    package func yieldsToUrgency(from old: NodeConfig, to new: NodeConfig) -> Bool {
+        guard case .drain = self else { return false }
+        return new.role == .node || new.minor ?? 0 >= old.minor ?? 0
     }
 
     /// The reason why a machine stays as it is, with the commands that change it.

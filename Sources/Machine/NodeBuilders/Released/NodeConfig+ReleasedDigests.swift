@@ -4,7 +4,14 @@ import FoundationEssentials
 package import NodeAPI
 import StateStore
 
+/// The digests by which released agents know a change; not a character that goes into them may change.
 extension NodeConfig {
+    /// The digest by which a nodeup of some level knows this configuration's change.
+    package func digest(for level: FeatureLevel?) throws -> String {
+        if level?.rawValue ?? 0 >= FeatureLevel.urgency.rawValue { return try TrialSettings(self).digest }
+        return level == .turns ? releasedTrialSettings : kubeletSettings
+    }
+
     /// A short digest of what can keep kubelet from working: its program and flags, what pods start with,
     /// containerd's settings, sysctls, files and the operator's tasks.
     ///
@@ -25,8 +32,8 @@ extension NodeConfig {
         return String(parts.sorted().joined(separator: "\0").utf8.sha256.prefix(16))
     }
 
-    /// A short digest of all that restarts kubelet, the runtime or an agent, which machines therefore try in turns.
-    package var trialSettings: String {
+    /// The wider digest by which 0.4.0 knows a change.
+    package var releasedTrialSettings: String {
         let labels = KubeletLabels(nodeLabels).own.sorted(by: <).map { "\($0)=\($1)" }
         let proxy = egressProxy?.variables.map { "\($0.name)=\($0.value)" }
         let login = secretDigests?[SecretStore.fileName(RegistryLogin.secret)]
@@ -40,48 +47,8 @@ extension NodeConfig {
         return String(text.utf8.sha256.prefix(16))
     }
 
-    /// The same configuration with another one's settings for kubelet and the runtime, and with its agents.
-    ///
-    /// Keys, authorities and the control plane stay as they are, since they must never go back on one machine alone.
-    package func withKubeletSettings(of other: NodeConfig) -> NodeConfig {
-        var config = self
-        config.flags["kubelet"] = other.flags["kubelet"]
-        config.kubeletConfiguration = other.kubeletConfiguration
-        config.containerd = other.containerd
-        config.sysctls = other.sysctls
-        config.tasks = other.tasks
-        config.nodeLabels = other.nodeLabels
-        config.taints = other.taints
-        config.cloudRegistries = other.cloudRegistries
-        config.egressProxy = other.egressProxy
-        config.nodeup = other.nodeup
-        for name in ["kubelet", "pause", "cni-plugins", "containerd", "runc", "protokube"] {
-            config.assets[name] = other.assets[name]
-        }
-        if role == .node { config.kubernetesVersion = other.kubernetesVersion }
-
-        var images = images ?? [:]
-        images["pause"] = other.images?["pause"]
-        config.images = images.isEmpty ? nil : images
-        let kept = controlPlaneFiles
-        let files =
-            (files ?? []).filter { kept.contains($0.path) } + (other.files ?? []).filter { !kept.contains($0.path) }
-        config.files = files.isEmpty ? nil : files
-        return config
-    }
-
-    /// The declared part of `config.toml`, which containerd reads only when it starts.
-    package var containerdSettings: String { containerd?.configOverride ?? TOML.document(containerd?.settings ?? [:]) }
-
-    /// The files that the flags of the control plane's components name.
-    package var controlPlaneFiles: [String] {
-        [Component.apiServer, .controllerManager, .scheduler].flatMap { component in
-            component.files(in: flags[component.rawValue] ?? [:]).map(\.path)
-        }
-    }
-
-    /// The settings of kubelet and the runtime that a nodeup without `takesTasks` ignores, by their names in messages.
-    package var nodeCustomisations: [String: String] {
+    /// The settings of kubelet and the runtime that have come with the operator's tasks.
+    private var nodeCustomisations: [String: String] {
         func text(_ value: JSONValue?) -> String? { (try? value?.encoded(pretty: false))?.sha256 }
         let all = [
             "tasks, hooks and volumeMounts": text(
@@ -92,12 +59,4 @@ extension NodeConfig {
         ]
         return all.compactMapValues(\.self)
     }
-}
-
-/// The codes with which a machine reports on a trial.
-package enum TrialCode {
-    /// It waits for its turn, or for its own verdict.
-    package static let waiting = "waits-for-canary"
-    /// Its kubelet does not work.
-    package static let kubeletFailure = "kubelet-unhealthy"
 }

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import FoundationEssentials
+import NodeAPI
+package import NodeProtocols
+import SystemPackage
+
+/// What protokube's records say about the manifests that nodeup has declared, by their file names.
+package struct StaticPodRecords: Sendable {
+    /// The code of a static pod that has failed, and has no manifest to go back to.
+    package static let failureCode = "static-pod-failed"
+
+    private let node: any NodeReader
+
+    package init(node: any NodeReader) { self.node = node }
+
+    package func declaredNames() async throws -> [String] {
+        try await node.list(NodePaths.deferredManifests).compactMap(\.text).filter {
+            $0.hasSuffix(".json") && !$0.hasPrefix(".")
+        }
+    }
+
+    /// Whether the declared manifest has ended its trial well.
+    package func hasPassed(_ name: String) async throws -> Bool {
+        guard let declared = try await json(name, in: NodePaths.deferredManifests),
+            let record = try await json(name, in: NodePaths.workingManifests)
+        else { return false }
+        return try record["manifest"] == declared || record["tolerated"]?.string == declared.encoded().sha256
+    }
+
+    package func hasFailed(_ name: String) async throws -> Bool {
+        guard let declared = try await json(name, in: NodePaths.deferredManifests) else { return false }
+        return try await json(name, in: NodePaths.failedManifests)?["digest"]?.string == declared.encoded().sha256
+    }
+
+    /// Whether the way back has failed too.
+    package func haveBothFailed(_ name: String) async throws -> Bool {
+        try await json(name, in: NodePaths.failedManifests)?["formerError"]?.string != nil
+    }
+
+    /// protokube reports a record that is damaged.
+    private func json(_ name: String, in directory: FilePath) async throws -> JSONValue? {
+        let path = directory.appending(name)
+        guard try await node.status(of: path) != nil else { return .none }
+        return try? JSONValue(parsing: await node.read(path))
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import FoundationEssentials
+import NodeAPI
+import NodeBuilders
+import StateStore
+import Turns
+
+extension Offer {
+    /// Compares a generation's inputs with those that a machine has.
+    ///
+    /// `servedMinor` is the release that every API server has reached; `nil` if that is not known.
+    init(_ fresh: NodeInputs, after former: NodeInputs, created: Date, servedMinor: Int?, at now: Date) throws {
+        let old = try TrialSettings(former.config)
+        let new = try TrialSettings(fresh.config)
+        self.init(
+            try Trial(.waiting, of: fresh, since: now),
+            created: created,
+            settings: (new.revocableDigest, old.revocableDigest)
+        )
+        urgency = fresh.urgency
+        isNew = fresh.followed.manifest != former.followed.manifest
+        additions = new.entries.subtracting(old.entries)
+        needsTrial = old.digest != new.digest
+        // A released kopslite holds a machine by its own digest, which says nothing of what that leaves out.
+        for digest in [\NodeConfig.kubeletSettings, \.releasedTrialSettings] {
+            let held = fresh.config[keyPath: digest]
+            if held != former.config[keyPath: digest] { holds.append(held) }
+        }
+        switch DisruptiveChange(from: former.config, to: fresh.config) {
+        case .drain: disruption = .drain
+        case .replacement: disruption = .replacement
+        case nil: break
+        }
+        guard let before = former.config.minor, let minor = fresh.config.minor else { return }
+        breaksVersionOrder = fresh.config.role == .controlPlane ? minor < before : minor > max(before, servedMinor ?? 0)
+    }
+}

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+import Convergence
+import Core
+import FoundationEssentials
+import HTTP
+import NodeAPI
+import NodeBuilders
+import NodeOS
+import NodeTasks
+import StateStore
+import SystemPackage
+import Turns
+
+/// Takes a machine to the current generation, or as far as it may go, by the steps of `RunStep`.
+struct GenerationRun {
+    private let loader: InputLoader
+    private let isAttended: Bool
+    private let start = ContinuousClock.now
+    private let watch = GenerationWatch()
+    private var run: InputsRun
+    /// What the store offers, or else what the machine has.
+    private let loaded: InputLoader.Outcome
+    /// What the machine has run with; `nil` if it has had no inputs, or another identity.
+    private let former: NodeInputs?
+    /// Whether this run leaves the packages that no pod needs to their own unit.
+    private let startsPackages: Bool
+
+    private var node: LiveNode { run.node }
+
+    /// Reads the store.
+    init(with loader: InputLoader, _ run: InputsRun, isAttended: Bool) async throws {
+        self.loader = loader
+        self.isAttended = isAttended
+        self.run = run
+        await run.reporter.enter(.acquiring, "reading \(loader.boot.store)")
+        let sealed = try await SealedInputs.read(from: run.node)
+        loaded = try await loader.run(sealed: sealed, clock: ContinuousClock())
+        former = sealed?.boot == loader.boot ? sealed : nil
+        try loader.checkMachineKey()
+        if sealed == nil,
+            let note = try await ImageCheck(node: run.node).admit(to: loaded.inputs.config, isHurried: true)
+        {
+            Console.error("nodeup: \(note)")
+            self.run.baked = try await ImageReceipt.read(on: run.node)?.assets ?? [:]
+        }
+        // Whoever has seen a plan gets just its tasks.
+        let mayDefer = !isAttended && run.request.expected == nil
+        // A first run that is retried has sealed its inputs already.
+        let isFirst = loader.stage == .new && mayDefer
+        self.run.isFirstBoot = sealed == nil && isFirst
+        // In doubt, this run installs them itself.
+        let arePackagesUnderWay =
+            self.run.isFirstBoot ? false : (try? await DeferredPackages.isUnderWay(on: run.node)) == true
+        self.run.defersPackages = isFirst || mayDefer && arePackagesUnderWay
+        startsPackages = isFirst && !arePackagesUnderWay
+    }
+
+    func converge() async throws -> RunResult {
+        let isEstablished = former != nil && loader.stage != .new
+        async let _: Void = { [watch, inputs = loaded.inputs, store = run.store, isAttended] in
+            if isEstablished, !isAttended { await watch.run(after: inputs, in: store) }
+        }()
+        let trial = SettingsTrial(of: loaded.inputs, after: former?.config, with: run, watch: watch)
+        var fallback = try await wayBack()
+        var seen = RunObservation(generation: loaded.inputs.followed.number)
+        seen.hasReadStore = loaded.obstacle == nil
+        seen.isEstablished = isEstablished
+        seen.isAttended = isAttended
+        seen.isUnconfirmed = try await trial.upgrade.isUnconfirmed()
+        seen.wayBack = fallback.map { $0.rollback.map { .taken(from: $0.generation) } ?? .open } ?? .absent
+        var admitted = GenerationAdmission.Outcome(
+            verdict: .proceeds(.free),
+            inputs: loaded.inputs,
+            obstacle: loaded.obstacle
+        )
+        if RunStep.next(seen) == .consultGate, let former {
+            admitted = try await admit(after: former, keeping: fallback, by: trial, isUnconfirmed: seen.isUnconfirmed)
+            seen.verdict = admitted.verdict
+        } else if !isEstablished {
+            try await useProxy(of: &admitted)
+        }
+        guard !watch.hasNewer else { return RunResult(isSuperseded: true) }
+        let step = RunStep.next(seen)
+        if step != .stayBack { try await begin(admitted) }
+        let urgent = UrgentWait(gate: trial.gate, node: node, clock: trial.clock, watch: watch)
+        var result = try await urgent.accompany {
+            if step == .beginTrial, let former { fallback = try await trial.fallback(to: former, stage: loader.stage) }
+            guard let fallback, step != .apply else { return try await apply(admitted, beside: fallback, by: trial) }
+            if step == .stayBack { return try await trial.rollBack(admitted.inputs, to: fallback) }
+            let isCurrent = admitted.obstacle == nil && run.request.expected == nil
+            return try await trial.run(
+                admitted.inputs,
+                keeping: admitted.verdict == .proceeds(.free) || admitted.obstacle != nil
+                    ? fallback : fallback.reopened,
+                areCurrent: seen.isUnconfirmed ? seen.hasReadStore : isCurrent
+            )
+        }
+        if try await !urgent.end(settings: result.standing) {
+            result.warning =
+                result.warning ?? trial.waiting(admitted.inputs, "has not ended its trial of the urgent change")
+        }
+        result.isSuperseded = watch.hasNewer
+        guard step != .stayBack else { return result }
+        return try await completed(result, of: admitted, by: trial)
+    }
+
+    /// The operator's last word gets past a damaged record, since nobody may be able to log in and delete it.
+    private func wayBack() async throws -> Fallback? {
+        do {
+            return try await Fallback.read(on: node)
+        } catch let damage as Failure where damage.code == "fallback-damaged" {
+            guard loaded.inputs.urgency != nil, loaded.inputs.followed.manifest != former?.followed.manifest else {
+                throw damage
+            }
+            Console.error(
+                "nodeup: warning: \(damage.message); the urgent generation can only go back to the present settings"
+            )
+            try await node.remove(Fallback.path)
+            return nil
+        }
+    }
+
+    private func admit(
+        after former: NodeInputs,
+        keeping fallback: Fallback?,
+        by trial: SettingsTrial,
+        isUnconfirmed: Bool
+    ) async throws -> GenerationAdmission.Outcome {
+        // A new nodeup goes on in the turn of its predecessor.
+        let isHandedOver = isUnconfirmed && former.followed.number == loaded.inputs.followed.number
+        return try await GenerationAdmission(
+            fresh: loaded.inputs,
+            created: loaded.created,
+            former: former,
+            fallback: fallback,
+            stage: loader.stage,
+            isAttended: isAttended || isHandedOver,
+            trial: trial,
+            run: run,
+            watch: watch
+        ).decide()
+    }
+
+    /// Keeps the former inputs if the new ones' proxy does not work.
+    private func useProxy(of admitted: inout GenerationAdmission.Outcome) async throws {
+        let proxy = admitted.inputs.config.egressProxy
+        guard let refusal = await MachineProxy.change(to: proxy, reading: run.store, of: loader.boot) else { return }
+        guard let former else { throw refusal }
+        admitted.inputs = former
+        admitted.obstacle = refusal
+    }
+
+    private func begin(_ admitted: GenerationAdmission.Outcome) async throws {
+        if let obstacle = admitted.obstacle {
+            Console.error(ErrorReport(obstacle).text(usage: nil))
+            await run.reporter.warn(obstacle)
+        }
+        if admitted.inputs.followed.manifest != former?.followed.manifest { try await UrgentWait.holdPods(on: node) }
+        // As for kubelet's settings, an operator's run asks for another trial.
+        if isAttended, try await node.status(of: NodePaths.failedManifests) != nil {
+            try await node.remove(NodePaths.failedManifests)
+        }
+    }
+
+    private func apply(
+        _ admitted: GenerationAdmission.Outcome,
+        beside fallback: Fallback?,
+        by trial: SettingsTrial
+    ) async throws -> RunResult {
+        let inputs = admitted.inputs
+        await run.reporter.note(fallback)
+        // Before the tasks, which may fail again and again while other machines wait for this one.
+        let unsettled = admitted.obstacle?.code == TrialCode.waiting ? nil : try await trial.gate.settle()
+        var result = RunResult(try await run.apply(inputs), of: inputs)
+        result.standing = fallback == nil ? .passed : .failed
+        guard result.failure == nil else { return result }
+        try await check(&result, of: inputs, by: trial)
+        result.warning = unsettled.map { trial.unannounced($0, in: inputs) }
+        guard startsPackages else { return result }
+        let limit = DeferredPackages.runLimit - start.duration(to: ContinuousClock.now)
+        return try await installLastPackages(of: inputs, waitingUpTo: limit) ?? result
+    }
+
+    private func completed(
+        _ result: RunResult,
+        of admitted: GenerationAdmission.Outcome,
+        by trial: SettingsTrial
+    ) async throws -> RunResult {
+        var result = result
+        let inputs = admitted.inputs
+        if admitted.isFault, result.failure == nil {
+            result.failure = admitted.obstacle
+            result.activity = "stopped"
+        }
+        result.warning = admitted.obstacle ?? result.warning
+        if result.warning == nil, try await trial.upgrade.due(for: inputs.config) != nil {
+            result.warning = Failure(
+                .waiting,
+                code: TrialCode.waiting,
+                "\(inputs.boot.instance) has yet to upgrade its nodeup",
+                hint: "it does so by itself when it is its turn"
+            )
+        }
+        result.warning = result.warning ?? inputs.facts.podResolver?.warning(in: inputs.config)
+        return result
+    }
+
+    /// Leaves the packages to their unit; if that fails, an ordinary run installs them, or returns why it cannot.
+    private func installLastPackages(of inputs: NodeInputs, waitingUpTo limit: Duration) async throws -> RunResult? {
+        let packages = try DeferredPackages(of: inputs, on: node, clock: ContinuousClock())
+        if try await packages.delegate(with: SubprocessRunner(), waitingUpTo: limit) { return nil }
+        var run = run
+        run.isFirstBoot = false
+        run.defersPackages = false
+        let result = RunResult(try await run.apply(inputs), of: inputs)
+        return result.failure == nil ? nil : result
+    }
+
+    /// Without new settings, only an operator waits for the verdict; otherwise `nodeup monitor` gives it.
+    private func check(_ result: inout RunResult, of inputs: NodeInputs, by trial: SettingsTrial) async throws {
+        let last = await trial.reporter.health
+        let hasRestarted = result.report?.tasks.contains { $0.changed && $0.id.name.hasPrefix("service:") } == true
+        let isStillValid = loader.stage == .serving && (!hasRestarted || last?.verdict == .failed)
+        result.health = (isStillValid ? last : nil) ?? HealthReport(.unknown)
+        if loader.stage == .new {
+            let advice = MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts)
+            try await KubeletHealth(node: trial.node, http: CurlClient(), clock: trial.clock).wait(
+                on: inputs.boot,
+                advice: advice
+            )
+            try await ImageCheck(node: trial.node).verifyRest(for: inputs.config)
+        } else if isAttended, try await !trial.node.isInMachineNetwork() {
+            Console.error("nodeup: warning: from another network namespace, it cannot check whether the machine works")
+        } else if isAttended {
+            var check = HealthCheck(try trial.context(inputs))
+            let diagnosis = try await check.settle(on: trial.node, clock: trial.clock, until: \.pending.isEmpty)
+            result.health = diagnosis.report
+            result.isUndecided = !diagnosis.pending.isEmpty
+        }
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import ClusterAPI
+import ClusterState
+
+/// What the plan says of a generation that is published as urgent.
+struct UrgentPublication {
+    let cluster: ResolvedCluster
+    let board: StatusBoard
+
+    /// The mark for the generation's manifest.
+    static func urgency(of cluster: ResolvedCluster) -> Urgency {
+        Urgency(order: controlPlanes(of: cluster).map(\.group))
+    }
+
+    var entry: PlanEntry {
+        var notes = [
+            "machines wait for no turn, wave, drain or paused rolling update, and all workers take it at once",
+            "each machine still tries it and goes back if it fails; none is replaced, and etcd keeps its quorum",
+            "no worker takes a minor release before all API servers have reached it",
+        ]
+        let planes = Self.controlPlanes(of: cluster).map(\.name)
+        if planes.count > 1 {
+            notes.append(
+                "control planes that serve go in the order \(planes.joined(separator: ", ")), each once the one before"
+                    + " has passed or has been silent for five minutes"
+            )
+        }
+        return PlanEntry(.modify, "urgency", notes: notes + warnings)
+    }
+
+    var warnings: [String] {
+        let older = cluster.machines.filter { machine in
+            machine.role.agents.contains { board.report(of: $0, on: machine.name)?.understands(.urgency) == false }
+        }
+        guard !older.isEmpty else { return [] }
+        return [
+            "the agents of \(TrafficCheck.listing(older.map(\.name))) are older and ignore \(Urgency.option), so they"
+                + " wait as usual; there, nodeup apply goes ahead"
+        ]
+    }
+
+    private static func controlPlanes(of cluster: ResolvedCluster) -> [ResolvedMachine] {
+        cluster.machines.filter { $0.role == .controlPlane }.sorted { $0.name < $1.name }
+    }
+}

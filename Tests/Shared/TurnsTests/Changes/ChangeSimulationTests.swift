@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+import FoundationEssentials
+import NodeTesting
+import TestSupport
+import Testing
+import Turns
+
+@testable import TurnTesting
+
+/// Changes, power cuts and reverts in a cluster that has up to two old faults.
+///
+/// The laws that hold at every moment are in `SimulatedWorld+Laws.swift`. At the end, a revert has to reach every sound machine.
+@Suite struct ChangeSimulationTests {
+    private enum OldFault: CaseIterable {
+        case deadWorkers, deadControlPlane, parkedControlPlane, fullDisk, slowDownloads, failingTask, wrongClock
+        case operatorsWrongClock, storeAway, serverRefusesWrites, copiedGroup, oldCLI
+    }
+
+    private struct Schedule {
+        let world = SimulatedWorld()
+        var random: Seeded
+        var faults: Set<OldFault> = []
+
+        mutating func number(below limit: Int) -> Int { Int.random(in: 0..<limit, using: &random) }
+
+        mutating func pick<Value>(_ values: [Value]) -> Value { values[number(below: values.count)] }
+
+        mutating func build() async throws {
+            faults = Set((0..<number(below: 3)).map { _ in pick(OldFault.allCases) })
+            let planes = number(below: 6) == 0 ? 1 : 3
+            for index in 0..<planes { world.add(SimulatedMachine("c\(index)", in: "c\(index)", isControlPlane: true)) }
+            for index in 0..<3 { world.add(SimulatedMachine("a\(index)", in: "a")) }
+            world.add(SimulatedMachine("b0", in: "b"), labelled: faults.contains(.copiedGroup) ? "a" : nil)
+            let hasReleased = number(below: 5) == 0
+            for machine in world.machines {
+                machine.offset = number(below: 4)
+                machine.isReleased = hasReleased && number(below: 2) == 0
+            }
+            for fault in OldFault.allCases where faults.contains(fault) { try await inflict(fault) }
+            world.log("old faults: \(faults); released: \(world.machines.filter(\.isReleased).map(\.name))")
+        }
+
+        private mutating func inflict(_ fault: OldFault) async throws {
+            let machine = pick(world.machines)
+            let plane = pick(world.controlPlanes)
+            let isSpare = world.controlPlanes.count(where: \.isOn) == 3
+            switch fault {
+            case .deadWorkers:
+                for name in ["a8", "a9"] {
+                    let dead = SimulatedMachine(name, in: "a")
+                    world.add(dead)
+                    let phase = pick([Trial.Phase.passed, .trying])
+                    let said = Trial(
+                        phase,
+                        of: "a" + Set<SimulatedSetting>().digest,
+                        kubeletSettings: "",
+                        generation: 1,
+                        since: world.now
+                    )
+                    try await world.api.annotate(name, with: [Trial.annotation: said.encoded])
+                    dead.isDead = true
+                }
+            case .deadControlPlane: plane.isDead = isSpare
+            case .parkedControlPlane: plane.isParked = isSpare
+            case .fullDisk: machine.hasFullDisk = true
+            case .slowDownloads: machine.slowRuns = 8
+            case .failingTask: machine.hasFailingTask = true
+            case .wrongClock: machine.clockError = pick([-600, 600])
+            case .operatorsWrongClock: world.operatorsClockError = pick([-600, 600])
+            case .storeAway: machine.lacksStore = true
+            case .serverRefusesWrites where isSpare && !plane.isReleased:
+                plane.server.working = SimulatedManifest(kind: .refusesWrites)
+                plane.server.handed = plane.server.working
+            case .serverRefusesWrites, .copiedGroup, .oldCLI: break
+            }
+        }
+
+        mutating func happen() async {
+            switch number(below: 10) {
+            case 0..<4:
+                let setting = pick(SimulatedSetting.allCases)
+                let isOfOldCLI = faults.contains(.oldCLI) && number(below: 2) == 0
+                world.publish {
+                    $0.settings.formSymmetricDifference([setting])
+                    $0.isOfOldCLI = isOfOldCLI
+                }
+            case 4:
+                let kind = pick(SimulatedManifest.Kind.allCases)
+                world.publish { $0.manifest = SimulatedManifest(kind: kind, version: $0.number) }
+            case 5: revert(isUrgent: number(below: 3) == 0)
+            case 6: world.publish { [world] in $0.urgency = world.urgency }
+            default:
+                let isWhole = number(below: 2) == 0
+                for machine in world.machines where isWhole || number(below: 2) == 0 {
+                    world.cutPower(of: machine, for: pick([15, 30, 60, 300]))
+                }
+            }
+            if faults.contains(.storeAway) { pick(world.machines).lacksStore.toggle() }
+            await world.run(for: pick([0, 15, 45, 120, 300, 600]))
+        }
+
+        func revert(isUrgent: Bool) {
+            world.publish { generation in
+                generation.settings = []
+                generation.manifest = SimulatedManifest()
+                if isUrgent { generation.urgency = world.urgency }
+            }
+        }
+
+        var unreverted: [SimulatedMachine] {
+            world.machines.filter { machine in
+                let hasManifest = !machine.isControlPlane || machine.server.handed == SimulatedManifest()
+                let isSound = !machine.isDead && !machine.isParked && !machine.hasFullDisk && !machine.isReleased
+                return isSound && !(machine.sealed.settings.isEmpty && hasManifest)
+            }
+        }
+
+        /// Waits for the revert, and rolls the machines for which it costs a drain.
+        func settle() async {
+            for _ in 0..<12 where !unreverted.isEmpty {
+                await world.run(for: 300) { unreverted.isEmpty }
+                guard let machine = world.machines.first(where: { $0.verdict == .needsOperator && $0.isOn }) else {
+                    continue
+                }
+                if machine.attempt == nil {
+                    try? await SimulatedNodeup(world: world, machine: machine).run(isAttended: true)
+                }
+            }
+        }
+
+        /// Whether the operator may have to use the last word, because some control plane is out for good.
+        var mayNeedUrgency: Bool {
+            world.controlPlanes.contains { $0.isDead || $0.isReleased || $0.hasFullDisk }
+                || world.machines.contains(where: \.isReleased)
+        }
+    }
+
+    private func life(seed: UInt64) async throws -> SimulatedWorld {
+        var schedule = Schedule(random: Seeded(seed))
+        let world = schedule.world
+        try await schedule.build()
+        for _ in 0..<(3 + schedule.number(below: 6)) { await schedule.happen() }
+        for machine in world.machines { machine.lacksStore = false }
+        await world.run(for: 600)
+        schedule.revert(isUrgent: false)
+        await schedule.settle()
+        if !schedule.unreverted.isEmpty, schedule.mayNeedUrgency {
+            schedule.revert(isUrgent: true)
+            await schedule.settle()
+        }
+        world.require(schedule.unreverted.isEmpty, "the revert has not reached \(schedule.unreverted.map(\.name))")
+        return world
+    }
+
+    private func check(_ seeds: some Sequence<UInt64>) async throws {
+        for seed in seeds {
+            let world = try await life(seed: seed)
+            guard let violation = world.violations.first else { continue }
+            let trace = ProcessInfo.processInfo.environment["TEST_SEED"] == nil ? [] : world.trace
+            Issue.record("TEST_SEED=\(seed): \(([violation] + trace).joined(separator: "\n"))")
+        }
+    }
+
+    @Test(.tier(.integration)) func theLawsHoldInASample() async throws { try await check(Seeded.seeds(30)) }
+
+    @Test(.tier(.etcd)) func theLawsHold() async throws { try await check(Seeded.seeds(2000, sample: 300)) }
+}
