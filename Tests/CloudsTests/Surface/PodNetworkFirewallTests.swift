@@ -65,6 +65,7 @@ struct PodNetworkFirewallTests {
                         #expect(openings.contains { $0.admits(need) }, "\(entry.name) \(settings): \(need) to \(role)")
                     }
                     #expect(role == .node || !openings.contains { $0.admits("tcp/2379") }, "workers reach etcd")
+                    #expect(role == .node || !openings.contains { $0.admits("tcp/3996") }, "workers reach protokube")
                 }
             }
         }

@@ -134,10 +134,10 @@ package struct LaunchModel {
         let last = etcd.max() ?? 2
         let api = cluster.network.apiPort
         rules += spec.kubernetesApiAccess.map { FirewallRule("tcp", api...api, from: $0) }
-        rules += cluster.etcdMetricsPorts(within: first...last).map { FirewallRule("tcp", $0...$0, from: network) }
+        rules += cluster.portsOpenToWorkers(besides: first...last).map { FirewallRule("tcp", $0, from: network) }
+        let peers = ControlPlaneConfig.peerPort
         return rules + [
-            FirewallRule("tcp", 1...first - 1, from: network), FirewallRule("tcp", first...last, from: nil),
-            FirewallRule("tcp", last + 1...65535, from: network),
+            FirewallRule("tcp", first...last, from: nil), FirewallRule("tcp", peers...peers, from: nil),
             FirewallRule("udp", from: network), FirewallRule("icmp", from: network),
         ]
     }

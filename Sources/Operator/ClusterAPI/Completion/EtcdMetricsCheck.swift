@@ -43,6 +43,13 @@ enum EtcdMetricsCheck {
 }
 
 extension ResolvedCluster {
+    /// The TCP ports of control planes that workers may reach: all but etcd's and the one of protokube.
+    package func portsOpenToWorkers(besides etcd: ClosedRange<Int>) -> [ClosedRange<Int>] {
+        let peers = ControlPlaneConfig.peerPort
+        let metrics = etcdMetricsPorts(within: etcd) + etcdMetricsPorts(within: peers...peers)
+        return [1...etcd.lowerBound - 1, etcd.upperBound + 1...peers - 1, peers + 1...65535] + metrics.map { $0...$0 }
+    }
+
     /// The ports of etcd's metrics that other machines may reach, although they lie in a range that is closed to them.
     package func etcdMetricsPorts(within closed: ClosedRange<Int>) -> [Int] {
         let urls = etcdClusters.flatMap { $0.metricsURLs ?? [] }.compactMap { EtcdURL($0) }

@@ -59,11 +59,8 @@ extension AWSModel {
             spec.api?.loadBalancer == nil
             ? spec.kubernetesApiAccess.map { .network($0) }
             : [.group(BalancedService.api.securityGroup(of: cluster.name))]
-        let etcd = EtcdClusterConfig.portRange
-        var ranges: [(String, Int, Int)] = [
-            ("tcp", 1, etcd.lowerBound - 1), ("tcp", etcd.upperBound + 1, 65535), ("udp", 1, 65535),
-        ]
-        ranges += cluster.etcdMetricsPorts(within: etcd).map { ("tcp", $0, $0) }
+        let open = cluster.portsOpenToWorkers(besides: EtcdClusterConfig.portRange)
+        let ranges: [(String, Int, Int)] = open.map { ("tcp", $0.lowerBound, $0.upperBound) } + [("udp", 1, 65535)]
         let own: [Rule] = spec.schedulesOnControlPlanes ? commonRules + nodePortRules : commonRules
         return own + clients.map { .tcp(cluster.network.apiPort, from: $0) }
             + ranges.map { Rule(transport: $0, from: $1, to: $2, source: workers) }

@@ -57,9 +57,9 @@ extension GCEModel {
         let api = ["tcp": ["\(cluster.network.apiPort)"]]
         // Workers may reach all but etcd, since pods on either may serve pods on the other.
         let ports = cluster.etcdClusters.flatMap { [$0.clientPort, $0.peerPort] }
-        let (first, last) = (ports.min() ?? 0, ports.max() ?? 0)
-        let metrics: [String] = cluster.etcdMetricsPorts(within: first...last).map { "\($0)" }
-        let open: [String] = ["1-\(first - 1)"] + metrics + ["\(last + 1)-65535"]
+        let open: [String] = cluster.portsOpenToWorkers(besides: (ports.min() ?? 2)...(ports.max() ?? 2))
+            .sorted { $0.lowerBound < $1.lowerBound }
+            .map { $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound)-\($0.upperBound)" }
         let withoutEtcd = everything.merging(["tcp": open]) { $1 }
         let hasBalancer = spec.api?.loadBalancer != nil
         var rules = [
