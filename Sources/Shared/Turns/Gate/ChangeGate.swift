@@ -170,9 +170,9 @@ package struct ChangeGate: Sendable {
         let isInOrder = offer.urgency != nil && seen.position != .worker && (offer.isNew || offer.needsTurn || isRetry)
         try await edit { note in
             note.unansweredSince = nil
-            note.queued = nil
+            if seen.trial == nil { note.queued = nil }
             // If the trial does not pass, a later outage must not make a mend of it.
-            if passage == .granted { note.noteWaiting(offer) }
+            if passage == .granted || passage == .forced && offer.urgency != nil { note.noteTrial(of: offer) }
             note.sightings = nil
             if offer.isNew { note.urgent = nil }
             if isInOrder {

@@ -68,6 +68,11 @@ package struct GateNote: Codable, Sendable, Equatable {
         queued = Queued(change: offer.request.change, additions: offer.additions.sorted())
     }
 
+    /// Adds to what a trial that it replaces has brought.
+    mutating func noteTrial(of offer: Offer) {
+        queued = Queued(change: offer.request.change, additions: offer.additions.union(queued?.additions ?? []).sorted())
+    }
+
     mutating func hear(_ reports: [String: TrialReport], of offer: Offer, at now: Date) {
         let generation = offer.request.generation
         let earlier = sightings ?? [:]
