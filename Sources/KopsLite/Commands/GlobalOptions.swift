@@ -168,7 +168,7 @@ struct RollbackOption: ParsableArguments {
 }
 
 struct UrgencyOption: ParsableArguments {
-    @Flag(help: "Publish a generation that waits for no turn, wave, drain or paused update; it needs only the store.")
+    @Flag(help: "Publish a generation that all workers take at once and undrained, and that waits for no turn or paused update.")
     var urgent = false
 }
 

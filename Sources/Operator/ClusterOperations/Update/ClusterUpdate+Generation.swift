@@ -29,7 +29,7 @@ extension ClusterUpdate {
         if changes.isEmpty, request.isRecovery {
             changes = [Change("~", "number, so that every machine reports again")]
         }
-        if changes.isEmpty, request.isUrgent { changes = [Change("~", "number, so that it can be marked as urgent")] }
+        if changes.isEmpty, request.isUrgent { changes = [Change("~", "generation \(current.number) again, as urgent, with all that machines have yet to apply")] }
         if !changes.isEmpty || !notes.isEmpty {
             if let lifetime = cluster.cluster.generationLifetime {
                 changes.append(Change("~", "expiry: after \(Int(lifetime / 86400)) days"))
@@ -70,7 +70,7 @@ extension ClusterUpdate {
         }
         let isRenewal = current.manifest.trust == keyring.trust && current.manifest.keyringRevision == keyring.revision
         return try await ObjectDifference(from: current.objects(), to: objects).summary
-            ?? (isRenewal ? "renew" : "update the keyring")
+            ?? (!isRenewal ? "update the keyring" : request.isUrgent ? "repeat generation \(current.number)" : "renew")
     }
 
     /// Publishes a generation if anything has changed, and returns its number.

@@ -15,21 +15,27 @@ struct UrgentPublication {
 
     var entry: PlanEntry {
         var notes = [
-            "machines wait for no turn, wave, drain or paused rolling update, and all workers take it at once",
+            Self.risk,
+            "machines wait for no turn, wave, drain or paused rolling update, also in groups that this update leaves out",
             "each machine still tries it and goes back if it fails; none is replaced, and etcd keeps its quorum",
             "no worker takes a minor release before all API servers have reached it",
         ]
         let planes = Self.controlPlanes(of: cluster).map(\.name)
         if planes.count > 1 {
-            notes.append(
-                "control planes that serve go in the order \(planes.joined(separator: ", ")), each once the one before"
-                    + " has passed or has been silent for five minutes"
-            )
+            notes += [
+                "control planes whose API server works go in the order \(planes.joined(separator: ", "))",
+                "each starts once the one before has passed or has been silent for five minutes; one that goes back stops the others",
+            ]
         }
-        return PlanEntry(.modify, "urgency", notes: notes + warnings)
+        return PlanEntry(.modify, "urgency", notes: notes + olderAgents)
     }
 
-    var warnings: [String] {
+    /// For whoever publishes without having seen the plan.
+    var warnings: [String] { ["the generation is urgent: \(Self.risk)"] + olderAgents }
+
+    private static let risk = "all workers take it at once, without being drained"
+
+    private var olderAgents: [String] {
         let older = cluster.machines.filter { machine in
             machine.role.agents.contains { board.report(of: $0, on: machine.name)?.understands(.urgency) == false }
         }
