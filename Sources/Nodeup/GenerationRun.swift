@@ -55,10 +55,11 @@ struct GenerationRun {
         startsPackages = isFirst && !arePackagesUnderWay
     }
 
-    func converge() async throws -> RunResult {
+    /// `tried` is the newest generation for which an earlier run has made way.
+    func converge(after tried: Int) async throws -> RunResult {
         let isEstablished = former != nil && loader.stage != .new
         async let _: Void = { [watch, inputs = loaded.inputs, store = run.store, isAttended] in
-            if isEstablished, !isAttended { await watch.run(after: inputs, in: store) }
+            if isEstablished, !isAttended { await watch.run(after: inputs, and: tried, in: store) }
         }()
         let trial = SettingsTrial(of: loaded.inputs, after: former?.config, with: run, watch: watch)
         var fallback = try await wayBack()
@@ -79,7 +80,7 @@ struct GenerationRun {
         } else if !isEstablished {
             try await useProxy(of: &admitted)
         }
-        guard !watch.hasNewer else { return RunResult(isSuperseded: true) }
+        guard !watch.hasNewer else { return RunResult(successor: watch.successor) }
         let step = RunStep.next(seen)
         if step != .stayBack { try await begin(admitted) }
         let urgent = UrgentWait(gate: trial.gate, node: node, clock: trial.clock, watch: watch)
@@ -99,7 +100,7 @@ struct GenerationRun {
             result.warning =
                 result.warning ?? trial.waiting(admitted.inputs, "has not ended its trial of the urgent change")
         }
-        result.isSuperseded = watch.hasNewer
+        result.successor = watch.successor
         guard step != .stayBack else { return result }
         return try await completed(result, of: admitted, by: trial)
     }
@@ -155,9 +156,12 @@ struct GenerationRun {
             Console.error(ErrorReport(obstacle).text(usage: nil))
             await run.reporter.warn(obstacle)
         }
-        if admitted.inputs.followed.manifest != former?.followed.manifest { try await UrgentWait.holdPods(on: node) }
-        // As for kubelet's settings, an operator's run asks for another trial.
-        if isAttended, try await node.status(of: NodePaths.failedManifests) != nil {
+        let isNew = admitted.inputs.followed.manifest != former?.followed.manifest
+        if isNew { try await UrgentWait.holdPods(on: node) }
+        // As for kubelet's settings, an operator's run or mark asks for another trial.
+        if isAttended || isNew && admitted.inputs.urgency != nil,
+            try await node.status(of: NodePaths.failedManifests) != nil
+        {
             try await node.remove(NodePaths.failedManifests)
         }
     }

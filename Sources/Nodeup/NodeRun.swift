@@ -100,18 +100,20 @@ struct NodeRun {
     /// A newer generation takes the place of one whose trial or downloads it has ended.
     private func converge(_ boot: BootConfig, with run: InputsRun) async throws -> RunResult {
         await run.reporter.recall()
+        var tried = 0
         while true {
             let loader = try await inputLoader(boot, run.store, run.node)
             let result: RunResult
             // Once it has been a node, its pods run however this ends.
             do {
-                result = try await GenerationRun(with: loader, run, isAttended: isAttended).converge()
+                result = try await GenerationRun(with: loader, run, isAttended: isAttended).converge(after: tried)
             } catch let error where loader.stage != .new {
                 try? await NodeStage.noteConverged(on: run.node)
                 throw error
             }
             if loader.stage != .new || result.failure == nil { try await NodeStage.noteConverged(on: run.node) }
-            guard result.isSuperseded else { return result }
+            guard let successor = result.successor else { return result }
+            tried = successor
         }
     }
 

@@ -20,8 +20,8 @@ struct RunResult: Sendable {
     var isUndecided = false
     /// How the machine has fared with its settings.
     var standing = UrgentStep.Standing.pending
-    /// Whether a newer generation has come meanwhile.
-    var isSuperseded = false
+    /// The newer generation that has come meanwhile.
+    var successor: Int?
 
     /// Why the command fails, besides the tasks in its report.
     ///

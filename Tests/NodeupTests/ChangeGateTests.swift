@@ -185,6 +185,8 @@ struct ChangeGateTests {
         }
         api.fail(with: FakeTurnAPI.outage)
         #expect(try await decision(a, inputs(maxPods: 60), after: inputs(maxPods: 55)) != "proceeds")
+        #expect(try await decision(a, old, after: inputs(maxPods: 55)) != "proceeds", "a server may only be restarting")
+        clock.advance(by: .seconds(120))
         #expect(try await decision(a, old, after: inputs(maxPods: 55)) == "proceeds")
     }
 

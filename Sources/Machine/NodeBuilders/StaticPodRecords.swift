@@ -23,7 +23,9 @@ package struct StaticPodRecords: Sendable {
     /// Whether the declared manifest has ended its trial well.
     package func hasPassed(_ name: String) async throws -> Bool {
         guard let declared = try await json(name, in: NodePaths.deferredManifests),
-            let record = try await json(name, in: NodePaths.workingManifests)
+            let record = try await json(name, in: NodePaths.workingManifests),
+            // A return to the working manifest is not over while kubelet still has another one.
+            try await Self.command(in: json(name, in: NodePaths.manifests)) == Self.command(in: declared)
         else { return false }
         return try record["manifest"] == declared || record["tolerated"]?.string == declared.encoded().sha256
     }
@@ -36,6 +38,11 @@ package struct StaticPodRecords: Sendable {
     /// Whether the way back has failed too.
     package func haveBothFailed(_ name: String) async throws -> Bool {
         try await json(name, in: NodePaths.failedManifests)?["formerError"]?.string != nil
+    }
+
+    private static func command(in manifest: JSONValue?) -> [JSONValue] {
+        let container = manifest?["spec"]?["containers"]?.array?.first
+        return [container?["image"] ?? .null, container?["command"] ?? .null]
     }
 
     /// protokube reports a record that is damaged.

@@ -9,19 +9,23 @@ import Synchronization
 final class GenerationWatch: Sendable {
     private static let interval = Duration.seconds(10)
 
-    private let isFound = Mutex(false)
+    private let found = Mutex<Int?>(nil)
 
-    var hasNewer: Bool { isFound.withLock { $0 } }
+    /// The number of the newer generation.
+    var successor: Int? { found.withLock { $0 } }
+    var hasNewer: Bool { successor != nil }
 
     /// Runs until it has found a generation after that of some inputs, or is cancelled.
-    func run(after inputs: NodeInputs, in store: any StateStore) async {
+    ///
+    /// `tried` is one that has ended an earlier trial, and must not do so again if it cannot be loaded.
+    func run(after inputs: NodeInputs, and tried: Int, in store: any StateStore) async {
         let trust = HeadTrust(inputs.boot.trust(after: inputs.followed.trust))
         let layout = ClusterLayout(clusterName: inputs.boot.clusterName)
         let reader = GenerationReader(store: store, layout: layout, trust: trust)
         while !hasNewer, (try? await Task.sleep(for: Self.interval)) != nil {
             // The next run reports a store that cannot be read.
             guard let head = try? await reader.head()?.head else { continue }
-            isFound.withLock { $0 = head.generation > inputs.followed.number }
+            if head.generation > max(inputs.followed.number, tried) { found.withLock { $0 = head.generation } }
         }
     }
 

@@ -25,7 +25,9 @@ struct MemberTurn: Sendable {
     ///
     /// - Throws: ``Failure`` `etcd-turn` (waiting).
     func takeForRestart() async throws {
-        guard let reason = await obstacle(to: .etcd, on: identity, at: address), try await !isUrgent() else { return }
+        guard let reason = await obstacle(to: .etcd, on: identity, at: address, isUrgent: try await isUrgent()) else {
+            return
+        }
         throw Failure(
             .waiting,
             code: "etcd-turn",
@@ -42,7 +44,12 @@ struct MemberTurn: Sendable {
         return defragmentation
     }
 
-    private func obstacle(to purpose: Turn.Purpose, on machine: String, at address: String) async -> String? {
+    private func obstacle(
+        to purpose: Turn.Purpose,
+        on machine: String,
+        at address: String,
+        isUrgent: Bool = false
+    ) async -> String? {
         // A member that is down is for etcd's record to judge, which cannot mend it before this restart has ended.
         var turn = turn
         turn.survey = { [survey = turn.survey, etcdCluster] in
@@ -54,10 +61,13 @@ struct MemberTurn: Sendable {
         do {
             let obstacle = try await turn.take(for: purpose, on: machine, at: address)
             failingSince.value = nil
-            return obstacle?.description
+            guard isUrgent else { return obstacle?.description }
+            // etcd's record cannot know of a machine that is about to reboot or be deleted.
+            guard case .taken = obstacle else { return nil }
+            return try await turn.state().turns.contains(where: \.purpose.removesMachine) ? obstacle?.description : nil
         } catch {
             // A full etcd gets its larger quota from this very restart.
-            if (error as? KubeError)?.isEtcdFull == true { return nil }
+            if isUrgent || (error as? KubeError)?.isEtcdFull == true { return nil }
             guard await turn.api.answers(about: machine) else { return nil }
             let since = failingSince.value ?? now()
             let isOver = now() - since >= Self.timeout

@@ -86,15 +86,18 @@ struct APIServerRestartStep: Step {
     private func takeTurn(for change: String) async throws {
         do {
             try await turn.take(for: change, isPatient: restart.isPatient(), isUrgent: pods.isUrgent())
-        } catch let obstacle as Failure {
-            unansweredSince.value = nil
-            try await recovery.noteQueued(Self.manifest)
-            throw obstacle
         } catch {
+            let takesWrites = await recovery.writes() == .work
+            // A server that takes no writes is out already, and may be what the others wait for.
+            if error is Failure, takesWrites {
+                unansweredSince.value = nil
+                try await recovery.noteQueued(Self.manifest)
+                throw error
+            }
             let since = unansweredSince.value ?? recovery.now()
             unansweredSince.value = since
             var alone = TurnlessRestart(unansweredFor: recovery.now() - since)
-            alone.takesWrites = await recovery.writes() == .work
+            alone.takesWrites = takesWrites
             alone.wasWaiting = try await recovery.wasQueued(Self.manifest)
             guard try await alone.isDue(at: turn.address, in: turn.turn.survey()) else { throw error }
             pods.log("restarting the API server without its turn, since no server takes writes: \(error)")

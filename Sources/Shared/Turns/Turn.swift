@@ -44,7 +44,7 @@ package struct Turn: Codable, Sendable, Equatable {
         var leavesEtcdRunning: Bool { triesManifests || self == .settings }
 
         /// Whether the whole machine goes away.
-        var removesMachine: Bool { [.reboot, .rollingUpdate, .deletion].contains(self) }
+        package var removesMachine: Bool { [.reboot, .rollingUpdate, .deletion].contains(self) }
     }
 
     package let machine: String

@@ -64,12 +64,12 @@ package enum GateStep: Sendable, Equatable {
         guard let reports = seen.reports else { return .readReports }
         if let failure = failure(among: reports) { return .end(.waits(failure)) }
         guard let serves = seen.serves else { return .probeOwnServer }
-        guard serves else { return nil }
         let heard = (seen.offer.urgency?.order ?? []).filter { $0 == own || !note.isSilent($0, at: seen.now) }
-        let predecessor = heard.prefix { $0 != own }.first { reports[$0]?.phase != .passed }
+        let predecessor = serves ? heard.prefix { $0 != own }.first { reports[$0]?.phase != .passed } : nil
+        // Its trial may be the very reason why this one does not serve.
         let busy = heard.first { reports[$0]?.phase == .trying && reports[$0]?.served == true }
         if let group = predecessor ?? busy { return .end(.waits(.predecessor(reports[group]?.machine ?? group))) }
-        return seen.hasAnnounced ? nil : .announce
+        return seen.hasAnnounced || !serves ? nil : .announce
     }
 
     /// Decides on a change that costs a drain; `nil` if the machine may ask for its turn all the same.
@@ -107,11 +107,13 @@ package enum GateStep: Sendable, Equatable {
         let isLong = isLongOutage(seen, note)
         let isReturn = note.isReturn(seen.offer)
         let mayBeMend = !note.wasWaiting(seen.offer) && seen.wasPublishedDuringOutage
+        // A machine that its own settings have cut off at a boot cannot tell that from an outage.
+        let isDueReturn = isReturn && isLongOutage(seen, note, lasting: note.wasWaiting(seen.offer) ? 600 : outage)
         switch seen.position {
         case .onlyControlPlane:
             return isReturn && mayBeMend ? .end(.proceeds(.forced)) : alone(seen, note, obstacle: obstacle)
         case .worker:
-            if isReturn, mayBeMend || isLong { return .end(.proceeds(.forced)) }
+            if isDueReturn { return .end(.proceeds(.forced)) }
             guard isLong else { return .end(.waits(obstacle)) }
             guard let reachesAPI = seen.reachesAPI else { return .probeAPI }
             return .end(reachesAPI ? .waits(obstacle) : .takesKeys(obstacle))
@@ -119,7 +121,7 @@ package enum GateStep: Sendable, Equatable {
             // Its other settings may be the remedy even if the API only refuses writes.
             let held = GateStep.end(isLong ? .takesKeys(obstacle) : .waits(obstacle))
             // The others wait for this one, which is out anyway.
-            if isReturn, isLong, seen.server.downSince != nil { return .end(.proceeds(.forced)) }
+            if isDueReturn, seen.server.downSince != nil { return .end(.proceeds(.forced)) }
             guard mayBeMend, isLong || isReturn else { return held }
             guard let reports = seen.reports else { return .readReports }
             if let failure = failure(among: reports) { return .end(.waits(failure)) }
@@ -135,9 +137,13 @@ package enum GateStep: Sendable, Equatable {
         return seen.isStarting || seen.pauses >= Int(outage) ? .end(.waits(obstacle)) : .pause
     }
 
-    static func isLongOutage(_ seen: GateObservation, _ note: GateNote) -> Bool {
+    private static func isLongOutage(
+        _ seen: GateObservation,
+        _ note: GateNote,
+        lasting time: TimeInterval = outage
+    ) -> Bool {
         guard let start = [note.unansweredSince, seen.server.downSince].compactMap(\.self).min() else { return false }
-        return seen.now.timeIntervalSince(max(start, seen.bootTime)) >= outage
+        return seen.now.timeIntervalSince(max(start, seen.bootTime)) >= time
     }
 
     private static func failure(among reports: [String: TrialReport]) -> Obstacle? {

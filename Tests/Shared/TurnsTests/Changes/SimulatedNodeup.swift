@@ -94,6 +94,7 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
     private func consultGate(isAttended: Bool) async throws -> GateVerdict {
         let head = world.head
         let present = machine.sealed.settings
+        if machine.isControlPlane, world.takesWrites { world.seenWhileServing = head.settings }
         var offer = Offer(
             request(.waiting, of: head),
             created: head.created,
@@ -248,7 +249,8 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
     private var pods: UrgentStep.Standing {
         let server = machine.server
         if server.failed == server.declared { return .failed }
-        return [server.working, server.tolerated].contains(server.declared) ? .passed : .pending
+        return server.handed == server.declared && [server.working, server.tolerated].contains(server.declared)
+            ? .passed : .pending
     }
 
     // MARK: GateSite

@@ -107,17 +107,22 @@ struct SimulatedProtokube {
                 at: machine.name,
                 change: server.declared.digest
             )
+            guard obstacle == nil || world.takesWrites(machine) else { return goesAlone() }
             machine.server.unansweredSince = nil
             if obstacle == nil || server.isReleasedForUrgency { return true }
             machine.server.queued = server.declared
             return false
         } catch {
-            let since = server.unansweredSince ?? world.now
-            machine.server.unansweredSince = since
-            var alone = TurnlessRestart(unansweredFor: .seconds(world.now.timeIntervalSince(since)))
-            alone.takesWrites = world.takesWrites(machine)
-            alone.wasWaiting = server.queued == server.declared
-            return server.isReleasedForUrgency || alone.isDue(at: machine.name, in: world.survey())
+            return goesAlone()
         }
+    }
+
+    private func goesAlone() -> Bool {
+        let since = server.unansweredSince ?? world.now
+        machine.server.unansweredSince = since
+        var alone = TurnlessRestart(unansweredFor: .seconds(world.now.timeIntervalSince(since)))
+        alone.takesWrites = world.takesWrites(machine)
+        alone.wasWaiting = server.queued == server.declared
+        return server.isReleasedForUrgency || alone.isDue(at: machine.name, in: world.survey())
     }
 }

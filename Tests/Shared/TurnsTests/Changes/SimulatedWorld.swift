@@ -40,6 +40,8 @@ final class SimulatedWorld: @unchecked Sendable {
     private(set) var machines: [SimulatedMachine] = []
     private(set) var head = SimulatedGeneration()
     var reports: [String: TrialReport] = [:]
+    /// The settings that a control plane has last seen while the API took writes; no others can have been waiting.
+    var seenWhileServing: Set<SimulatedSetting> = []
     var operatorsClockError: TimeInterval = 0
     private(set) var violations: [String] = []
     private(set) var trace: [String] = []
@@ -127,7 +129,8 @@ final class SimulatedWorld: @unchecked Sendable {
         next.isOfOldCLI = false
         edit(&next)
         let added = next.settings.subtracting(head.settings)
-        next.mends = takesWrites ? nil : added.union(head.mends ?? []).intersection(next.settings)
+        next.mends =
+            takesWrites ? nil : added.union(head.mends ?? []).union(next.settings.subtracting(seenWhileServing))
         head = next
         log("published \(next.number): \(next.settings.digest) \(next.manifest.digest), urgent: \(next.urgency != nil)")
     }
