@@ -79,6 +79,7 @@ struct GenerationRun {
             seen.verdict = admitted.verdict
         } else if !isEstablished {
             try await useProxy(of: &admitted)
+            if admitted.obstacle == nil { await keepBehindControlPlanes(&admitted) }
         }
         guard !watch.hasNewer else { return RunResult(successor: watch.successor) }
         let step = RunStep.next(seen)
@@ -149,6 +150,20 @@ struct GenerationRun {
         guard let former else { throw refusal }
         admitted.inputs = former
         admitted.obstacle = refusal
+    }
+
+    /// Adding capacity waits for nothing, so a worker that cannot get the former release takes the current one.
+    private func keepBehindControlPlanes(_ admitted: inout GenerationAdmission.Outcome) async {
+        let fresh = admitted.inputs
+        do {
+            guard let behind = try await ServedRelease(store: run.store, fresh: fresh).inputs() else { return }
+            // A first run may have failed for want of these very files.
+            if former?.config.minor == behind.config.minor { try await run.download(behind, and: nil) }
+            admitted.inputs = behind
+            admitted.obstacle = DisruptiveChange(from: behind.config, to: fresh.config)?.failure(of: fresh)
+        } catch {
+            Console.error("nodeup: warning: this worker may get ahead of the control planes: \(error)")
+        }
     }
 
     private func begin(_ admitted: GenerationAdmission.Outcome) async throws {

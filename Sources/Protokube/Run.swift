@@ -104,8 +104,15 @@ struct Run: Sendable {
             let address = blueprint.apiAddress == nil ? [] : addressSteps(found, keeper, recess, places)
             // The machine that holds the API address decides; without such an address, every machine does.
             let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
-            let server = StaticPodSteps(of: self, reporter: reporter, etcd: places, recess: recess, outage: outage)
             let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
+            let server = StaticPodSteps(
+                of: self,
+                reporter: reporter,
+                etcd: places,
+                recess: recess,
+                outage: outage,
+                discovery: discovery
+            )
             let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
             let publishing: [any Step] =
                 address + [listener, discovery] + carrierSteps(blueprint.carriers, clusterState, reporter) + [

@@ -76,11 +76,17 @@ struct Fixture: Sendable {
     }
 
     @discardableResult
-    func publish(addons: [String], custom: [String] = [], previous: PublishedHead? = nil) async throws -> PublishedHead
-    {
+    func publish(
+        addons: [String],
+        custom: [String] = [],
+        previous: PublishedHead? = nil,
+        version: String = "1.20.2"
+    ) async throws -> PublishedHead {
+        var config = Self.config(addons: addons)
+        config.kubernetesVersion = version
         let number = (previous?.head.generation ?? 0) + 1
         var objects = [
-            "nodes/\(Bench.boot.instanceGroup).json": try [UInt8](JSONEncoder().encode(Self.config(addons: addons)))
+            "nodes/\(Bench.boot.instanceGroup).json": try [UInt8](JSONEncoder().encode(config))
         ]
         for name in addons + custom {
             let object: JSONValue = [

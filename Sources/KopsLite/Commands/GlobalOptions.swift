@@ -168,8 +168,24 @@ struct RollbackOption: ParsableArguments {
 }
 
 struct UrgencyOption: ParsableArguments {
-    @Flag(help: "Publish a generation that all workers take at once and undrained, and that waits for no turn or paused update.")
+    @Flag(
+        help:
+            "Publish a generation that all workers take at once and undrained, and that waits for no turn or paused update."
+    )
     var urgent = false
+}
+
+struct PreflightOptions: ParsableArguments {
+    @Flag(help: "Let machines take this generation without asking its programs about their settings first.")
+    var skipPreflight = false
+
+    @Flag(help: "Change the minor release of Kubernetes even if the spec has settings that it is known to refuse.")
+    var allowRemovedSettings = false
+
+    func apply(to request: inout UpdateRequest) {
+        request.skipsPreflight = skipPreflight
+        request.allowsRemovedSettings = allowRemovedSettings
+    }
 }
 
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {

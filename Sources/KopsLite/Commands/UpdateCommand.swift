@@ -34,6 +34,7 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var approval: PlanOption
     @OptionGroup var scope: UpdateTargetOptions
     @OptionGroup var rollback: RollbackOption
+    @OptionGroup var preflight: PreflightOptions
     @OptionGroup var urgency: UrgencyOption
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
     var wait: DurationArgument?
@@ -75,6 +76,7 @@ struct UpdateClusterCommand: ContextCommand {
         request.cloudTarget = scope.cloudTarget
         request.expectedPlan = approval.expectPlan
         rollback.apply(to: &request)
+        preflight.apply(to: &request)
         request.isUrgent = urgency.urgent
         digests.apply(to: &request)
         let chosen = try selection.select(from: cluster)

@@ -39,6 +39,7 @@ struct UpgradeClusterCommand: ContextCommand {
     var finish = false
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
+    @OptionGroup var preflight: PreflightOptions
     @OptionGroup(title: "With --to") var rollout: RolloutArguments
 
     func validate() throws {
@@ -51,13 +52,15 @@ struct UpgradeClusterCommand: ContextCommand {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
 
-        let upgrade = try await ClusterUpgrade(
+        var upgrade = try await ClusterUpgrade(
             of: name,
             in: repository,
             channel: channel,
             channels: context.channels,
             world: context.world
         )
+        upgrade.skipsPreflight = preflight.skipPreflight
+        upgrade.allowsRemovedSettings = preflight.allowRemovedSettings
         guard let destination else { return try await declare(release, of: name, with: upgrade, context.console) }
         let walk = try await upgrade.walk(to: destination, finishing: finish)
         try await take(walk, context.console) { try await reconcile($0, in: repository, context) }
@@ -70,7 +73,8 @@ struct UpgradeClusterCommand: ContextCommand {
         _ context: CommandContext
     ) async throws {
         let console = context.console
-        let request = UpdateRequest(repository: repository, cluster: cluster)
+        var request = UpdateRequest(repository: repository, cluster: cluster)
+        preflight.apply(to: &request)
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let observer = rollout.observer(of: cluster.name, in: context)
         guard try await reconciliation.apply(observer: observer, progress: { console.line($0) }) == .completed else {
@@ -102,6 +106,7 @@ struct UpgradeClusterCommand: ContextCommand {
         try await upgrade.declare(proposal)
         console.line("\nUpdates applied to configuration.")
         console.line("You can now apply these changes, using `kopslite update cluster \(name)`")
+        if preflight.skipPreflight || preflight.allowRemovedSettings { console.line("Give it the same override.") }
     }
 
     private func take(
@@ -109,6 +114,7 @@ struct UpgradeClusterCommand: ContextCommand {
         _ console: Console,
         reconcile: (ResolvedCluster) async throws -> Void
     ) async throws {
+        for line in walk.notes { console.note(line) }
         for line in walk.warnings { console.note("warning: \(line)") }
         if walk.steps.isEmpty {
             console.note("No upgrade required")
@@ -120,6 +126,7 @@ struct UpgradeClusterCommand: ContextCommand {
         if yes {
             try await walk.run(progress: { console.line("\n\($0)") }, reconcile: reconcile)
             console.line("\nEvery machine has taken every step.")
+            for line in try await walk.lateWarnings() { console.note("warning: \(line)") }
         }
         paragraph(walk.advice, console)
         if !yes, !walk.steps.isEmpty { paragraph([Self.unconfirmed], console) }

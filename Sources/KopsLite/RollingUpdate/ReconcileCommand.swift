@@ -31,6 +31,7 @@ struct ReconcileClusterCommand: ContextCommand {
     @OptionGroup var approval: PlanOption
     @OptionGroup var rollout: RolloutArguments
     @OptionGroup var rollback: RollbackOption
+    @OptionGroup var preflight: PreflightOptions
     @OptionGroup var digests: DigestOption
 
     func validate() throws { try approval.check(isConfirmed: yes) }
@@ -46,6 +47,7 @@ struct ReconcileClusterCommand: ContextCommand {
         request.expectedPlan = approval.expectPlan
         request.isPreview = !yes
         rollback.apply(to: &request)
+        preflight.apply(to: &request)
         digests.apply(to: &request)
         try await context.declareFoundSettings(in: &request)
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)

@@ -36,6 +36,8 @@ public struct NodeInputs: Codable, Sendable, Equatable {
     public var facts: NodeFacts
     /// The generation's mark; `nil` if it has none.
     package var urgency: Urgency?
+    /// Whether the generation is applied without asking the programs first; `nil` means no.
+    package var skipsPreflight: Bool?
 
     /// The path of the sealed inputs.
     public static let path: FilePath = "/var/lib/kopslite/inputs.json"

@@ -185,6 +185,12 @@ public struct FileTask: DeclaredTask {
         return String(decoding: bytes, as: UTF8.self)
     }
 
+    /// `nil` if it is to be absent, or comes from another file.
+    package var declaredBytes: [UInt8]? {
+        guard ensure == .present, case .bytes(let bytes) = content else { return nil }
+        return bytes
+    }
+
     private static let defaultMode: UInt16 = 0o644
 
     /// Whether a plan may show the declared contents, which requires that everybody may read them.

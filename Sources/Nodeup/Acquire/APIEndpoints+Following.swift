@@ -27,9 +27,14 @@ extension APIEndpoints {
         return all.isEmpty ? nil : (all.sorted(), date)
     }
 
+    /// The minor release of each API server, if its protokube says so.
+    func minors(for config: NodeConfig) async throws -> [Int?] {
+        try await records().filter { $1.isSigned(for: $0, by: config.endpointKeys) }.map(\.value.minor)
+    }
+
     /// The minor release that every API server has reached; `nil` if there is none, or one does not say.
     func oldestMinor(for config: NodeConfig) async throws -> Int? {
-        let minors = try await records().filter { $1.isSigned(for: $0, by: config.endpointKeys) }.map(\.value.minor)
+        let minors = try await minors(for: config)
         return minors.contains(nil) ? nil : minors.compactMap(\.self).min()
     }
 }

@@ -96,6 +96,7 @@ struct InputLoader {
             clock: clock
         )
         inputs.urgency = generation.manifest.urgency
+        inputs.skipsPreflight = generation.manifest.skipsPreflight
         let created = try? Date(generation.manifest.created, strategy: .iso8601)
         return Outcome(inputs: inputs, created: created ?? .distantPast)
     }

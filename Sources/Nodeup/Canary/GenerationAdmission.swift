@@ -57,6 +57,11 @@ struct GenerationAdmission {
                 coversDrain: DisruptiveChange(from: fallback.restored(in: former).config, to: fresh.config) == nil
             )
         }
+        if isAttended, position == .worker, seen.offer.breaksVersionOrder, await servedMinor() != nil {
+            Console.error(
+                "nodeup: warning: not all API servers have reached Kubernetes \(fresh.config.kubernetesVersion), so pods may not start"
+            )
+        }
         var refusal: Outcome?
         let verdict = try await trial.gate.admit(seen) {
             refusal = try await prepare()
@@ -119,10 +124,24 @@ struct GenerationAdmission {
                     }
                 }
             }
-            return nil
+            guard !watch.hasNewer, let refusal = try await preflight() else { return nil }
+            throw refusal
         } catch let failure as Failure {
             return Outcome(verdict: .unprepared, inputs: former, obstacle: failure, isFault: true)
         }
+    }
+
+    /// Why a program refuses the generation's settings; `nil` if none does.
+    private func preflight() async throws -> Failure? {
+        do { try await Preflight.importImages(of: fresh, after: former, on: run.node) } catch let failure as Failure {
+            Console.error("nodeup: warning: \(failure.chain)")
+        }
+        let outcome = try await Preflight(of: fresh, after: former, on: run.node, forgets: isAttended).run(
+            fresh,
+            after: former
+        )
+        await run.reporter.note(outcome, of: fresh.followed.number)
+        return outcome.refusal
     }
 
     private func disruption(of offer: Offer) -> Failure? {

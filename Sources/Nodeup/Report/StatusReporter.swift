@@ -75,6 +75,7 @@ actor StatusReporter: ConvergeObserver {
             hold = nil
             showFailure()
             status.role = inputs.config.role
+            status.kubernetesVersion = inputs.config.kubernetesVersion
             if status.failedGeneration == nil { status.generation = inputs.followed.number }
             let revisions = inputs.keysets.compactMapValues(\.revision)
             status.keysetRevisions = revisions.isEmpty ? nil : revisions
@@ -91,6 +92,13 @@ actor StatusReporter: ConvergeObserver {
     func note(_ program: NodeupUpgrade.Program?) {
         status.programDigest = program?.sha256
         status.isPackaged = program?.isPackaged == true ? true : nil
+    }
+
+    func note(_ preflight: Preflight.Outcome, of generation: Int) {
+        status.refusedGeneration = preflight.refusal == nil ? nil : generation
+        let earlier = (status.finishRefusals ?? [:]).filter { preflight.unasked.contains($0.key) }
+        let refusals = preflight.finishRefusals.merging(earlier) { new, _ in new }
+        status.finishRefusals = refusals.isEmpty ? nil : refusals
     }
 
     /// The last verdict on the machine.
@@ -198,6 +206,9 @@ actor StatusReporter: ConvergeObserver {
         status.health?.hasPassedOnce = nil
         status.programDigest = last.programDigest
         status.isPackaged = last.isPackaged
+        status.kubernetesVersion = last.kubernetesVersion
+        status.refusedGeneration = last.refusedGeneration
+        status.finishRefusals = last.finishRefusals
     }
 
     /// A task that is being retried takes precedence over those that run.

@@ -23,12 +23,24 @@ struct AddonSource: Sendable {
         var index: AddonIndex?
         /// When the generation was published.
         var created: String?
+        /// The minor release that all API servers have to reach before kube-proxy follows; `nil` if it does not wait.
+        var awaitedMinor: Int?
+        /// The generation's minor release; `nil` in the copy of an older release.
+        var minor: Int?
 
         var generation: Int { followed.number }
 
         /// Whether the cluster cannot work without the add-on with a key.
         func isRequired(_ key: String) -> Bool {
             Addon.Origin.split(key).origin == .builtIn || index?.addons[key]?.isRequired == true
+        }
+
+        /// Keeps the former kube-proxy, or leaves that to the machines that know it.
+        mutating func holdProxy(until minor: Int, as former: Set?) {
+            let name = Component.proxy.rawValue
+            guard let place = addons.firstIndex(where: { $0.name == name }) else { return }
+            awaitedMinor = minor
+            addons.replaceSubrange(place...place, with: former?.addons.filter { $0.name == name } ?? [])
         }
 
         /// The built-in add-ons, those of the catalogue, and the operator's own.
@@ -50,7 +62,7 @@ struct AddonSource: Sendable {
             }
             set.released = (index?.kept ?? []).subtracting(set.addons.map(\.key))
             set.revision = AddonSet.Revision(number: generation, created: created ?? "")
-            set.isPartial = index == nil
+            set.isPartial = index == nil || awaitedMinor != nil
             return set
         }
 
@@ -83,10 +95,18 @@ struct AddonSource: Sendable {
         let cached = await readCache()
         do {
             let generation = try await clusterState.generation(after: Self.newer(inputs.followed, cached?.followed))
-            if let cached, cached.followed == generation.followed, cached.index != nil { return (cached, nil) }
+            if let cached, cached.followed == generation.followed, cached.index != nil {
+                guard let awaited = cached.awaitedMinor, try await isServed(awaited) else { return (cached, nil) }
+            }
             let config = try await config(of: generation, group: inputs.config.instanceGroup)
             if let cached, config.network.apiAddress != inputs.config.network.apiAddress { return (cached, nil) }
-            let set = try await read(generation, config)
+            var set = try await read(generation, config)
+            set.minor = config.minor
+            // It would reach every node at once. Only a change of the minor costs a look at the other servers.
+            let isSettled = cached?.minor == config.minor && cached?.awaitedMinor == nil
+            if !isSettled, let minor = config.minor, try await !isServed(minor) {
+                set.holdProxy(until: minor, as: cached)
+            }
             try await writeCache(set)
             return (set, nil)
         } catch {
@@ -94,6 +114,11 @@ struct AddonSource: Sendable {
             guard let cached else { throw failure }
             return (cached, failure)
         }
+    }
+
+    /// Whether no API server says that it is behind a minor release.
+    private func isServed(_ minor: Int) async throws -> Bool {
+        try await clusterState.servedMinors().allSatisfy { $0 >= minor }
     }
 
     /// The sealed secrets and the certificate authority that nodeup has acquired.

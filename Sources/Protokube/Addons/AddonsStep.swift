@@ -17,6 +17,7 @@ struct AddonsStep: Step {
     /// Receives the generation that is followed, and why no newer one could be read.
     private let follows: @Sendable (Int, Failure?) async -> Void
     private let schedule = SharedValue<AddonSchedule>()
+    private let awaitedMinor = SharedValue<Int>()
     /// The keys of the add-ons that are tried again before the next pass is due.
     private let failed = SharedValue<[String]>()
     /// Receives the outcomes of a pass, and the keys of all add-ons.
@@ -46,6 +47,9 @@ struct AddonsStep: Step {
 
     func converge(_ observer: any StepObserver) async throws {
         guard let published = try await published() else { return }
+        // kube-proxy follows within the same generation.
+        if published.awaitedMinor != awaitedMinor.value { schedule.value = nil }
+        awaitedMinor.value = published.awaitedMinor
         var next = schedule.value ?? AddonSchedule()
         let (isDue, again) = (next.isDue(at: stopwatch.elapsed(), generation: published.generation), failed.value ?? [])
         guard isDue || !again.isEmpty else { return }

@@ -94,6 +94,11 @@ struct ClusterState: Sendable {
         }
     }
 
+    /// The minor releases of the API servers, as far as their protokubes say so.
+    func servedMinors() async throws -> [Int] {
+        try await reaching { try await APIEndpoints(store: $0, layout: layout).records().values.compactMap(\.minor) }
+    }
+
     /// The addresses of the cluster's machines, by name.
     func addresses(_ keys: NodeState) async throws -> [String: String] {
         try await reaching {

@@ -13,6 +13,8 @@ struct DiscoveryStep: Step {
     let nodeState: NodeState
     let clusterState: ClusterState
     let now: @Sendable () -> Date
+    /// The minor release of the API server that was last seen ready as declared.
+    let servedMinor = SharedValue<Int>()
 
     let name = "discovery"
     let activity = "publishing the API server's address"
@@ -20,10 +22,20 @@ struct DiscoveryStep: Step {
     let cadence: Duration = .seconds(60)
     let isEssential = false
 
-    func converge(_ observer: any StepObserver) async throws {
+    func converge(_ observer: any StepObserver) async throws { try await publish() }
+
+    /// Publishes another minor release at once, since a rolling update goes on to launch workers, which choose theirs by it.
+    func noteServing(minor: Int?) async throws {
+        guard minor != servedMinor.value else { return }
+        servedMinor.value = minor
+        try await publish()
+    }
+
+    private func publish() async throws {
         let inputs = try await nodeState.inputs()
         var record = EndpointRecord(address: inputs.boot.address, port: inputs.config.network.apiPort, updated: now())
-        record.minor = try await WorkingManifests(node: nodeState.node).read(NodePaths.apiServerManifest)?.servedMinor
+        let working = try await WorkingManifests(node: nodeState.node).read(NodePaths.apiServerManifest)
+        record.minor = servedMinor.value ?? working?.manifest.servedMinor
         try await clusterState.write(record, signedWith: nodeState.endpointKeys().first)
     }
 }

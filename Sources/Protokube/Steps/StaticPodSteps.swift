@@ -22,7 +22,14 @@ struct StaticPodSteps {
     /// A busy API server takes seconds, but the pipeline has to keep looking after etcd.
     private static let timeouts = Timeouts(connect: .seconds(5), total: .seconds(8), stall: .seconds(8))
 
-    init(of run: Run, reporter: Reporter, etcd: [EtcdPlace], recess: AddressSuspension, outage: OutageRecord) {
+    init(
+        of run: Run,
+        reporter: Reporter,
+        etcd: [EtcdPlace],
+        recess: AddressSuspension,
+        outage: OutageRecord,
+        discovery: DiscoveryStep
+    ) {
         let nodeState = NodeState(node: run.node)
         let api = LocalAPIServer(nodeState: nodeState, http: run.http, timeouts: Self.timeouts)
         var pods = StaticPods(node: run.node, now: { Date() })
@@ -96,7 +103,13 @@ struct StaticPodSteps {
                 turn: turn(.apiServer),
                 recess: recess,
                 recovery: recovery,
-                runs: { await reporter.runs(generation: $0, .apiServer) }
+                runs: { [pods] generation in
+                    // If this fails, that step reports it and tries again.
+                    try? await discovery.noteServing(
+                        minor: pods.handed(NodePaths.apiServerManifest)?.manifest.servedMinor
+                    )
+                    await reporter.runs(generation: generation, .apiServer)
+                }
             ),
             FirstNodeStep(nodeState: nodeState, api: api, pods: pods),
             ManifestsStep(pods: pods),

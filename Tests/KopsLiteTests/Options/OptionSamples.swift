@@ -240,6 +240,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --fail-on-drain-error=false --fail-on-validate-error=false !
           --pre-hook --post-hook --interactive as rolling-update cluster
           --accept-rollback --allow-downgrade --accept-new-digests --expect-digests=a request
+          --skip-preflight --allow-removed-settings as update cluster
           --api-server --use-kubeconfig as validate cluster
         recover cluster
           --from --yes --accept-differences > RecoveryTests controlPlanesBringBackWhatIsNewerThanTheFile
@@ -258,6 +259,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --yes
           --target=store --accept-rollback --allow-downgrade request
           --urgent
+          --skip-preflight --allow-removed-settings as update cluster
           --full as update cluster
         rolling-update cluster
           --drain-timeout=1s --validation-timeout=1s --post-drain-delay=1s --node-interval=1s request
@@ -312,6 +314,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         update cluster
           --yes --urgent --output=json --detailed-exitcode --instance-group=nodes --instance-group-roles=node --out=TMP/a
           --target=terraform --ssh-public-key=none.pub !
+          --skip-preflight --allow-removed-settings > FatalSettingTests
           --accept-rollback --allow-downgrade --accept-new-digests --expect-digests=a request
         update cluster --yes
           --create-kube-config --admin
@@ -321,6 +324,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --user --internal --kubeconfig --validity as export kubeconfig
           --api-server --use-kubeconfig as validate cluster
         upgrade cluster
+          --skip-preflight --allow-removed-settings > FatalSettingTests
           --channel=none.yaml --kubernetes-version=bogus --to=bogus !
           --finish --yes > UpgradeTests emulation
           --drain-timeout=1s --validation-timeout=1s --post-drain-delay=1s --node-interval=1s request

@@ -22,6 +22,7 @@ struct RevertCommand: PlanningCommand {
     var yes = false
     @OptionGroup var scope: TargetOption
     @OptionGroup var rollback: RollbackOption
+    @OptionGroup var preflight: PreflightOptions
     @OptionGroup var urgency: UrgencyOption
     @OptionGroup var detail: DetailOption
 
@@ -31,6 +32,7 @@ struct RevertCommand: PlanningCommand {
         var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
         request.leavesMachines = scope.leavesMachines
         rollback.apply(to: &request)
+        preflight.apply(to: &request)
         request.isUrgent = urgency.urgent
         if !request.discardedChanges.isEmpty {
             context.console.note("warning: going back discards these changes, which were never published:")

@@ -11,7 +11,7 @@ extension NodeConfig {
     /// The declared part of `config.toml`, which containerd reads only when it starts.
     package var containerdSettings: String { containerd?.configOverride ?? TOML.document(containerd?.settings ?? [:]) }
 
-    var snapshotter: String {
+    package var snapshotter: String {
         containerd?.settings[ContainerdSpec.cri + ["containerd", "snapshotter"]]?.string ?? "overlayfs"
     }
 

@@ -42,6 +42,14 @@ extension NodeConfig {
         return config
     }
 
+    /// The same configuration with another one's release of Kubernetes, and with kubelet's settings for it if that is of the same group.
+    package func takingRelease(of former: NodeConfig) -> NodeConfig {
+        let settings = former.instanceGroup == instanceGroup ? ["kubelet-flags", "kubelet-configuration"] : []
+        var config = taking(from: former) { (["worker-version", "kubelet"] + settings).contains($0.key) }
+        config.assets["kube-proxy"] = former.assets["kube-proxy"]
+        return config
+    }
+
     /// The secrets that go back together with this configuration's settings.
     package var revocableSecrets: [String] { secrets(readBy: [.kubelet]) + [RegistryLogin.secret] }
 }
@@ -62,6 +70,8 @@ extension NodeInputs {
 package enum TrialCode {
     /// It waits for its turn, or for its own verdict.
     package static let waiting = "waits-for-canary"
+    /// A program has refused its new settings before anything was restarted.
+    package static let refusal = "settings-refused"
     /// Its kubelet does not work.
     package static let kubeletFailure = "kubelet-unhealthy"
 }

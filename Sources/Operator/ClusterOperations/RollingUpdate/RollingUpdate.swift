@@ -70,7 +70,43 @@ public struct RollingUpdate: Sendable {
     @discardableResult
     public func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
         try await requireSuccessors(in: plan)
-        return try await leased(observer) { try await $0.run(plan) }
+        try await refuseWorkersAhead(in: plan)
+        let outcome = try await leased(observer) { try await $0.run(plan) }
+        guard outcome == .completed, !options.isForced, let rest = try await latecomers(after: plan) else {
+            return outcome
+        }
+        try await requireSuccessors(in: rest)
+        return try await leased(observer) { try await $0.run(rest) }
+    }
+
+    /// Throws if a plan that leaves out control planes would take workers to a minor release before them.
+    private func refuseWorkersAhead(in plan: RolloutPlan) async throws {
+        let planned = Set(plan.groups.map(\.name))
+        let omitted = cluster.machines.filter { $0.role == .controlPlane && !planned.contains($0.group) }.map(\.name)
+        guard !omitted.isEmpty,
+            plan.groups.flatMap(\.outdated).contains(where: { $0.role == .node && $0.cost >= .drain })
+        else { return }
+        let running = try await RunningVersions(of: cluster, in: repository, world: world).apiServers
+        let behind = omitted.filter { running[$0]?.contains { $0.minor < cluster.servedVersion.minor } == true }
+        guard !behind.isEmpty else { return }
+        throw CommandFailure(
+            "workers cannot take Kubernetes \(cluster.servedVersion) before \(TrafficCheck.listing(behind))",
+            remedy:
+                "first run kopslite rolling-update cluster \(cluster.name) --instance-group-roles control-plane --yes"
+        )
+    }
+
+    /// The plan for workers that were launched with the former release meanwhile; `nil` if there are none.
+    private func latecomers(after plan: RolloutPlan) async throws -> RolloutPlan? {
+        let drained = plan.groups.flatMap(\.outdated).filter { $0.cost >= .drain }
+        guard drained.contains(where: { $0.role == .controlPlane }) else { return nil }
+        let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
+        let behind = board.reports.filter { $0.kubernetesVersion.map { $0 != "\(cluster.servedVersion)" } == true }.map(
+            \.instance
+        )
+        guard !behind.isEmpty else { return nil }
+        let rest = try await RollingUpdate(of: cluster.name, options: options, in: repository, world).plan()
+        return rest.groups.flatMap(\.outdated).contains { behind.contains($0.name) } ? rest : nil
     }
 
     /// Throws unless every machine that a plan replaces can get a successor.

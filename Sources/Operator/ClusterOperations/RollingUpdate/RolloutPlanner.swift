@@ -56,7 +56,13 @@ package struct RolloutPlanner {
                 do {
                     config = try await NodeConfig("nodes/\(group).json", in: generation)
                 } catch let error where !(error is StoreError || error is CancellationError) {}
-                for machine in members { running[machine.name] = config }
+                for machine in members {
+                    running[machine.name] = config
+                    guard machine.role == .node,
+                        let own = board.report(of: "nodeup", on: machine.name)?.kubernetesVersion
+                    else { continue }
+                    running[machine.name]?.kubernetesVersion = own
+                }
             }
         }
     }

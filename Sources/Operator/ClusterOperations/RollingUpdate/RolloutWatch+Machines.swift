@@ -38,7 +38,12 @@ extension RolloutWatch {
             if let other = needed.first(where: { !$0.names.contains(where: isServing) }) {
                 return "node \(other.name) is not ready"
             }
-            let excused = busy.subtracting([machine.name]).union(nodes.filter { !$1.isReady }.keys)
+            // A worker that is ahead of a control plane may start no pods until this very update.
+            let own = machine.role == .controlPlane ? KubernetesVersion(ofKubelet: node)?.minor : nil
+            let ahead = nodes.filter {
+                !isControlPlane($0) && KubernetesVersion(ofKubelet: $1)?.minor ?? 0 > own ?? .max
+            }
+            let excused = busy.subtracting([machine.name]).union(nodes.filter { !$1.isReady }.keys).union(ahead.keys)
             let builtIn = try await builtInWorkloads()
             let workloads = try await SystemWorkloads.read(from: drain.api, builtIn: builtIn)
             let pods = workloads.pods.filter { !excused.contains($0["spec"]?["nodeName"]?.string ?? "") }
@@ -100,6 +105,7 @@ extension RolloutWatch {
     func untilReady(_ machines: [String], prompting: Bool = false) -> RolloutStep {
         let elapsed = update.world.stopwatch()
         var (left, nextPrompt) = (machines, Duration.zero)
+        var pastNodeup: Set<String> = []
         let check: () async throws -> String? = { [self] in
             if prompting, elapsed() >= nextPrompt {
                 // One that cannot be reached finds the generation by its timer.
@@ -107,16 +113,19 @@ extension RolloutWatch {
                 nextPrompt = elapsed() + Self.round
             }
             var reasons: [String: String] = [:]
-            for machine in left { reasons[machine] = try await obstacle(of: machine) }
+            for machine in left {
+                reasons[machine] = try await obstacle(of: machine)
+                if reasons[machine]?.hasPrefix("protokube on ") == true { pastNodeup.insert(machine) }
+            }
             left.removeAll { reasons[$0] == nil }
             return left.first.flatMap { reasons[$0] }
         }
-        // They may go in waves, so the time counts anew whenever one is done.
+        // They may go in waves, so the time counts anew whenever one is done, or only has its static pods left.
         var count = machines.count
         var step = wait("the rolling update did not go on", within: limit, check)
         return RolloutStep { [self] in
-            if left.count < count {
-                count = left.count
+            if left.count - pastNodeup.count < count {
+                count = left.count - pastNodeup.count
                 step = wait("the rolling update did not go on", within: limit, check)
             }
             return try await step.advance()

@@ -182,12 +182,13 @@ final class RolloutWatch {
     func refuseFailure(in report: AgentStatus) throws {
         let fault = updated.contains(report.instance) ? report.faults.first : nil
         guard report.agent == "nodeup", report.phase == .failed || fault != nil,
-            report.failedGeneration ?? report.generation ?? generation == generation
+            report.refusedGeneration == generation
+                || report.failedGeneration ?? report.generation ?? generation == generation
         else { return }
         // A new machine would get the same kubelet settings.
         guard
             !doomed.contains(report.instance) || report.failure?.code == TrialCode.kubeletFailure
-                || report.failedGeneration != nil
+                || report.failedGeneration != nil || report.refusedGeneration == generation
         else { return }
         let failure =
             (report.phase == .failed ? report.failure : fault)

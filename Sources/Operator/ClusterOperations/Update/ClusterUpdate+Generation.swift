@@ -29,7 +29,14 @@ extension ClusterUpdate {
         if changes.isEmpty, request.isRecovery {
             changes = [Change("~", "number, so that every machine reports again")]
         }
-        if changes.isEmpty, request.isUrgent { changes = [Change("~", "generation \(current.number) again, as urgent, with all that machines have yet to apply")] }
+        if changes.isEmpty, request.isUrgent {
+            changes = [
+                Change("~", "generation \(current.number) again, as urgent, with all that machines have yet to apply")
+            ]
+        }
+        if request.skipsPreflight, !changes.isEmpty || current.manifest.skipsPreflight != true {
+            changes.append(Change("~", "machines restart programs without asking them about their settings first"))
+        }
         if !changes.isEmpty || !notes.isEmpty {
             if let lifetime = cluster.cluster.generationLifetime {
                 changes.append(Change("~", "expiry: after \(Int(lifetime / 86400)) days"))
@@ -70,7 +77,9 @@ extension ClusterUpdate {
         }
         let isRenewal = current.manifest.trust == keyring.trust && current.manifest.keyringRevision == keyring.revision
         return try await ObjectDifference(from: current.objects(), to: objects).summary
-            ?? (!isRenewal ? "update the keyring" : request.isUrgent ? "repeat generation \(current.number)" : "renew")
+            ?? (!isRenewal
+                ? "update the keyring"
+                : request.isUrgent || request.skipsPreflight ? "repeat generation \(current.number)" : "renew")
     }
 
     /// Publishes a generation if anything has changed, and returns its number.
@@ -90,6 +99,8 @@ extension ClusterUpdate {
             writer.urgency = UrgentPublication.urgency(of: cluster)
             message += " (urgent)"
         }
+        writer.skipsPreflight = request.skipsPreflight
+        if request.skipsPreflight { message += " (without preflight)" }
         var place = standing.place
         // The history starts again, instead of ending at a generation that is missing.
         if request.isRecovery { place.manifest = nil }

@@ -134,6 +134,13 @@ extension ClusterUpdate {
         )
     }
 
+    /// Throws what a plan would throw about the releases of Kubernetes and etcd.
+    func checkReleases() async throws {
+        let current = try await repository.generations(of: cluster.name).current()
+        try await EtcdVersionCheck(cluster: cluster, store: store, records: await etcdRecords()).run(against: current)
+        _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
+    }
+
     /// Checks the releases, the downloads and the specs.
     private func checkSources(beside stored: Stored) async throws -> Checked {
         if let current = stored.standing.generation {
@@ -147,6 +154,7 @@ extension ClusterUpdate {
             commands: commands,
             allowsDowngrade: request.allowsDowngrade
         ).run()
+        let apiWarnings = versionChanges.isEmpty ? [] : try await checkMinorChange()
         let assets = AssetInventory(cluster: cluster, world: world)
         let lock: AssetLock
         var accepted: [String] = []
@@ -171,9 +179,24 @@ extension ClusterUpdate {
             versionChanges: versionChanges,
             lock: lock,
             acceptedDigests: accepted,
-            warnings: warnings,
+            warnings: warnings + apiWarnings,
             specs: specs
         )
+    }
+
+    /// Refuses settings that another minor release does not start with, and returns warnings about the APIs that it lacks.
+    private func checkMinorChange() async throws -> [String] {
+        guard let old = await CurrentConfiguration(of: cluster.name, in: repository).flatMap({ ClusterVersions($0) })
+        else {
+            return []
+        }
+        let check = FatalSettingCheck(cluster: cluster, old: old, retry: "run \(commands.retry)")
+        if !request.allowsRemovedSettings { try check.refuseRemoved() }
+        if !request.skipsPreflight { try await check.refuseFinish(in: repository) }
+        let minor = cluster.kubernetesVersion.minor
+        // An urgent update must not wait for an API that is down.
+        guard minor > old.served.minor, !request.isUrgent else { return [] }
+        return await RemovedAPIUse(of: cluster, before: minor, in: repository, world).warnings
     }
 
     /// The keys, the generation, the specs and the agents that are written to the store.

@@ -23,7 +23,7 @@ extension ClusterUpdate {
     /// What would keep the cluster from working, although the plan can be applied.
     package func warnings(about plan: UpdatePlan) async -> [String] {
         var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
-        lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion)
+        lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion, serving: cluster.servedVersion)
         if request.isUrgent, !request.isPreview {
             lines += UrgentPublication(cluster: cluster, board: plan.board).warnings
         }

@@ -108,7 +108,8 @@ extension ClusterUpdate {
             overrides: [
                 "--accept-new-digests": request.acceptsNewDigests,
                 "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
-                Urgency.option: request.isUrgent,
+                Urgency.option: request.isUrgent, "--skip-preflight": request.skipsPreflight,
+                "--allow-removed-settings": request.allowsRemovedSettings,
             ].filter(\.value).keys.sorted() + (request.expectedDigests.map { ["--expect-digests \($0)"] } ?? [])
         )
     }

@@ -42,6 +42,10 @@ public struct UpdateRequest: Sendable {
 
     /// Whether the generation waits for no turn, wave, drain or paused update; one is then published even without changes.
     package var isUrgent = false
+    /// Whether machines take the generation without asking its programs first; one is then published unless the current one says so.
+    package var skipsPreflight = false
+    /// Whether to change the minor release although ``RemovedSettings`` says that a component will not start.
+    package var allowsRemovedSettings = false
     /// Whether the store has lost the earlier generations and the reports, which machines write again for a new one.
     package var isRecovery = false
 

@@ -13,6 +13,9 @@ package struct ClusterUpgrade {
     let location: String
     let repository: ClusterRepository
     let world: any World
+    /// As in ``UpdateRequest``.
+    package var skipsPreflight = false
+    package var allowsRemovedSettings = false
     private let channels: ChannelReader
     /// The channel that is to replace the declared one.
     private let chosen: Channel?
@@ -103,6 +106,19 @@ package struct ClusterUpgrade {
             )
         }
         return cluster
+    }
+
+    /// Refuses a step with which a component would not start.
+    func refuseFatalSettings(in cluster: ResolvedCluster, after old: ClusterVersions) async throws {
+        let check = FatalSettingCheck(cluster: cluster, old: old, retry: "add")
+        if !allowsRemovedSettings { try check.refuseRemoved() }
+        if !skipsPreflight { try await check.refuseFinish(in: repository) }
+    }
+
+    /// What the API servers say about the APIs that some versions no longer have.
+    func apiUse(before new: ClusterVersions) async -> RemovedAPIUse {
+        guard let published, new.kubernetes.minor > published.served.minor else { return RemovedAPIUse() }
+        return await RemovedAPIUse(of: declaration.cluster, before: new.kubernetes.minor, in: repository, world)
     }
 
     static let unavailable = "release-unavailable"

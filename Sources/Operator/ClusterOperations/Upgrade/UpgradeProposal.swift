@@ -103,6 +103,7 @@ extension ClusterUpgrade {
     private func refuseUnpublishable(_ cluster: ResolvedCluster) async throws {
         let commands = UpdateCommands(clusterName: name)
         _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
+        if let published { try await refuseFatalSettings(in: cluster, after: published) }
         if published != nil, let skipped = SkippedMinor.first(from: declaration.cluster, to: cluster, in: .standard) {
             throw CommandFailure(skipped.message, remedy: skipped.remedy)
         }
@@ -133,8 +134,10 @@ extension ClusterUpgrade {
             ("KubernetesVersion", old.kubernetes.description, new.kubernetes.description),
         ]
         let isPending = new == old && old != start
-        let removed = RemovedSettings.warnings(for: declaration.cluster, in: new.kubernetes)
-        let warnings: [String] = (removed + RuntimeAge.warnings(for: declaration.cluster, with: new)).map {
+        let removed = RemovedSettings.warnings(for: declaration.cluster, in: new.kubernetes, serving: new.served)
+        let use = await apiUse(before: new)
+        let warnings: [String] = (removed + use.warnings + RuntimeAge.warnings(for: declaration.cluster, with: new)).map
+        {
             "warning: \($0)"
         }
         var changes: [UpgradeProposal.Change] = selection.patches.compactMap { $0.change }
@@ -147,7 +150,7 @@ extension ClusterUpgrade {
         if published != nil, selection.patches.contains(where: { $0.program == .containerd }) {
             advice.insert("Machines take another containerd after a drain, so it needs a rolling update.", at: 0)
         }
-        var lines: [String] = notes + selection.notes + warnings
+        var lines: [String] = notes + selection.notes + use.notes + warnings
         if isPending { lines.append("The declared versions are not published yet: kopslite update cluster \(name)") }
         return UpgradeProposal(
             changes: changes,

@@ -13,7 +13,15 @@ package struct UpgradeWalk {
     package let advice: [String]
     /// What the machines lack for the release at which the walk ends.
     package let warnings: [String]
+    /// Since when the API servers have counted the use of removed APIs.
+    package let notes: [String]
     fileprivate let upgrade: ClusterUpgrade
+
+    /// What the machines have found out about the end of the upgrade, once they have taken its first half.
+    package func lateWarnings() async throws -> [String] {
+        let board = try await StatusBoard.read(of: upgrade.name, in: upgrade.repository.store)
+        return FinishRefusal.all(of: upgrade.declaration.cluster, on: board).map(\.description)
+    }
 
     /// Takes the steps; if it fails, planning and running it again goes on from there.
     ///
@@ -36,9 +44,11 @@ package struct UpgradeWalk {
                     remedy: "see the change with kopslite log \(upgrade.name); to go on, run the same command again"
                 )
             }
+            let cluster = try await declaration.cluster(with: versions, channel: upgrade.location)
+            if let old = declaration.published { try await upgrade.refuseFatalSettings(in: cluster, after: old) }
             try await declaration.declare(versions, channel: upgrade.location, by: upgrade.world.author)
             (expected, hasBegun) = (versions, true)
-            try await reconcile(declaration.cluster(with: versions, channel: upgrade.location))
+            try await reconcile(cluster)
         }
         // The last published step may not have reached every machine; but whoever goes back has given up on that.
         let isWayBack = steps.contains { $0.new.kubernetes < $0.old.kubernetes }
@@ -83,15 +93,25 @@ extension ClusterUpgrade {
             )
         }
         let path = try await path(to: release, finishing: finishing)
-        for step in path.steps { try await verified(step.new) }
+        var end: ResolvedCluster?
+        for step in path.steps { end = try await verified(step.new) }
+        if let end { try await refuseFatalSettings(in: end, after: start) }
+        let use = await apiUse(before: path.end)
         var warnings: [String] =
             RuntimeAge.warnings(for: declaration.cluster, with: path.end)
-            + RemovedSettings.warnings(for: declaration.cluster, in: path.end.kubernetes)
+            + RemovedSettings.warnings(for: declaration.cluster, in: path.end.kubernetes, serving: path.end.served)
+            + use.warnings
         let patches = Set(PatchRelease.all(for: declaration.cluster, etcd: declaration.versions.etcd).map { $0.title })
         if !patches.isEmpty, location != Channel.disabled.name {
             let titles = patches.sorted().joined(separator: ", ")
             warnings.append("upgrade cluster proposes these patch releases only without --to: \(titles)")
         }
-        return UpgradeWalk(steps: path.steps, advice: path.end.choices(for: name), warnings: warnings, upgrade: self)
+        return UpgradeWalk(
+            steps: path.steps,
+            advice: path.end.choices(for: name),
+            warnings: warnings,
+            notes: use.notes,
+            upgrade: self
+        )
     }
 }

@@ -28,7 +28,7 @@ extension ClusterValidation {
     }
 
     /// An etcd release that is too old, and an upgrade that is not finished.
-    func versionWarnings() -> [ValidationReport.Problem] {
+    func versionWarnings(isFailing: Bool) -> [ValidationReport.Problem] {
         let declared = ClusterVersions(cluster)
         var messages: [String] = []
         if !declared.policy.accepts(etcd: declared.etcd) {
@@ -38,10 +38,15 @@ extension ClusterValidation {
             )
         }
         if let emulated = declared.emulated {
-            messages.append(
-                "Kubernetes \(declared.kubernetes) still emulates \(emulated.minorText); finish the upgrade with"
-                    + " kopslite upgrade cluster \(cluster.name) --to \(declared.kubernetes) --finish --yes"
-            )
+            let fatal =
+                RemovedSettings.warnings(for: cluster, in: declared.kubernetes, serving: emulated)
+                + FinishRefusal.all(of: cluster, on: observation.board).map(\.description)
+            // Finishing ends the way back.
+            let advice =
+                isFailing || !fatal.isEmpty
+                ? "do not finish the upgrade before what is wrong is mended; to take it back, run kopslite upgrade cluster \(cluster.name) --to \(emulated) --yes"
+                : "finish the upgrade with kopslite upgrade cluster \(cluster.name) --to \(declared.kubernetes) --finish --yes"
+            messages += ["Kubernetes \(declared.kubernetes) still emulates \(emulated.minorText); \(advice)"] + fatal
         }
         return messages.map { .init(kind: "Version", name: cluster.name, message: $0) }
     }

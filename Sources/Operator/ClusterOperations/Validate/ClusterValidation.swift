@@ -53,7 +53,8 @@ struct ClusterValidation {
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
         var warnings =
-            agentWarnings() + generationWarnings() + versionWarnings() + runtimeWarnings() + takeoverWarnings()
+            agentWarnings() + generationWarnings() + versionWarnings(isFailing: !(problems + unfinished).isEmpty)
+            + runtimeWarnings() + takeoverWarnings()
         warnings += changeWarnings() + healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
         warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []

@@ -57,7 +57,9 @@ extension ValidationReport {
                     in: repository,
                     world
                 )
-                return report
+                return await RevertAdvice(clusterName: cluster.name, repository: repository, world: world).checked(
+                    report
+                )
             }
             if change?.hasTurns == true, let line = change?.summary, line != summary {
                 note(line)

@@ -1,124 +1,109 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import ClusterState
 import Core
 
-/// Names the declared flags and feature gates that a release no longer has, and with which its components exit.
+/// Finds the declared settings with which the components of a release exit.
 ///
-/// A field is refused by its component's table. These lists have gaps, so they only warn.
+/// A field is refused by its component's table. These rows have gaps, so their silence proves nothing.
 enum RemovedSettings {
-    static func warnings(for cluster: ResolvedCluster, in release: KubernetesVersion) -> [String] {
-        var lines: Set<String> = []
-        for (component, options) in cluster.groups.flatMap(cluster.components) {
-            let declared = options.flags
-            let names = (declared["feature-gates"] ?? "").filter { $0 != " " }.split(separator: ",").map {
-                $0.prefix { $0 != "=" }
-            }
-            func note(_ what: String, _ minor: Substring) {
-                lines.insert(
-                    "Kubernetes 1.\(minor) has removed \(what), so \(component.rawValue) will not start; remove it from the spec"
-                )
-            }
-            for row in rows(of: gates, upTo: release) {
-                for name in names where row.contains(name) { note("the feature gate \(name)", row[0]) }
-            }
-            for row in rows(of: flags, upTo: release) where row[1] == "all" || row[1] == component.rawValue {
-                for name in row.dropFirst(2) where declared[String(name)] != nil { note("the flag --\(name)", row[0]) }
+    /// The commands that remove each setting, by what is wrong with it.
+    typealias Findings = [String: [String]]
+
+    private struct Row {
+        let minor: Int
+        let kind: String
+        let names: Set<String>
+    }
+
+    private static let rows: [Row] = table.split(separator: "\n").map { line in
+        let words = line.split(separator: " ").map(String.init)
+        return Row(minor: Int(words[0]) ?? .max, kind: words[1], names: Set(words.dropFirst(2)))
+    }
+
+    /// For a release that emulates `served`, and for the end of that.
+    static func warnings(
+        for cluster: ResolvedCluster,
+        in release: KubernetesVersion,
+        serving served: KubernetesVersion? = nil
+    ) -> [String] {
+        let present = findings(for: cluster, in: release, serving: served ?? release)
+        return findings(for: cluster, in: release, serving: release).map { fault, commands in
+            line(
+                present[fault] == nil ? "\(fault) once the upgrade is finished, and --finish is refused" : fault,
+                commands
+            )
+        }.sorted()
+    }
+
+    static func line(_ fault: String, _ commands: [String]) -> String {
+        "\(fault); remove it from the spec" + (commands.isEmpty ? "" : ": " + commands.joined(separator: " && "))
+    }
+
+    /// Emulation brings back no flag or gate that the program lacks, but it unlocks gates and keeps the nodes behind.
+    static func findings(
+        for cluster: ResolvedCluster,
+        in release: KubernetesVersion,
+        serving served: KubernetesVersion
+    ) -> Findings {
+        var found: Findings = [:]
+        for group in cluster.groups {
+            for (component, options) in cluster.components(of: group) {
+                let program = [.kubelet, .proxy].contains(component) ? served : release
+                let hits = rows.filter { $0.minor <= ($0.kind.hasPrefix("locked") ? served : program).minor }.flatMap {
+                    row in
+                    faults(by: row, in: options, of: component).map {
+                        (name: $0.key, fault: "Kubernetes 1.\(row.minor) \($0.value)")
+                    }
+                }
+                for hit in hits {
+                    let fault = "\(hit.fault), so \(component.rawValue) will not start"
+                    let removal = SettingRemoval(
+                        name: hit.name,
+                        others: hits.map(\.name),
+                        component: component,
+                        cluster: cluster
+                    )
+                    let known = found[fault] ?? []
+                    found[fault] = known + removal.commands(for: group).filter { !known.contains($0) }
+                }
             }
         }
-        return lines.sorted()
+        return found
     }
 
-    private static func rows(of table: String, upTo release: KubernetesVersion) -> [[Substring]] {
-        table.split(separator: "\n").map { $0.split(separator: " ") }.filter { Int($0[0]) ?? .max <= release.minor }
+    /// By the name of the setting.
+    private static func faults(by row: Row, in options: ComponentOptions, of component: Component) -> [String: String] {
+        let flags = options.flags
+        func each(_ names: some Sequence<String>, _ fault: (String) -> String) -> [String: String] {
+            row.names.intersection(names).reduce(into: [:]) { $0[$1] = fault($1) }
+        }
+        let configured = (options.configuration["featureGates"]?.object ?? [:]).compactMapValues(\.scalarText)
+        let gates = configured.merging(entries(in: flags["feature-gates"])) { $1 }
+        switch row.kind {
+        case "gate": return each(gates.keys) { "has removed the feature gate \($0)" }
+        case "locked-on", "locked-off":
+            let value = row.kind == "locked-on"
+            let opposed = gates.filter { Bool(spelledInGo: $1) == !value }
+            return each(opposed.keys) { "has locked the feature gate \($0) to \(value)" }
+        case "api":
+            return each(entries(in: flags["runtime-config"]).keys.map(groupVersion)) { "has removed the API \($0)" }
+        case "plugin":
+            let lists = ["enable-admission-plugins", "disable-admission-plugins", "admission-control"]
+            return each(lists.flatMap { entries(in: flags[$0]).keys }) { "has removed the admission plugin \($0)" }
+        case "all", component.rawValue: return each(flags.keys) { "has removed the flag --\($0)" }
+        default: return [:]
+        }
     }
 
-    /// The first minor release without them, the component, and the flags.
-    private static let flags = """
-        24 kubelet cni-bin-dir cni-cache-dir cni-conf-dir docker-endpoint experimental-dockershim-root-directory
-        24 kubelet image-pull-progress-deadline network-plugin network-plugin-mtu non-masquerade-cidr
-        24 kube-apiserver address insecure-bind-address insecure-port port
-        25 kube-apiserver service-account-api-audiences
-        25 kube-controller-manager deleting-pods-burst deleting-pods-qps register-retry-count
-        26 all add-dir-header alsologtostderr log-backtrace-at log-dir log-file log-file-max-size logtostderr
-        26 all one-output skip-headers skip-log-headers stderrthreshold
-        27 kubelet container-runtime master-service-namespace
-        27 kube-controller-manager enable-taint-manager pod-eviction-timeout
-        31 kubelet iptables-drop-bit iptables-masquerade-bit keep-terminated-pod-volumes
-        31 kube-controller-manager horizontal-pod-autoscaler-downscale-delay horizontal-pod-autoscaler-upscale-delay
-        31 kube-controller-manager volume-host-allow-local-loopback volume-host-cidr-denylist
-        33 kube-apiserver cloud-config cloud-provider
-        34 kubelet cloud-config register-schedulable
-        35 kubelet pod-infra-container-image
-        37 kubelet application-metrics-count-limit boot-id-file container-hints containerd containerd-namespace
-        37 kubelet enable-load-reader event-storage-age-limit event-storage-event-limit global-housekeeping-interval
-        37 kubelet log-cadvisor-usage machine-id-file storage-driver-buffer-duration storage-driver-db
-        37 kubelet storage-driver-host storage-driver-password storage-driver-secure storage-driver-table
-        37 kubelet storage-driver-user
-        37 kube-controller-manager concurrent-service-syncs
-        """
+    /// A key of `runtimeConfig` may go on with a resource.
+    static func groupVersion(_ key: String) -> String { key.split(separator: "/").prefix(2).joined(separator: "/") }
 
-    /// The first minor release without them, and the gates.
-    private static let gates = """
-        21 AttachVolumeLimit BlockVolume CSIBlockVolume CSIDriverRegistry CSIMigrationAWSComplete
-        21 CSIMigrationAzureDiskComplete CSIMigrationAzureFileComplete CSIMigrationGCEComplete
-        21 CSIMigrationOpenStackComplete CSINodeInfo EvenPodsSpread HyperVContainer RotateKubeletClientCertificate
-        21 TokenRequest TokenRequestProjection VolumePVCDataSource WindowsGMSA WindowsRunAsUserName
-        22 BalanceAttachedNodeVolumes CRIContainerLogRotation CSIMigrationvSphereComplete
-        22 ExternalPolicyForExternalIP LegacyNodeRoleBehavior NodeDisruptionExclusion RootCAConfigMap RunAsGroup
-        22 SCTPSupport ServiceAppProtocol ServiceNodeExclusion ServiceTopology VolumeSnapshotDataSource
-        23 AllowInsecureBackendProxy BoundServiceAccountTokenVolume CronJobControllerV2 NodeLease
-        23 ServiceAccountIssuerDiscovery StartupProbe SupportNodePidsLimit SupportPodPidsLimit Sysctls
-        24 HugePageStorageMediumSize ImmutableEphemeralVolumes NamespaceDefaultLabelName RuntimeClass
-        24 SetHostnameAsFQDN StreamingProxyRedirects ValidateProxyRedirects WarningHeaders
-        25 CSIServiceAccountToken CSIVolumeFSGroupPolicy ConfigurableFSGroupPolicy EndpointSlice
-        25 EndpointSliceNodeName EndpointSliceProxying GenericEphemeralVolume IngressClassNamespacedParams
-        25 PodDisruptionBudget SelectorIndex StorageObjectInUseProtection TTLAfterFinished VolumeSubpath
-        25 WindowsEndpointSliceProxying
-        26 CSIMigrationOpenStack CSRDuration DefaultPodTopologySpread DynamicKubeletConfig IndexedJob
-        26 NonPreemptingPriority PodAffinityNamespaceSelector PodOverhead PreferNominatedNode
-        26 ServiceLBNodePortControl ServiceLoadBalancerClass SuspendJob
-        27 CSIInlineVolume CSIMigration CSIMigrationAWS CSIMigrationAzureDisk ControllerManagerLeaderMigration
-        27 DaemonSetUpdateSurge EphemeralContainers ExpandCSIVolumes ExpandInUsePersistentVolumes
-        27 ExpandPersistentVolumes IPv6DualStack IdentifyPodOS LocalStorageCapacityIsolation NetworkPolicyEndPort
-        27 StatefulSetMinReadySeconds
-        28 AdvancedAuditing CSIMigrationGCE CSIStorageCapacity DelegateFSGroupToCSIDriver DevicePlugins
-        28 DisableAcceleratorUsageMetrics DryRun EndpointSliceTerminatingCondition KubeletCredentialProviders
-        28 MixedProtocolLBService NetworkPolicyStatus PodHasNetworkCondition PodSecurity ServiceIPStaticSubrange
-        28 ServiceInternalTrafficPolicy UserNamespacesStatelessPodsSupport WindowsHostProcessContainers
-        29 CSIMigrationvSphere CronJobTimeZone DownwardAPIHugePages GRPCContainerProbe
-        29 JobMutableNodeSchedulingDirectives JobTrackingWithFinalizers LegacyServiceAccountTokenNoAutoGeneration
-        29 MultiCIDRRangeAllocator OpenAPIV3 ProbeTerminationGracePeriod RetroactiveDefaultStorageClass
-        29 SeccompDefault TopologyManager
-        30 APISelfSubjectReview CSIMigrationAzureFile ExpandedDNSConfig ExperimentalHostUserNamespaceDefaulting
-        30 IPTablesOwnershipCleanup KubeletPodResources KubeletPodResourcesGetAllocatable
-        30 LegacyServiceAccountTokenTracking MinimizeIPTablesRestore ProxyTerminatingEndpoints RemoveSelfLink
-        30 SecurityContextDeny
-        31 APIPriorityAndFairness CSIMigrationRBD CSINodeExpandSecret ConsistentHTTPGetHandlers
-        31 CustomResourceValidationExpressions DefaultHostNetworkHostPortsInPodTemplates InTreePluginAWSUnregister
-        31 InTreePluginAzureDiskUnregister InTreePluginAzureFileUnregister InTreePluginGCEUnregister
-        31 InTreePluginOpenStackUnregister InTreePluginRBDUnregister InTreePluginvSphereUnregister JobReadyPods
-        31 ReadWriteOncePod ServiceNodePortStaticSubrange SkipReadOnlyValidationGCE
-        32 CloudDualStackNodeIPs DRAControlPlaneController HPAContainerMetrics KMSv2 KMSv2KDF
-        32 LegacyServiceAccountTokenCleanUp MinDomainsInPodTopologySpread NewVolumeManagerReconstruction
-        32 NodeOutOfServiceVolumeDetach PodHostIPs ServerSideApply ServerSideFieldValidation
-        32 StableLoadBalancerNodeSet ValidatingAdmissionPolicy ZeroLimitedNominalConcurrencyShares
-        33 APIListChunking AdmissionWebhookMatchConditions AggregatedDiscoveryEndpoint AppArmor AppArmorFields
-        33 CPUManager DisableCloudProviders DisableKubeletCloudCredentialProviders EfficientWatchResumption
-        33 JobPodFailurePolicy KubeProxyDrainingTerminatingNodes PDBUnhealthyPodEvictionPolicy
-        33 PersistentVolumeLastPhaseTransitionTime RemainingItemCount VolumeCapacityPriority WatchBookmark
-        34 DevicePluginCDIDevices ElasticIndexedJob LegacySidecarContainers PodDisruptionConditions
-        34 StatefulSetStartOrdinal
-        35 AllowServiceLBStatusOnNonLB ComponentSLIs CronJobsScheduledAnnotation LoadBalancerIPMode
-        35 SizeMemoryBackedVolumes StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks
-        35 UserNamespacesPodSecurityStandards
-        36 CSIMigrationPortworx HonorPVReclaimPolicy InTreePluginPortworxUnregister ServiceTrafficDistribution
-        36 TopologyAwareHints WatchFromStorageWithoutResourceVersion
-        37 APIServerTracing AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors
-        37 AuthorizeWithSelectors BtreeWatchCache ConsistentListFromCache GangScheduling JobBackoffLimitPerIndex
-        37 JobPodReplacementPolicy JobSuccessPolicy LogarithmicScaleDown OrderedNamespaceDeletion
-        37 PodLifecycleSleepAction PodLifecycleSleepActionAllowZero PreventStaticPodAPIReferences
-        37 RelaxedDNSSearchValidation ResilientWatchCacheInitialization RetryGenerateName SchedulerQueueingHints
-        37 SidecarContainers StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf
-        37 StructuredAuthenticationConfiguration WorkloadAwarePreemption
-        """
+    /// The values in a list such as `a=true,b`, by name.
+    private static func entries(in list: String?) -> [String: String] {
+        (list ?? "").filter { $0 != " " }.split { $0 == "," || $0 == "\n" }.reduce(into: [:]) { entries, entry in
+            let name = entry.prefix { $0 != "=" }
+            entries[String(name)] = String(entry.dropFirst(name.count + 1))
+        }
+    }
 }

@@ -27,7 +27,7 @@ package struct UpdateCommands: Sendable, Equatable {
     }
 
     /// Applies the specs in the store.
-    var update: String { "kopslite update cluster \(clusterName)\(target) --yes" }
+    package var update: String { "kopslite update cluster \(clusterName)\(target) --yes" }
 
     /// Goes back to a generation.
     package func revert(to generation: Int) -> String {

@@ -30,16 +30,18 @@ struct ControlPlaneAccess {
             certificate: credentials.certificate,
             privateKey: credentials.privateKey
         )
-        return LiveKubeAPI(
-            clients: try await endpoints().map { place in
-                KubeClient(
-                    endpoint: "https://\(cluster.network.apiHost):\(place.port)",
-                    address: place.address,
-                    identity: identity,
-                    http: http
-                )
-            }
-        )
+        func client(at place: EndpointRecord) -> KubeClient {
+            KubeClient(
+                endpoint: "https://\(cluster.network.apiHost):\(place.port)",
+                address: place.address,
+                identity: identity,
+                http: http
+            )
+        }
+        let own = try await ownEndpoints()
+        var api = LiveKubeAPI(clients: try await endpoints(among: own).map(client))
+        api.servers = own.mapValues { LiveKubeAPI(clients: [client(at: $0)]) }
+        return api
     }
 
     /// Credentials for a kubeconfig; the certificate expires after the given time, or with the CA if that is earlier.
@@ -48,7 +50,7 @@ struct ControlPlaneAccess {
     ///   has published its address.
     func credentials(lifetime: Duration) async throws -> AdminCredentials {
         let keyset = try await repository.secrets(of: cluster.name).keyset(KeysetName.kubernetes).keyset
-        var address = try await endpoints()[0]
+        var address = try await endpoints(among: ownEndpoints())[0]
         // That name stays when the load balancer is replaced.
         if cluster.cluster.spec.dnsZone != nil, chosen == nil {
             address.address = cluster.cluster.spec.masterPublicName ?? address.address
@@ -64,24 +66,28 @@ struct ControlPlaneAccess {
         )
     }
 
+    /// The API servers' own addresses by machine; empty if the operator goes through one address.
+    private func ownEndpoints() async throws -> [String: EndpointRecord] {
+        guard chosen == nil, balancer == nil else { return [:] }
+        let records = try await PublishedEndpoints(of: cluster.name, in: repository).authentic()
+        guard cluster.facts.apiAddress == .perMachine else { return records }
+        return records.compactMapValues { record in
+            publicAddresses[record.address].map {
+                EndpointRecord(address: $0, port: record.port, updated: record.updated)
+            }
+        }
+    }
+
     /// The addresses of API servers, at least one; the shared address comes first if there are several servers.
     ///
     /// Only an address in the current generation counts, since machines do not know of unpublished ones.
-    private func endpoints() async throws -> [EndpointRecord] {
+    private func endpoints(among own: [String: EndpointRecord]) async throws -> [EndpointRecord] {
         if let chosen { return [chosen] }
         if let balancer {
             let port = cluster.cluster.spec.api?.loadBalancer?.passthroughPort ?? cluster.network.apiPort
             return [EndpointRecord(address: balancer, port: port, updated: now)]
         }
-        var records = try await PublishedEndpoints(of: cluster.name, in: repository).authentic()
-            .sorted { $0.key < $1.key }.map(\.value)
-        if cluster.facts.apiAddress == .perMachine {
-            records = records.compactMap { record in
-                publicAddresses[record.address].map {
-                    EndpointRecord(address: $0, port: record.port, updated: record.updated)
-                }
-            }
-        }
+        let records = own.sorted { $0.key < $1.key }.map(\.value)
         guard var shared = records.first else {
             throw Failure(
                 .waiting,

@@ -8,6 +8,8 @@ import SystemPackage
 /// Uses the first API server that answers, because the shared address may be moving to another machine.
 package struct LiveKubeAPI: KubernetesAPI {
     let clients: [KubeClient]
+    /// Each API server alone, by machine, as far as it has an address of its own for operators.
+    package internal(set) var servers: [String: LiveKubeAPI] = [:]
 
     package init(clients: [KubeClient]) {
         self.clients = clients

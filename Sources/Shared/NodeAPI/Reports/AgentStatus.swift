@@ -55,6 +55,12 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var isStandingBy: Bool?
     /// The generation that the machine has rolled back; ``generation`` is then the one whose settings it has.
     package var failedGeneration: Int?
+    /// The generation whose settings a program has refused beforehand, so that the machine has not applied it.
+    package var refusedGeneration: Int?
+    /// The words of the programs that would refuse their settings at the end of the upgrade, by their names.
+    package var finishRefusals: [String: String]?
+    /// The release that nodeup installs, which is not its generation's while a worker waits for the control planes.
+    package var kubernetesVersion: String?
     /// The last few generations with which the machine has worked, oldest first.
     package var workingGenerations: [Int]?
     /// The machine's architecture, as nodeup reports it; `nil` means amd64.

@@ -30,6 +30,8 @@ public struct GenerationManifest: Codable, Sendable, Equatable {
     public var keyringRevision: Int?
     /// `nil` unless the operator has published it as urgent.
     package var urgency: Urgency?
+    /// Whether machines restart programs without asking them about their settings first; `nil` means no.
+    package var skipsPreflight: Bool?
 
     /// How long a generation is valid, in seconds, unless its publisher chooses otherwise.
     public static let lifetime: TimeInterval = 180 * 86400

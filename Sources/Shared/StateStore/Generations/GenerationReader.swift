@@ -116,6 +116,16 @@ public struct GenerationReader: Sendable {
         return (history, nil)
     }
 
+    /// The generation before another one, for a machine, which may not list the store; `nil` if there is none.
+    package func predecessor(of generation: Generation) async throws -> Generation? {
+        guard let parent = generation.manifest.parent else { return nil }
+        return try await ancestor(
+            parent,
+            below: generation.number,
+            among: Set(max(1, generation.number - 20)..<generation.number)
+        )
+    }
+
     /// All used numbers, including those of generations that never came into force.
     func numbers() async throws -> Set<Int> {
         let prefix = try layout.generations()

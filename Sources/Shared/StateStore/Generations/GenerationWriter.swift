@@ -17,6 +17,7 @@ public struct GenerationWriter: Sendable {
     package var lifetime: TimeInterval? = GenerationManifest.lifetime
     /// The mark of the generations that it publishes; `nil` for none.
     package var urgency: Urgency?
+    package var skipsPreflight = false
 
     /// Creates a publisher of a cluster's generations.
     ///
@@ -100,6 +101,7 @@ public struct GenerationWriter: Sendable {
             )
             list.keyringRevision = keyring?.revision
             list.urgency = urgency
+            list.skipsPreflight = skipsPreflight ? true : nil
             if keyring != nil {
                 list.expires = lifetime.map { (now + $0).formatted(.iso8601) }
                 list.isUnlimited = lifetime == nil ? true : nil

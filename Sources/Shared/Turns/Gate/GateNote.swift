@@ -70,7 +70,10 @@ package struct GateNote: Codable, Sendable, Equatable {
 
     /// Adds to what a trial that it replaces has brought.
     mutating func noteTrial(of offer: Offer) {
-        queued = Queued(change: offer.request.change, additions: offer.additions.union(queued?.additions ?? []).sorted())
+        queued = Queued(
+            change: offer.request.change,
+            additions: offer.additions.union(queued?.additions ?? []).sorted()
+        )
     }
 
     mutating func hear(_ reports: [String: TrialReport], of offer: Offer, at now: Date) {

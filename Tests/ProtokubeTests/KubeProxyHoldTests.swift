@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import FoundationEssentials
+import NodeAPI
+import StateStore
+import Testing
+
+@testable import Protokube
+
+@Suite struct KubeProxyHoldTests {
+    private let fixture = Fixture()
+
+    private func serve(_ minors: Int...) async throws {
+        for (index, minor) in minors.enumerated() {
+            var record = EndpointRecord(address: "10.3.0.\(index)", port: 443, updated: .distantPast)
+            record.minor = minor
+            try await APIEndpoints(store: fixture.store, layout: fixture.layout).publish(record, of: "cp-\(index)")
+        }
+    }
+
+    /// The generation of each add-on.
+    private func generations() async throws -> [String?] {
+        try await fixture.source.current().set.addons.map { $0.objects.first?["data"]?["generation"]?.string }
+    }
+
+    @Test func kubeProxyWaitsForTheLastAPIServerAndNothingElseDoes() async throws {
+        try await fixture.seal()
+        try await serve(20, 20)
+        let first = try await fixture.publish(addons: ["bootstrap", "kube-proxy"])
+        #expect(try await generations() == ["1", "1"])
+        try await fixture.publish(addons: ["bootstrap", "kube-proxy"], previous: first, version: "1.21.1")
+        #expect(try await generations() == ["2", "1"])
+        try await serve(21, 20)
+        #expect(try await generations() == ["2", "1"])
+        try await serve(21, 21)
+        #expect(try await generations() == ["2", "2"])
+    }
+}
