@@ -40,6 +40,7 @@ final class FakeControlPlane: HTTPClient {
             await serves()
             return answer(Self.status(leader: state.withLock(\.isEtcdHealthy) ? "7" : "0"))
         }
+        if request.url == "https://\(Bench.boot.address):2379/v3/maintenance/alarm" { return answer([:]) }
         guard request.url.hasPrefix("https://127.0.0.1:443/") else {
             throw FetchError(.transient, code: "connection-refused", "nothing listens at \(request.url)")
         }
