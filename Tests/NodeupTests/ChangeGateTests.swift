@@ -190,6 +190,14 @@ struct ChangeGateTests {
         #expect(try await decision(a, old, after: inputs(maxPods: 55)) == "proceeds")
     }
 
+    @Test func noControlPlaneWaitsForAWorkerThatWaitsForItsSignature() async throws {
+        var promoted = old
+        promoted.config.kubeletSigner = "the new authority"
+        #expect(try await decision(machine("a"), promoted) == "proceeds")
+        #expect(try await decision(machine("c1"), promoted) == "proceeds")
+        #expect(try await decision(machine("c2"), promoted) != "proceeds", "they still share one turn")
+    }
+
     @Test func aLongOutageKeepsNoKeysFromAWorker() async throws {
         let gate = try await machine("a")
         api.fail(with: FakeTurnAPI.outage)

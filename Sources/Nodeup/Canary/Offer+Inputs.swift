@@ -17,6 +17,9 @@ extension Offer {
             created: created,
             settings: (new.revocableDigest, old.revocableDigest)
         )
+        if fresh.config.role == .controlPlane, fresh.config.kubeletSigner != former.config.kubeletSigner {
+            request.precedesWorkers = true
+        }
         urgency = fresh.urgency
         isNew = fresh.followed.manifest != former.followed.manifest
         additions = new.entries.subtracting(old.entries)

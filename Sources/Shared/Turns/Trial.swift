@@ -34,6 +34,8 @@ package struct Trial: Codable, Sendable, Equatable {
     package var group: String?
     /// Whether the machine has worked with these settings before; `nil` means no.
     package var isReturn: Bool?
+    /// Whether workers cannot pass the change before the control planes have it, as with a new signer; `nil` means no.
+    package var precedesWorkers: Bool?
 
     package init(_ phase: Phase, of change: String, kubeletSettings: String, generation: Int, since: Date) {
         self.phase = phase

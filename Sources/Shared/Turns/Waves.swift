@@ -54,7 +54,8 @@ struct Waves {
 
     /// Why a machine has to wait for the first ones; a control plane is always the first of its group.
     func objection(to request: Trial, of node: TrialNode) -> Obstacle? {
-        let others = nodes.filter { $0.name != node.name }
+        let ignoresWorkers = node.isControlPlane && request.precedesWorkers == true
+        let others = nodes.filter { $0.name != node.name && ($0.isControlPlane || !ignoresWorkers) }
         let witnesses = others.filter { $0.hasPassed(request) && ($0.isReady || !node.isReady) }
         if !node.isControlPlane, witnesses.contains(where: node.sharesGroup) { return nil }
         // A failure in a group that has passed only counts against that group's limit.
