@@ -536,8 +536,17 @@ resource "aws_security_group_rule" "masters-demo-example-com-tcp-1-2378-from-nod
   type                     = "ingress"
 }
 
-resource "aws_security_group_rule" "masters-demo-example-com-tcp-2384-65535-from-nodes-demo-example-com" {
+resource "aws_security_group_rule" "masters-demo-example-com-tcp-2384-3995-from-nodes-demo-example-com" {
   from_port                = 2384
+  protocol                 = "tcp"
+  security_group_id        = aws_security_group.masters-demo-example-com.id
+  source_security_group_id = aws_security_group.nodes-demo-example-com.id
+  to_port                  = 3995
+  type                     = "ingress"
+}
+
+resource "aws_security_group_rule" "masters-demo-example-com-tcp-3997-65535-from-nodes-demo-example-com" {
+  from_port                = 3997
   protocol                 = "tcp"
   security_group_id        = aws_security_group.masters-demo-example-com.id
   source_security_group_id = aws_security_group.nodes-demo-example-com.id
