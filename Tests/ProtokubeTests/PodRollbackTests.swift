@@ -224,6 +224,16 @@ import Turns
         #expect(await machine.flag == "remedy")
     }
 
+    @Test func aPortThatTheFormerContainerHoldsIsNoFaultAtFirst() async throws {
+        let machine = await working("a")
+        let error = "Error: listen tcp :443: bind: address already in use"
+        await machine.declare(Self.manifest("new"), as: "kube-apiserver")
+        _ = await code(machine.restart)
+        #expect(await crash(machine, error)?.code != Self.rolledBack)
+        await machine.run(restarts: 5, error: error)
+        #expect(await code(machine.step) == Self.rolledBack)
+    }
+
     @Test func aDamagedWayBackIsReportedAndWrittenAnew() async throws {
         let machine = await working("a")
         let path = NodePaths.workingManifests.appending(NodePaths.apiServerManifest)
