@@ -80,7 +80,7 @@ def occupy_port():
 def change(name, edit, text, where, prepare=lambda: None):
     def apply(machine):
         prepare()
-        must(run(f"kopslite get cluster -o json | jq '{edit}' | kopslite replace -f - && kopslite update cluster --target store --yes"))
+        must(run(f"kopslite get cluster -o json | jq '{edit}' | kopslite replace -f - && kopslite update cluster --target store --skip-preflight --yes"))
         look()
         for each in MACHINES:
             wait(f'{each} has the change', 120, lambda each=each: inside(each, f'grep -rqe {text} /var/lib/kopslite/*.json').returncode == 0)
