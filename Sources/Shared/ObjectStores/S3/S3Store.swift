@@ -38,6 +38,20 @@ public struct S3Store: StateStore {
 
     /// An object's bytes and version; `nil` if it does not exist.
     public func read(_ key: StoreKey) async throws -> StoredObject? {
+        do {
+            return try await get(key)
+        } catch StoreError.refused(let refusal) where refusal.code == "store-denied" && location.endpoint != nil {
+            // Ceph denies a missing object to whoever may list only some prefixes; the key itself would be listed first.
+            let name = location.key(key)
+            guard let listed = try? await page(name, nil).keys, !listed.contains(where: { Self.decoded($0) == name })
+            else { throw StoreError.refused(refusal) }
+            return nil
+        }
+    }
+
+    private static func decoded(_ name: String) -> String? { PercentEncoding.decode(name.replacing("+", with: " ")) }
+
+    private func get(_ key: StoreKey) async throws -> StoredObject? {
         try await retries.run { _ in
             try await outcome(of: S3Client.Call("GET", location.key(key), limit: StoredObject.sizeLimit)) { answer in
                 if answer.response.status == 404, answer.isAboutObject { return .done(nil) }
@@ -79,7 +93,7 @@ public struct S3Store: StateStore {
         repeat {
             let page = try await page(start, token)
             for name in page.keys {
-                guard let name = PercentEncoding.decode(name.replacing("+", with: " ")) else {
+                guard let name = Self.decoded(name) else {
                     throw StoreError.corrupt(key: start, reason: "the server returned an invalid name")
                 }
                 if let key = StoreKey(objectName: name, below: location.prefix) { keys.append(key) }

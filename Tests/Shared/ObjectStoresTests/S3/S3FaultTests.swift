@@ -32,6 +32,27 @@ import Testing
         return HTTPResponse(status: status, headers: headers.map { (name: $0.0, value: $0.1) }, body: Array(body.utf8))
     }
 
+    /// Ceph before April 2026 answers so to whoever may list only some prefixes.
+    @Test(arguments: ["", "p/a-longer", "p/a", "denied"]) func aDeniedObjectIsMissingOnlyIfAListingSaysSo(
+        listed: String
+    ) async throws {
+        let http = ScriptedHTTP { request in
+            guard request.url.contains("list-type"), listed != "denied" else { return Self.error(403, "AccessDenied") }
+            let contents = listed.isEmpty ? "" : "<Contents><Key>\(listed)</Key></Contents>"
+            return HTTPResponse(
+                status: 200,
+                headers: [],
+                body: Array("<ListBucketResult>\(contents)</ListBucketResult>".utf8)
+            )
+        }
+        let ceph = try store(http, "s3://bucket/p?endpoint=https://ceph.example.com")
+        if ["p/a", "denied"].contains(listed) {
+            await #expect(throws: StoreError.self) { try await ceph.read(StoreKey("a")) }
+        } else {
+            #expect(try await ceph.read(StoreKey("a")) == nil)
+        }
+    }
+
     struct Refusal: Sendable, CustomTestStringConvertible {
         var answer: HTTPResponse
         var code: String
