@@ -12,6 +12,7 @@ import StateStore
 /// Adding a version takes no condition, so an annotation says which one counts.
 struct GCEKeyringVault: CloudVault {
     private static let annotation = "kopslite.io.current"
+    private static let lagAttempts = 30
 
     private var name: String
     private let bucket: String
@@ -79,7 +80,8 @@ struct GCEKeyringVault: CloudVault {
     }
 
     private func makeCurrent(_ version: String, replacing entry: VaultEntry?) async throws -> Bool {
-        guard let secret = try await secret(), Self.version(of: secret) == entry?.version else { return false }
+        let secret = try await secret(notBefore: entry)
+        guard Self.version(of: secret) == entry?.version else { return false }
         var annotations = secret["annotations"] ?? [:]
         annotations[Self.annotation] = .string(version)
         let change: JSONValue = ["annotations": annotations, "etag": secret["etag"] ?? .null]
@@ -88,7 +90,7 @@ struct GCEKeyringVault: CloudVault {
             return true
         } catch let failure as Failure {
             // The call may have been repeated after it had worked.
-            let now = try await self.secret().flatMap(Self.version)
+            let now = Self.version(of: try await self.secret(notBefore: entry))
             if now == entry?.version { throw failure }
             return now == version
         }
@@ -110,6 +112,25 @@ struct GCEKeyringVault: CloudVault {
     }
 
     private static func version(of secret: JSONValue) -> String? { secret["annotations"]?[annotation]?.string }
+
+    /// The secret once it shows what is known to have been written; an earlier state would pass for a lost race.
+    ///
+    /// - Source: "Resource consistency" in Secret Manager's documentation: only a version by its number is consistent at once.
+    private func secret(notBefore entry: VaultEntry?) async throws -> JSONValue {
+        let known = entry.flatMap { Int($0.version) } ?? 0
+        for _ in 0..<Self.lagAttempts {
+            if let secret = try await secret(), Self.version(of: secret).flatMap({ Int($0) }) ?? 0 >= known {
+                return secret
+            }
+            try await context.clock.sleep(for: .seconds(2))
+        }
+        throw Failure(
+            .transient,
+            code: "keyring-lags",
+            "\(try await place()) still shows an earlier state after a minute, so the keyring is not changed",
+            hint: "run the command again in a few minutes"
+        )
+    }
 
     private func secret() async throws -> JSONValue? {
         _ = try await client()

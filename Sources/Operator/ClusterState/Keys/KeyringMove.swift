@@ -49,7 +49,8 @@ package struct KeyringMove {
         if let found, !local.hasKeys(of: found.keyring), !local.succeeds(found.keyring) {
             throw CommandFailure(
                 "\(await shared.place()) has another keyring than \(path), and not an older one",
-                remedy: "move the file away to use the shared keyring"
+                remedy: "keep the file, since it may have keys that nobody else has; while it is here, commands without"
+                    + " --keyring use the shared one"
             )
         }
         guard let copy = try await shared.write(local, replacing: found?.entry) else { throw await shared.lostRace() }
@@ -68,7 +69,7 @@ package struct KeyringMove {
         if let local = try await location.readOwn(), !local.keyring.hasKeys(of: found.keyring) {
             throw CommandFailure(
                 "\(path) differs from the keyring in \(await shared.place())",
-                remedy: "move it away, or name a new file with --keyring FILE"
+                remedy: "keep it, since it may have keys that nobody else has, and name a new file with --keyring FILE"
             )
         }
         found.keyring.isShared = nil

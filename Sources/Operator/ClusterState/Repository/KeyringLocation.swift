@@ -201,10 +201,14 @@ package struct KeyringLocation: Sendable {
             }
         }
         guard hasOtherCodes else { return }
+        var place = try description
+        if let shared, let found = try await read(), found.path == nil, found.entry != nil {
+            place = "the one in \(await shared.place())"
+        }
         throw Failure(
             .permanent,
             code: "keyring-foreign",
-            "\(try description) is not the keyring that \(store.url)/\(layout.clusterName) was written with",
+            "\(place) is not the keyring that \(store.url)/\(layout.clusterName) was written with",
             hint:
                 "pass this cluster's keyring with --keyring FILE or KOPSLITE_KEYRING; if it is the right one, somebody"
                 + " has replaced the whole cluster in the store, so restore it from a backup"

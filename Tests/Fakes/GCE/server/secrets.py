@@ -12,6 +12,8 @@ from .queries import listing
 from .world import PROJECTS, below, new_id, pruned, timestamp, world
 
 SECRETS = 'secretmanager.projects.secrets'
+# New keyrings, which the first read does not show yet.
+lagging = set()
 
 
 def numbered(path):
@@ -70,6 +72,8 @@ def create(call):
     path = f'{call.path}/{name}'
     if path in world.objects:
         raise Failure(409, 'alreadyExists', f'Secret [{numbered(path)}] already exists.')
+    if name.startswith('kopslite-keyring_'):
+        lagging.add(path)
     return save(path, call.body | {'createTime': None})
 
 
@@ -82,6 +86,9 @@ def list_secrets(call):
 @handles(SECRETS, 'get patch delete getIamPolicy setIamPolicy')
 def one_secret(call):
     require(call, 'secretmanager.secrets.' + call.action.replace('patch', 'update'), call.path)
+    if call.action == 'get' and call.path in lagging:
+        lagging.remove(call.path)
+        raise Failure(404, 'notFound', f'Secret [{numbered(call.path)}] not found.')
     secret = find(call.path)
     check_etag(call, secret)
     if call.action == 'get':
