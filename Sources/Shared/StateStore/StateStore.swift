@@ -75,6 +75,8 @@ public struct StoredObject: Sendable, Equatable {
     public internal(set) var writtenAfter: Int?
     /// Orders the versions of an authenticated object, see ``StoreWitness``; 0 if it has none.
     public internal(set) var stamp = 0
+    /// Whether it is a report that was written with a worker's key, whatever it says of itself.
+    package internal(set) var isFromWorker = false
 
     /// Why an object was rejected, for messages.
     public static let rejection = "it was not written with this cluster's keyring"

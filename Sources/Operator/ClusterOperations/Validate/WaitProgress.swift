@@ -27,7 +27,7 @@ struct WaitProgress {
         if let late = problems.first(where: { now - (since[$0.subject] ?? now) >= Self.lateness }) {
             let code = late.message.firstMatch(of: /\[[a-z-]+\]/)?.output ?? ""
             if advised.updateValue(code, forKey: late.subject) != code {
-                lines.append("\(late.subject) is late: \(late.message)")
+                lines.append("\(late.subject) is late: \(late.message)".onOneLine)
             }
         }
         return lines

@@ -27,9 +27,8 @@ package struct EtcdPlace: Sendable {
 
     /// The last report of protokube on a machine; `nil` if there is none that can be read.
     package func agent(on machine: String) async throws -> AgentStatus? {
-        try await store.read(layout.status(of: "protokube", on: machine)).flatMap {
-            try? AgentStatus(parsing: $0.bytes)
-        }
+        let key = try layout.status(of: "protokube", on: machine)
+        return try await store.read(key).flatMap { MachineReport.status(in: $0, at: key) }
     }
 
     /// Whether the store has any trace of the etcd cluster.

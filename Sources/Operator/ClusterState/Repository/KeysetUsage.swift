@@ -89,8 +89,8 @@ package struct KeysetUsage {
             )
             machines = try await endpoints.authentic().keys.sorted()
         } catch StoreError.corrupt {}
-        return try await store.read(machines.compactMap { try? layout.status(of: "nodeup", on: $0) }).values
-            .compactMap { try? AgentStatus(parsing: $0.bytes) }
+        return try await store.read(machines.compactMap { try? layout.status(of: "nodeup", on: $0) })
+            .compactMap { MachineReport.status(in: $0.value, at: $0.key) }
     }
 
     private static func keyset(in object: StoredObject) -> Keyset? {

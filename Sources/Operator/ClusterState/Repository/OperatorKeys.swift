@@ -55,10 +55,7 @@ package actor OperatorKeys: AuthenticationKeys {
         case .report(let machine):
             let hasMachineKeys = await hasMachineKeys(keyring)
             let isAdmitted = await admitsMachines(cluster)
-            return Authentication(
-                by: try keyring.authenticators(ofMachine: machine, isAdmitted: isAdmitted),
-                isRequired: hasMachineKeys
-            )
+            return try keyring.authentication(ofMachine: machine, isAdmitted: isAdmitted, isRequired: hasMachineKeys)
         case .etcdRecord, .addresses:
             let hasMachineKeys = await hasMachineKeys(keyring)
             let key = try keyring.key(of: .controlPlane)

@@ -17,10 +17,12 @@ package struct DriftBoard: Sendable, Equatable {
     package static func read(of cluster: String, in store: any StateStore) async throws -> DriftBoard {
         var board = DriftBoard()
         for key in try await store.list(ClusterLayout(clusterName: cluster).statuses()) {
-            guard key.parts.count == 4, let machine = key.parts.dropLast().last else { continue }
+            guard key.parts.count == 4, MachineReport.isPlace(key), let machine = key.parts.dropLast().last else {
+                continue
+            }
             board.machines.insert(machine)
             guard key.parts.last == name, let object = try await store.read(key) else { continue }
-            if let report = try? DriftReport(parsing: object.bytes), report.instance == machine {
+            if let report = MachineReport.drift(in: object, of: machine) {
                 board.reports[machine] = report
             } else {
                 board.damaged.insert(machine)

@@ -29,7 +29,8 @@ package struct StatusBoard: Sendable, Equatable {
         let layout = ClusterLayout(clusterName: cluster)
         let keys = try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
             .filter { $0.parts.last?.hasSuffix(".json") == true && $0.parts.last != DriftBoard.name }
-        let batch = try await ReportBatch.read(keys, of: layout, in: store, withSpans: withSpans)
+            .filter(MachineReport.isPlace)
+        let batch = try await ReportBatch.read(keys, in: store, withSpans: withSpans)
         // If no report can be read, the reader's own access is the likelier cause.
         if let refusal = batch.refusal, batch.reports.isEmpty { throw StoreError.refused(refusal) }
         let reports = batch.reports.sorted { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
@@ -87,19 +88,18 @@ private struct ReportBatch: Sendable {
     /// Reads, verifies and decodes reports, those of a large cluster in several batches at once.
     static func read(
         _ keys: [StoreKey],
-        of layout: ClusterLayout,
         in store: any StateStore,
         withSpans: Bool
     ) async throws -> ReportBatch {
         guard keys.count > least else {
-            return try await readInOrder(keys, of: layout, in: store, withSpans: withSpans)
+            return try await readInOrder(keys, in: store, withSpans: withSpans)
         }
         let size = max(least, (keys.count + width - 1) / width)
         return try await withThrowingTaskGroup(of: (Int, ReportBatch).self, returning: ReportBatch.self) { group in
             for first in stride(from: 0, to: keys.count, by: size) {
                 let share = Array(keys[first...].prefix(size))
                 group.addTask {
-                    (first, try await ReportBatch.readInOrder(share, of: layout, in: store, withSpans: withSpans))
+                    (first, try await ReportBatch.readInOrder(share, in: store, withSpans: withSpans))
                 }
             }
             var batches: [(Int, ReportBatch)] = []
@@ -114,28 +114,8 @@ private struct ReportBatch: Sendable {
         }
     }
 
-    /// A machine's text must begin no line of its own, in which it could imitate a remedy.
-    private static func withoutLineFeeds(_ report: [UInt8]) throws -> [UInt8] {
-        func flattened(_ text: String) -> String {
-            String(String.UnicodeScalarView(text.unicodeScalars.map { $0 == "\n" ? " " : $0 }))
-        }
-        func flattened(_ value: JSONValue) -> JSONValue {
-            switch value {
-            case .string(let text): .string(flattened(text))
-            case .array(let items): .array(items.map { flattened($0) })
-            case .object(let members):
-                .object(Dictionary(members.map { (flattened($0.key), flattened($0.value)) }) { first, _ in first })
-            default: value
-            }
-        }
-        // JSON can only have them as escapes.
-        guard report.contains(UInt8(ascii: "\\")) else { return report }
-        return try flattened(JSONValue(parsing: report)).encoded()
-    }
-
     private static func readInOrder(
         _ keys: [StoreKey],
-        of layout: ClusterLayout,
         in store: any StateStore,
         withSpans: Bool
     ) async throws -> ReportBatch {
@@ -149,10 +129,7 @@ private struct ReportBatch: Sendable {
                 continue
             }
             guard let object = found else { continue }
-            // A machine's key proves only where it wrote, not whom the report claims to be from.
-            if let report = try? AgentStatus(parsing: withoutLineFeeds(object.bytes), withSpans: withSpans),
-                key == (try? layout.status(of: report.agent, on: report.instance))
-            {
+            if let report = MachineReport.status(in: object, at: key, withSpans: withSpans) {
                 batch.reports.append(report)
             } else {
                 batch.damaged.append(key.description)

@@ -36,11 +36,15 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
             return StoredObject(rejected: ObjectVersion(""))
         }
         guard let object = found else { return nil }
-        if check?.accepts(object.bytes, at: key) == false { return StoredObject(rejected: object.version) }
+        let isFromWorker = check?.isFromWorker(object.bytes, at: key) == true
+        if !isFromWorker, check?.accepts(object.bytes, at: key) == false {
+            return StoredObject(rejected: object.version)
+        }
         // A generation names the digest of a secret as machines read it.
         let bytes = kind == .secret ? object.bytes : ObjectAuthenticator.removingCode(from: object.bytes)
         var authentic = StoredObject(bytes: bytes, version: object.version)
         (authentic.writtenAfter, authentic.stamp) = ObjectAuthenticator.order(of: object.bytes)
+        authentic.isFromWorker = isFromWorker
         if check != nil { witness.note(authentic.stamp, at: key) }
         return authentic
     }
@@ -106,11 +110,17 @@ public struct OwnChange: Sendable {
 public struct Authentication: Sendable {
     private let writers: [ObjectAuthenticator]
     private let isRequired: Bool
+    /// Those among the writers whose keys are issued to workers.
+    var workers: [ObjectAuthenticator] = []
 
     /// Demands a code by one of the writers; unless it is required, an object without any code passes too.
     public init(by writers: [ObjectAuthenticator], isRequired: Bool = true) {
         self.writers = writers
         self.isRequired = isRequired
+    }
+
+    func isFromWorker(_ bytes: [UInt8], at place: StoreKey) -> Bool {
+        workers.contains { $0.accepts(bytes, at: place) }
     }
 
     /// Whether an object, as it is stored, passes.

@@ -48,7 +48,25 @@ extension Keyring {
     ///
     /// - Throws: ``KeyringError/damaged(reason:)``.
     public func authenticators(ofMachine name: String, isAdmitted: Bool) throws -> [ObjectAuthenticator] {
-        let roles = readers.filter { $0.reader != .admin }
+        try authenticators(ofMachine: name, with: readers.filter { $0.reader != .admin }, isAdmitted: isAdmitted)
+    }
+
+    /// What is demanded of a machine's reports; their key also shows the role for which it was issued.
+    package func authentication(ofMachine name: String, isAdmitted: Bool, isRequired: Bool) throws -> Authentication {
+        func writers(as role: SecretReader) throws -> [ObjectAuthenticator] {
+            try authenticators(ofMachine: name, with: readers.filter { $0.reader == role }, isAdmitted: isAdmitted)
+        }
+        let workers = try writers(as: .node)
+        var authentication = Authentication(by: try writers(as: .controlPlane) + workers, isRequired: isRequired)
+        authentication.workers = workers
+        return authentication
+    }
+
+    private func authenticators(
+        ofMachine name: String,
+        with roles: [ReaderKey],
+        isAdmitted: Bool
+    ) throws -> [ObjectAuthenticator] {
         var keys = try roles.map { try key(ofMachine: name, with: $0) }
         if isAdmitted {
             keys += self.keys(of: .controlPlane).flatMap { issuer in
