@@ -257,6 +257,7 @@ struct Run: Sendable {
             exits: place.exits,
             trial: place.trial,
             turn: place.turn?.defragmentation ?? DefragmentationTurn(),
+            isPopulated: { await reporter.hasAppliedAddons },
             summarises: { await reporter.summarises($0, $1) }
         )
     }

@@ -108,6 +108,7 @@ struct InitCommand: ContextCommand {
             try await context.beginKeyring(for: declaration, in: repository)
             _ = try await declaration.create(in: repository.store, now: context.world.now)
         }
+        if try state.open(in: context) is FileStore { try LocalStore.closeToOtherUsers() }
         context.console.line("Making \(node), at \(own), the cluster \(name).")
         var request = try await request(for: name, in: repository)
         try await context.declareFoundSettings(in: &request)

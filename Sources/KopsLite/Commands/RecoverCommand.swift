@@ -35,7 +35,7 @@ struct RecoverClusterCommand: PlanningCommand {
     var from: String
     @Option(help: "The backup in the second store; defaults to the newest one that is not damaged.")
     var backup: String?
-    @Flag(help: "Go on although the machines follow a newer generation than the backup has.")
+    @Flag(help: "Go on although the plan names differences, such as changes that are undone or a distrusted key.")
     var acceptDifferences = false
     @Option(help: "How long running control planes may take to offer newer specs and keys; defaults to 150s.")
     var wait: DurationArgument?
@@ -63,7 +63,7 @@ struct RecoverClusterCommand: PlanningCommand {
         for line in summary(of: plan, in: repository, now: context.world.now) + [""] { console.line(line) }
         if yes, !plan.differences.isEmpty, !acceptDifferences {
             throw CommandFailure(
-                "nothing was written, because the machines may be ahead of the backup",
+                "nothing was written, because the plan names differences, or the machines may be ahead of the backup",
                 remedy: "read the lines above, and add --accept-differences"
             )
         }
@@ -81,7 +81,11 @@ struct RecoverClusterCommand: PlanningCommand {
         _ = try await review.warnings(before: changes)
         try await recovery.apply(plan, progress: console.line)
         do {
-            try await context.update(request(for: name, in: repository), isConfirmed: true)
+            var real = try await request(for: name, in: repository)
+            real.recovered = plan.objects
+            try await context.update(real, isConfirmed: true)
+        } catch let mismatch as RecoveredObjects.Mismatch {
+            throw try await recovery.withdraw(after: mismatch)
         } catch let error where !(error is CancellationError) {
             throw CommandFailure(
                 reasons: CommandFailure.lines(of: error),
@@ -140,6 +144,13 @@ struct RecoverClusterCommand: PlanningCommand {
                     ? "No control plane or volume is left, so etcd starts from \(taken). Later changes are lost."
                     : "No control plane runs, so \(taken), is imported. If etcd's data turns out to be lost: \(restore)"
             )
+            if let keys = backup.snapshot.keys {
+                lines.append(
+                    keys == 0
+                        ? "That backup is empty, so the cluster starts without any of its objects."
+                        : "That backup has \(Count.of(Int(keys), "key")), and none of the data in your workloads' volumes."
+                )
+            }
         }
         for url in plan.secondStores where plan.survivors == nil {
             lines.append(

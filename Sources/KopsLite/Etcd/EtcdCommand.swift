@@ -40,19 +40,3 @@ struct EtcdOptions: ParsableArguments {
         return place
     }
 }
-
-struct EtcdBackupsCommand: ContextCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "backups",
-        abstract: "List backups, newest first, and whether a test restore has succeeded."
-    )
-
-    @OptionGroup var options: EtcdOptions
-
-    func run(in context: CommandContext) async throws {
-        let backups = try await options.place(in: context).backups.listCheckingChunks()
-        let rows = BackupTable.rows(backups, now: context.world.now)
-        if !rows.isEmpty { context.console.output(Table(BackupTable.columns, rows: rows, isSorted: false).text + "\n") }
-        context.console.line(BackupSummary(of: backups).text(now: context.world.now))
-    }
-}

@@ -22,6 +22,8 @@ struct EtcdExportCommand: ContextCommand {
     var backup: String?
     @Flag(help: "Write only the snapshot, not encrypted, for etcdutl.")
     var plain = false
+    @Flag(help: "Export a store that has older specs or keys than this computer has seen.")
+    var acceptDifferences = false
 
     func validate() throws {
         if out.isEmpty || out == "-" { throw ValidationError("--out takes the path of a file") }
@@ -32,7 +34,12 @@ struct EtcdExportCommand: ContextCommand {
         let export = try await BackupExport(backup, of: place, in: options.state.repository(in: context))
         let now = context.world.now
         let path = InputFile.expanded(out)
-        try await plain ? export.writePlain(to: path) : export.writeSealed(to: path, now: now)
+        if plain {
+            try await export.writePlain(to: path)
+        } else {
+            let doubts = try await export.writeSealed(to: path, acceptsDifferences: acceptDifferences, now: now)
+            for doubt in doubts { context.console.note("warning: \(doubt)") }
+        }
         let age = Age.text(now.timeIntervalSince(export.record.name.taken))
         context.console.line("Wrote backup \(export.record.name), taken \(age) ago, to \(out)")
         if plain {

@@ -24,6 +24,8 @@ struct EtcdRestoreCommand: ContextCommand {
     var from: String?
     @Flag(help: "Restore a plain snapshot, although nothing proves that it is from this cluster.")
     var acceptPlainSnapshot = false
+    @Flag(help: "Restore a file from etcd export, although it is sealed with a distrusted key.")
+    var acceptDifferences = false
     @Option(
         help: "A directory with etcd, etcdctl and etcdutl to test a plain snapshot; by default they are downloaded."
     )
@@ -38,6 +40,7 @@ struct EtcdRestoreCommand: ContextCommand {
     func validate() throws {
         if from != nil, backup != nil || abandon { throw ValidationError("--from excludes --backup and --abandon") }
         if from?.contains("://") == true { throw ValidationError("--from takes the path of a file, not a URL") }
+        if from == nil, acceptDifferences { throw ValidationError("--accept-differences requires --from") }
         if from == nil, acceptPlainSnapshot || etcdBinaries != nil {
             throw ValidationError("--accept-plain-snapshot and --etcd-binaries require --from")
         }
@@ -65,26 +68,28 @@ struct EtcdRestoreCommand: ContextCommand {
         _ context: CommandContext
     ) async throws {
         let isSealed = try BackupFile.isAt(path)
+        let file = FileRestore(path, into: place, of: repository, context.world)
         let decide: FileRestore.Decision = { record, upload in
             show(
                 try await restore.plan(backup: "\(record.name)", arriving: record, lost: lost.items, in: repository),
                 context
             )
-            let doubt = "\(path) is a plain snapshot, which does not say when it was taken, or of which cluster"
+            let doubt: String? =
+                isSealed
+                ? try await file.doubt()
+                : "\(path) is a plain snapshot, which does not say when it was taken, or of which cluster"
+            let option = isSealed ? "--accept-differences" : "--accept-plain-snapshot"
             guard yes else {
-                if !isSealed { context.console.note(doubt) }
-                return context.console.line(
-                    "Must specify --yes\(isSealed ? "" : " --accept-plain-snapshot") to restore"
-                )
+                if let doubt { context.console.note(doubt) }
+                return context.console.line("Must specify --yes\(doubt == nil ? "" : " \(option)") to restore")
             }
-            guard isSealed || acceptPlainSnapshot else {
-                throw CommandFailure(doubt, remedy: "to restore it all the same, add --accept-plain-snapshot")
+            if let doubt, !(isSealed ? acceptDifferences : acceptPlainSnapshot) {
+                throw CommandFailure(doubt, remedy: "to restore it all the same, add \(option)")
             }
             let name = try await upload()
             context.console.line("Imported \(path) as backup \(name)")
             try await start(restore, restore.plan(backup: "\(name)", lost: lost.items, in: repository), place, context)
         }
-        let file = FileRestore(path, into: place, of: repository, context.world)
         try await isSealed ? file.examineSealed(decide) : file.examinePlain(binaries: etcdBinaries, decide)
     }
 

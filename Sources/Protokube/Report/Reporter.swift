@@ -24,6 +24,8 @@ actor Reporter: PipelineReport {
     private var status: AgentStatus
     /// For the metrics.
     private(set) var health = ControlPlaneHealth()
+    /// Whether a pass over the add-ons has ended since protokube has started.
+    private(set) var hasAppliedAddons = false
     private var published: AgentStatus?
     private var starts: [String: Date] = [:]
     private var storeFailure: Failure?
@@ -113,6 +115,7 @@ actor Reporter: PipelineReport {
 
     /// Notes the health of the add-ons that a pass has applied, and forgets those that are gone.
     func surveys(_ outcomes: [AddonReconciler.Outcome], among keys: [String]) {
+        hasAppliedAddons = true
         for outcome in outcomes { health.addons[outcome.key] = outcome.health }
         health.addons = health.addons.filter { keys.contains($0.key) }
     }

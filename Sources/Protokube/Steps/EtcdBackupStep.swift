@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import EtcdManager
+import FoundationEssentials
 import StateStore
 
 /// Takes, tests and prunes the backups of an etcd cluster, on the machine that leads it.
@@ -14,31 +15,50 @@ struct EtcdBackupStep: Step {
     /// Receives the state of the backups; `nil` on a machine that does not lead the cluster.
     let summarises: @Sendable (String, BackupSummary?) async -> Void
     var cache: BackupCache?
+    /// Whether the add-ons have been applied, before which a new cluster's backup would lack its objects.
+    var isPopulated: @Sendable () async -> Bool = { true }
     /// Failures of earlier passes.
     let attempts = BackupAttempts()
+    let isEarly = SharedValue<Bool>()
+
+    /// After so many seconds, a cluster is backed up even without its add-ons.
+    private static let populationTimeout: TimeInterval = 600
 
     private var etcdCluster: String { site.etcdCluster }
     var name: String { "backup-\(etcdCluster)" }
     var activity: String { "backing up etcd \(etcdCluster)" }
     let patience: Duration = .seconds(1800)
-    let cadence: Duration = .seconds(60)
+    var cadence: Duration { .seconds(isEarly.value == true ? 2 : 60) }
     let isEssential = false
     /// Any member can be backed up, and the leader's own may be down.
     let isIndependent = true
 
     func converge(_ observer: any StepObserver) async throws {
+        isEarly.value = false
         guard await member.leads else {
             pass.forget()
             await summarises(etcdCluster, nil)
             return try await site.clearScratch()
         }
         guard await member.hasSource else { return }
+        if await !isPopulated(), await isNew() {
+            isEarly.value = true
+            return
+        }
         pass.begin { [self] in
             let pass = try await site.keepBackups(attempts, cache: cache)
             await summarises(etcdCluster, pass.summary)
             return pass
         }
         if let last = try pass.last { try check(last, await interval()) }
+    }
+
+    /// A record that cannot be read is for the pass to report.
+    private func isNew() async -> Bool {
+        guard let record = try? await site.registers.read(.record)?.value, record.epoch == 1,
+            let begun = record.begun.flatMap({ try? Date($0, strategy: .iso8601) })
+        else { return false }
+        return abs(Date().timeIntervalSince(begun)) < Self.populationTimeout
     }
 
     /// Reports a backup that a pass found damaged, or else what the pass failed to do.

@@ -32,6 +32,7 @@ struct EtcdSteps {
         exits: EtcdExits? = nil,
         trial: SharedValue<EtcdSettingsTrial.Memory> = SharedValue(),
         turn: DefragmentationTurn = DefragmentationTurn(),
+        isPopulated: @escaping @Sendable () async -> Bool = { true },
         summarises: @escaping @Sendable (String, BackupSummary?) async -> Void
     ) {
         runner = EtcdMemberRunner(
@@ -58,7 +59,8 @@ struct EtcdSteps {
                 member: runner,
                 pass: BackgroundJob(on: backgroundQueue),
                 summarises: summarises,
-                cache: BackupCache(now: site.now)
+                cache: BackupCache(now: site.now),
+                isPopulated: isPopulated
             ),
             EtcdBackupRequestStep(site: site, member: runner, answer: BackgroundJob(on: backgroundQueue)),
         ]

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import NodeAPI
-import NodeBuilders
-import NodeOS
 import StateStore
-import SystemPackage
 
 /// Keeps the operators' sealed copy of the specs and keys on this disk, and puts it back if the store loses it.
 ///
 /// `kopslite recover cluster` then finds the newest state, however old the operator's own file is.
 struct RecoveryCopyStep: Step {
-    static let directory: FilePath = "/var/lib/kopslite/recovery"
-
     let nodeState: NodeState
     let clusterState: ClusterState
     let job: BackgroundJob<Void>
@@ -23,7 +18,7 @@ struct RecoveryCopyStep: Step {
     let isEssential = false
     let isIndependent = true
 
-    private var node: any NodeWriter { nodeState.node }
+    private var kept: KeptRecoveryCopy { KeptRecoveryCopy(node: nodeState.node) }
     private var layout: ClusterLayout { ClusterLayout(clusterName: clusterState.boot.clusterName) }
 
     func poll(after failure: Failure) -> Duration? { .seconds(10) }
@@ -37,28 +32,24 @@ struct RecoveryCopyStep: Step {
     }
 
     func exchange() async throws {
-        let store = try clusterState.open()
-        let stored = try await RecoveryCopyName.all(of: layout, in: store)
-        let files = try await node.status(of: Self.directory) == nil ? [] : try await node.list(Self.directory)
-        let own = files.compactMap { $0.text.flatMap { RecoveryCopyName($0) } }.sorted()
-        if let newest = own.last, stored.allSatisfy({ $0 < newest }) {
-            let bytes = try await node.read(Self.directory.appending("\(newest)"))
-            try await store.write(bytes, to: layout.recoveryCopy("\(newest)"), when: .always)
-            return
+        let store = clusterState.authenticated(try clusterState.open(), with: nodeState)
+        // Before the receipt is read: an operator removes a copy only once the receipt names the next one.
+        let listed = try await RecoveryCopyName.all(of: layout, in: store)
+        let (offered, replacing) = try await RecoveryReceipt.read(of: layout, in: store)
+        if let offered, listed.contains(offered.name), try await kept.yields(to: offered.name),
+            let copy = try await offered.copy(of: layout, in: store)
+        {
+            return try await kept.replace(by: copy, with: offered)
         }
-        guard stored.last != own.last, let published = try await publishedGeneration(),
-            let newest = stored.last(where: { $0.generation <= published }), own.allSatisfy({ $0 < newest }),
-            let object = try await store.read(layout.recoveryCopy("\(newest)"))
-        else { return }
-        try await node.makeDirectory(Self.directory, attributes: FileAttributes(mode: 0o700))
-        let path = Self.directory.appending("\(newest)")
-        try await node.write(object.bytes, to: path, attributes: FileAttributes(mode: 0o600))
-        for former in own { try await node.remove(Self.directory.appending("\(former)")) }
-    }
-
-    /// A name with any higher number would keep every later copy from this disk; `nil` if the head is unusable.
-    private func publishedGeneration() async throws -> Int? {
-        let followed = try await nodeState.inputs().followed
-        return try? await clusterState.generation(after: followed).number
+        let receipt = try await kept.receipt()
+        let newest = try await kept.newest()
+        guard let own = receipt?.name ?? newest else { return }
+        // Without a receipt, this one may be out of date although the store's has none either.
+        if !listed.contains(own), receipt != nil || listed.allSatisfy({ $0 < own }) {
+            try await store.write(kept.read(own), to: layout.recoveryCopy("\(own)"), when: .always)
+        }
+        if let receipt, offered.map({ $0.name < own }) ?? true {
+            try await store.write(receipt.encoded(), to: layout.recoveryReceipt(), when: replacing)
+        }
     }
 }

@@ -33,6 +33,7 @@ public import NodeAPI
 /// <cluster>/etcd/<main|events>/backups/<name>/meta.json                     written last: completes the backup
 /// <cluster>/etcd/<main|events>/backups/<name>/proof.json                    the result of a trial restore
 /// <cluster>/etcd/recovery/backups/<generation>-<time>                       the specs and keys, sealed to the operators
+/// <cluster>/etcd/recovery/receipt.json                                      names the copy that an operator has written
 /// ```
 ///
 /// On AWS, nodeup writes `<role ID>:<instance>` for `<instance>`, which the store hides from those who read it.
@@ -167,7 +168,9 @@ public struct ClusterLayout: Sendable, Equatable {
     }
     /// The sealed copies of the specs and keys, where control planes may read, write and delete large objects.
     package func recoveryCopies() throws(StoreError) -> StoreKey { try backups(of: "recovery") }
-    /// One of those; in a second store, its name is the identity of etcd's main cluster.
+    /// The ``RecoveryReceipt``.
+    package func recoveryReceipt() throws(StoreError) -> StoreKey { try key("etcd", "recovery", "receipt.json") }
+    /// One of the recovery copies; see ``RecoveryMirror`` for those in a second store.
     package func recoveryCopy(_ name: String) throws(StoreError) -> StoreKey {
         try key("etcd", "recovery", "backups", name)
     }

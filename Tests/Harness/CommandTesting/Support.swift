@@ -150,7 +150,8 @@ struct TestKube: KubernetesAPI {
     /// Other lists, by path.
     var others: [String: [JSONValue]] = [
         "/api/v1/configmaps": [], "/api/v1/namespaces": [], "/api/v1/secrets": [], "/api/v1/services": [],
-        "/api/v1/persistentvolumeclaims": [], "/apis/networking.k8s.io/v1/networkpolicies": [],
+        "/api/v1/persistentvolumeclaims": [], "/api/v1/persistentvolumes": [],
+        "/apis/networking.k8s.io/v1/networkpolicies": [],
         "/apis/networking.k8s.io/v1/ingresses": [],
     ]
     var leases: [JSONValue] = []
@@ -174,7 +175,7 @@ struct TestKube: KubernetesAPI {
         case _
         where others[path] == nil && ["admissionregistration", "apiservices", "quotas"].contains(where: path.contains):
             return ["items": []]
-        case _ where path.hasPrefix("/api/v1/nodes/"):
+        case _ where path.hasPrefix("/api/v1/nodes/") && !path.contains("/proxy/"):
             return nodes.first { "/api/v1/nodes/\($0["metadata"]?["name"]?.string ?? "")" == path } ?? .null
         default:
             guard let items = others[String(path.prefix { $0 != "?" })] else {
@@ -234,6 +235,8 @@ final class Transcript: Sendable {
 struct Bench: World {
     var store = TestStore()
     var secondStore = TestStore(url: "file:///second")
+    /// What is at the second store's URL instead, such as a bucket of a server.
+    var secondBucket: (any StateStore)?
     var cloud = TestCloud()
     var fileRepository = RepositoryHTTP()
     var kube = TestKube()
@@ -283,7 +286,7 @@ struct Bench: World {
     var http: any HTTPClient { fileRepository }
 
     func store(at url: String, credentialsFile: String?) throws -> any StateStore {
-        if url == secondStore.url { return secondStore }
+        if url == secondStore.url { return secondBucket ?? secondStore }
         guard url == store.url else { throw StoreError.badURL(url, reason: "is not the test's") }
         return store
     }

@@ -142,12 +142,14 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --etcd-cluster=bogus !
         etcd export
           --out --plain > RecoveryTests aFileIsRestoredAndWrittenPlain
+          --accept-differences > HostileRecoveryTests aDeletedSecretThatIsLeftInTheStoreIsNotSigned
         etcd export --out TMP/a
           --backup=bogus --etcd-cluster=bogus !
         etcd restore
           --abandon > EtcdRestoreTests abandoned
           --backup --lost > EtcdRestoreTests planned
           --from --yes > RecoveryTests aFileIsRestoredAndWrittenPlain
+          --accept-differences > RecoveryTests aFileFromBeforeEveryReaderKeyWasChangedStillOpens
           --accept-plain-snapshot --etcd-binaries > Tests/e2e/cases/194-recovery/run
           --etcd-cluster=bogus !
         etcd backups

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
+import Foundation
 import SystemPackage
 
 /// The state store that `init` keeps on the disk of a cluster's first machine.
@@ -8,6 +9,11 @@ package enum LocalStore {
     /// The agents' units can read it, and `nodeup reset` leaves it alone.
     package static let directory = "/var/lib/kopslite-store"
     package static let url = "file://" + directory
+
+    /// Only root's units read it, and its specs are no business of the machine's other users.
+    package static func closeToOtherUsers() throws {
+        try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: directory)
+    }
 
     /// What `validate` says while the backups would be lost together with that disk.
     static func warnings(of cluster: ResolvedCluster, in store: String) -> [ValidationReport.Problem] {

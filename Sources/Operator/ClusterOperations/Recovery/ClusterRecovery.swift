@@ -5,6 +5,7 @@ package import ClusterState
 import Core
 package import EtcdRecords
 package import Foundation
+import KubeAPI
 import StateStore
 
 /// Writes a cluster into a store that has lost it, or never had it; an update then makes the machines match.
@@ -28,6 +29,9 @@ package struct ClusterRecovery {
         package let differences: [String]
         /// The keysets that the machines have in a newer state than any copy.
         package let newerKeysets: [String]
+
+        /// What the update has to find in the store.
+        package var objects: RecoveredObjects { RecoveredObjects(entries) }
 
         fileprivate let snapshot: SavedSnapshot?
         fileprivate let entries: [(key: StoreKey, bytes: [UInt8])]
@@ -77,10 +81,12 @@ package struct ClusterRecovery {
         let kept = try await keptCopy(isAwaited: isAwaited, note: note)
         var differences: [String] = []
         if let key = source.distrustedKey {
-            differences.append(
-                "\(origin) is sealed with the key \(key), which has been distrusted. Whoever had that key may have written"
-                    + " it, so recover it only if you know that nobody has replaced the file."
-            )
+            let doubt = BackupFile.doubt(about: origin, sealedWith: key)
+            differences.append("\(doubt). Recover it only if you know that nobody has replaced it.")
+        }
+        if !source.passedOver.isEmpty {
+            differences += ["The second store has later specs and keys, which cannot be used:"]
+            differences += source.passedOver.map { "  \($0)" }
         }
         if let kept, kept.name > state.name {
             if kept.generation > state.generation {
@@ -92,9 +98,9 @@ package struct ClusterRecovery {
             }
             state = kept
         }
-        // An interrupted recovery has written the head, but not the spec.
-        if let head = try await base.read(layout.head()),
-            (try? JSONValue(parsing: head.bytes))?["manifest"]?.string != state.manifestDigest
+        // An interrupted recovery has written the head, but not the spec; junk and older heads are replaced.
+        if let head = try await base.readUnlessOversized(layout.head()).flatMap({ try? JSONValue(parsing: $0.bytes) }),
+            head["generation"]?.wholeNumber ?? 0 >= state.generation, head["manifest"]?.string != state.manifestDigest
         {
             throw occupied()
         }
@@ -103,13 +109,14 @@ package struct ClusterRecovery {
         let survivors = try await survivors(in: rehearsal.repository, of: state)
         let isRunning = survivors?.isRunning == true
         let reports = try await StatusBoard.read(of: name, in: rehearsal.repository.store).reports
-        differences += unknownChanges(since: state, reports, isUnconfirmed: kept == nil && (survivors != nil || mayRun))
-        differences += try await forgottenChanges(since: state)
-        let recovered = Set(rehearsal.entries.map(\.key))
-        let leftovers = try await repository.writtenByOperators(of: name).filter { !recovered.contains($0) }
+        let entries = Dictionary(rehearsal.entries.map { ($0.key, $0.bytes) }) { _, last in last }
+        let changes = RecoveryDifferences(state: state, entries: entries, cluster: name, repository: repository)
+        differences += changes.unknown(to: reports, isUnconfirmed: kept == nil && (survivors != nil || mayRun))
+        differences += try await changes.forgotten(isDistrusted: source.distrustedKey != nil)
+        let leftovers = try await repository.writtenByOperators(of: name).filter { entries[$0] == nil }
         if !leftovers.isEmpty {
             differences += ["The store still has these objects, which are deleted since the source lacks them:"]
-            differences += leftovers.map { "  - \($0)" }
+            differences += leftovers.map { "  - \($0)".onOneLine }
         }
         let cluster = try await rehearsal.repository.resolved(name)
         let controlPlanes = reports.filter { survivors?.running.contains($0.instance) == true }
@@ -161,6 +168,16 @@ package struct ClusterRecovery {
         for (key, bytes) in plan.entries.suffix(1) { try await base.write(bytes, to: key, when: .absent) }
     }
 
+    /// Takes the spec out of a store that has changed before the update, so that the recovery can be repeated.
+    package func withdraw(after mismatch: RecoveredObjects.Mismatch) async throws -> CommandFailure {
+        try await base.remove(layout.cluster(), when: .always)
+        let keys = TrafficCheck.listing(mismatch.keys.map(\.description)).onOneLine
+        return CommandFailure(
+            "nothing was signed, because somebody has changed \(keys) during the recovery",
+            remedy: "check who can write to \(base.url), and run this command again"
+        )
+    }
+
     private func occupied() -> CommandFailure {
         CommandFailure(
             reasons: ["\(base.url) already has a cluster \(name), which a recovery never replaces"],
@@ -168,6 +185,7 @@ package struct ClusterRecovery {
                 "to see what it lacks: kopslite validate cluster \(name)",
                 "to finish an interrupted recovery: kopslite update cluster \(name) --yes --accept-rollback",
                 "to restore only etcd: kopslite etcd restore \(name) --from FILE",
+                "if it has only junk or old copies: move its folder \(name) aside, and run this command again",
             ]
         )
     }
@@ -181,7 +199,9 @@ package struct ClusterRecovery {
             ["status", "discovery", "etcd"].contains($0.parts[1]) && !$0.parts.contains("backups")
         }
         let store = MemoryStore(url: base.url)
-        for (key, object) in try await base.read(left) { try await store.write(object.bytes, to: key, when: .always) }
+        for (key, object) in try await readLeavingOutRefused(left) {
+            try await store.write(object.bytes, to: key, when: .always)
+        }
         func fill(for keyring: Keyring) async throws -> (ClusterRepository, [(key: StoreKey, bytes: [UInt8])]) {
             let entries = try state.entries(for: keyring, in: base.url, dropsBackupStores: dropsBackupStores)
             for (key, bytes) in entries { try await store.write(bytes, to: key, when: .always) }
@@ -192,6 +212,18 @@ package struct ClusterRecovery {
         let keyring = try await fill(for: own).0.currentKeyring(of: name, isPreview: true)
         let (filled, entries) = try await fill(for: keyring)
         return (filled, keyring, entries)
+    }
+
+    /// A worker can write a report that is too large, or that only it can read.
+    private func readLeavingOutRefused(_ keys: [StoreKey]) async throws -> [StoreKey: StoredObject] {
+        do { return try await base.read(keys) } catch StoreError.refused {}
+        var objects: [StoreKey: StoredObject] = [:]
+        for key in keys {
+            do {
+                objects[key] = try await base.readUnlessOversized(key)
+            } catch StoreError.refused where key.parts[1] == "status" {}
+        }
+        return objects
     }
 
     /// The machines or volumes that may have etcd's data; `nil` if there are none.
@@ -232,12 +264,7 @@ package struct ClusterRecovery {
         let elapsed = world.stopwatch()
         var hasSaidSo = false
         while true {
-            do {
-                if let kept = try await RecoveryCopy(of: name, in: repository).newest() { return kept }
-            } catch let failure as CommandFailure {
-                note("warning: \(failure)")
-                return nil
-            }
+            if let kept = try await RecoveryCopy(of: name, in: repository).newest() { return kept }
             guard isAwaited, elapsed() < copyTimeout else { return nil }
             if !hasSaidSo {
                 note(
@@ -250,36 +277,6 @@ package struct ClusterRecovery {
         }
     }
 
-    /// The changes that the machines have, or may have, and that no copy describes.
-    private func unknownChanges(since state: SavedState, _ reports: [AgentStatus], isUnconfirmed: Bool) -> [String] {
-        let followed = reports.compactMap(\.generation).max()
-        if let followed, followed > state.generation {
-            return [
-                "Machines follow generation \(followed), of which there is no copy. Every change since generation"
-                    + " \(state.generation) will be undone, except that of keypairs."
-            ]
-        }
-        guard followed == nil, isUnconfirmed else { return [] }
-        return [
-            "No machine has said which generation it follows. Any change since generation \(state.generation) will be undone."
-        ]
-    }
-
-    /// What this computer has seen of later generations, which may have revoked something.
-    private func forgottenChanges(since state: SavedState) async throws -> [String] {
-        guard let seen = try await repository.newestKnown(of: name), seen.generation > state.generation else {
-            return []
-        }
-        let objects = state.objects.mapValues(\.sha256)
-        let changed = Set(seen.objects.keys).union(objects.keys).filter { seen.objects[$0] != objects[$0] }
-        // An earlier recovery has published the same objects again.
-        guard !changed.isEmpty else { return [] }
-        return [
-            "This computer has seen generation \(seen.generation). Every change since generation \(state.generation)"
-                + " will be undone, so deleted secrets and keys come back. These objects differ:"
-        ] + changed.sorted().map { "  ~ \($0)" }
-    }
-
     private func newerKeysets(
         in reports: [AgentStatus],
         than rehearsal: ClusterRepository
@@ -288,7 +285,7 @@ package struct ClusterRecovery {
         let known = configs?.first { $0.role == .controlPlane }?.keysetRevisions ?? [:]
         // The names become part of a command to paste.
         let revisions = reports.flatMap { $0.keysetRevisions ?? [:] }.filter {
-            $0.key.wholeMatch(of: /[a-z][a-z0-9-]*/) != nil
+            KeysetName.controlPlane.contains($0.key)
         }
         return Set(revisions.filter { $1 > known[$0] ?? 0 }.map(\.key)).sorted()
     }
@@ -306,7 +303,7 @@ package struct ClusterRecovery {
         try await place.registers.write(rebuilt.record, to: .record, replacing: held.version)
         // What is left of the events' cluster would keep a new one from being founded.
         for etcd in EtcdClusterConfig.names.dropFirst() {
-            for key in try await base.list(layout.etcd()) where key.parts[2] == etcd {
+            for key in try await base.list(layout.etcd()) where key.parts.dropFirst(2).first == etcd {
                 try await base.remove(key, when: .always)
             }
         }

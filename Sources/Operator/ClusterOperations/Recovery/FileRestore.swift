@@ -25,6 +25,12 @@ package struct FileRestore {
         self.world = world
     }
 
+    /// What an operator has to confirm about a ``BackupFile``, however old it is; `nil` if there is nothing.
+    package func doubt() async throws -> String? {
+        let keyring = try await repository.currentKeyring(of: place.clusterName, isPreview: true)
+        return try BackupFile(path, with: keyring).distrustedKey().map { BackupFile.doubt(about: path, sealedWith: $0) }
+    }
+
     /// Verifies a ``BackupFile``.
     package func examineSealed(_ decide: Decision) async throws {
         let keyring = try await repository.currentKeyring(of: place.clusterName, isPreview: true)

@@ -8,9 +8,13 @@ import StateStore
 
 /// The file or the second store from which a cluster is recovered.
 struct RecoverySource {
+    private static let otherSource = "pass a file from etcd export with --from"
+
     let state: SavedState
     /// The key that has sealed it, if that has been distrusted since.
     private(set) var distrustedKey: String?
+    /// Why later copies in a second store are not used.
+    private(set) var passedOver: [String] = []
     /// Finds and verifies the backup of etcd, given the keyring with the state's newest keys.
     let snapshot: (Keyring) async throws -> SavedSnapshot
 
@@ -33,52 +37,56 @@ struct RecoverySource {
     /// Takes the newest state in a second store that the keyring opens; earlier clusters of the name have left theirs.
     init(store: SecondStore, backup: String?, with keyring: Keyring) async throws {
         let layout = ClusterLayout(clusterName: keyring.cluster)
-        var states: [(identity: String, state: SavedState)] = []
-        var refusal: (any Error)?
-        for (key, object) in try await store.read(store.list(layout.recoveryCopies())) {
+        var copies: [(identity: String, state: SavedState, distrustedKey: String?)] = []
+        var refusals: [(entry: RecoveryMirror.Entry, error: any Error)] = []
+        for entry in try await RecoveryMirror(in: store, layout: layout).list() {
+            // A locked bucket has every copy that was ever made.
+            if entry.name != nil, copies.contains(where: { $0.distrustedKey == nil }) { continue }
+            guard let bytes = try await store.readUnlessOversized(entry.key)?.bytes else { continue }
+            let place = "\(store.url)/\(entry.key)".onOneLine
             do {
-                let state = try await BackupFile("\(store.url)/\(key)", with: keyring).read(object.bytes)
-                states.append((key.parts.last ?? "", state))
+                let file = BackupFile(place, with: keyring)
+                let state = try await file.read(bytes)
+                guard entry.name ?? state.name == state.name else {
+                    throw CommandFailure(
+                        "\(place) is the copy \(state.name) under another name",
+                        remedy: Self.otherSource
+                    )
+                }
+                copies.append((entry.identity, state, try file.distrustedKey(of: bytes)))
             } catch {
-                refusal = error
+                refusals.append((entry, error))
             }
         }
-        guard let newest = states.max(by: { $0.state.time < $1.state.time }) else {
-            throw refusal
+        let trusted = copies.filter { $0.distrustedKey == nil }
+        guard let newest = (trusted.isEmpty ? copies : trusted).max(by: { $0.state.time < $1.state.time }) else {
+            throw refusals.first?.error
                 ?? CommandFailure(
                     "\(store.url) has no copy of the specs and keys of \(keyring.cluster)",
-                    remedy: "pass the backupStore of etcd main, as it stood in the spec"
+                    remedy: "pass the backupStore of etcd main, as it stood in the spec, or a file from etcd export"
                 )
         }
         state = newest.state
+        distrustedKey = newest.distrustedKey
+        passedOver = refusals.filter {
+            $0.entry.identity == newest.identity && $0.entry.name?.time ?? 0 > newest.state.time
+        }
+        .prefix(3).map { CommandFailure.lines(of: $0.error).joined(separator: "; ") }
         snapshot = { keyring in
-            let authentic = AuthenticatedStore(store, keys: ControlPlaneCodes(keyring: keyring))
-            let backups = BackupStore(store: authentic, layout: layout, etcdCluster: EtcdClusterConfig.names[0])
+            let backups = SecondStoreView(store, of: keyring.cluster).backups(
+                of: EtcdClusterConfig.names[0],
+                with: keyring
+            )
             let usable = try await backups.listCheckingChunks().filter { $0.flaw == nil }.compactMap(\.record)
                 .filter { $0.source.identity == newest.identity }
             guard let record = usable.last(where: { backup == nil || "\($0.name)" == backup }) else {
                 let names = usable.suffix(5).map { "\($0.name)" }.joined(separator: ", ")
                 throw CommandFailure(
                     "\(store.url) has no usable backup \(backup ?? "of etcd main")",
-                    remedy: usable.isEmpty ? nil : "the newest ones are \(names)"
+                    remedy: usable.isEmpty ? Self.otherSource : "the newest ones are \(names)"
                 )
             }
             return try await SavedSnapshot(record, in: backups, named: store.url, with: keyring.key(of: .admin))
         }
     }
-}
-
-/// Accepts what control planes have written to a second store.
-private struct ControlPlaneCodes: AuthenticationKeys {
-    let keyring: Keyring
-
-    func authentication(toRead kind: ProtectedObject, of cluster: String) -> Authentication? {
-        keyring.authentication(by: .controlPlane)
-    }
-
-    func authenticator(
-        toWrite kind: ProtectedObject,
-        of cluster: String,
-        in store: any StateStore
-    ) -> ObjectAuthenticator? { nil }
 }

@@ -6,6 +6,7 @@ package import ClusterAPI
 import ClusterState
 import Core
 import Foundation
+import ObjectStores
 import StateStore
 
 /// What an update makes of the store itself.
@@ -32,6 +33,7 @@ extension ClusterUpdate {
         if let exposure = await repository.keyringExposure(of: cluster.cluster, cluster.groups + cluster.bastions) {
             lines.append(exposure)
         }
+        lines += await secondStoreWarnings()
         let spec = cluster.cluster.spec
         if spec.topology?.bastion?.bastionPublicName != nil, !cluster.bastions.isEmpty, cluster.cluster.wantsHostedZone,
             !request.leavesMachines
@@ -47,6 +49,29 @@ extension ClusterUpdate {
             lines.append(
                 "spec.dnsZone: \(zone) does not resolve from here, so a kubeconfig would not work; delegate it to its name servers with NS records in its parent zone"
             )
+        }
+        return lines
+    }
+
+    /// The second buckets that would have nothing on the day when the state store is lost.
+    private func secondStoreWarnings() async -> [String] {
+        func server(_ url: String) -> Substring? { url.split { "?&".contains($0) }.first { $0.hasPrefix("endpoint=") } }
+        var lines: [String] = []
+        for url in Set(cluster.secondStores(beside: store.url).values).sorted() {
+            guard let second = BucketLocation(url: url) else { continue }
+            let subject = "the backupStore \(request.withholdsFreeText ? "" : "\(url.prefix { $0 != "?" }) ")"
+            let own = BucketLocation(url: store.url)
+            if own?.scheme == second.scheme, own?.bucket == second.bucket,
+                server(SecondStore.url(url, beside: store.url)) == server(store.url)
+            {
+                lines.append(
+                    subject + "is in the state store's own bucket, and would be lost with it; name another bucket"
+                )
+            } else if await (try? SecondStoreView(at: url, of: cluster.name, beside: store.url, world))?.isMissing()
+                == true
+            {
+                lines.append(subject + "is in a bucket that does not exist, so it gets no copies; create the bucket")
+            }
         }
         return lines
     }

@@ -44,6 +44,7 @@ public struct ClusterUpdate: Sendable {
             }
         }
         let view = try await repository.pinned(cluster.name)
+        try await request.recovered?.require(in: view, of: cluster.name)
         let update = preferring(found?.inventory.machines ?? [])
         var planned = try await update.reading(view).plan(beside: found)
         if cluster.takeover != nil, update.cluster.takeover == nil { planned.changes.append(.endOfTakeover) }

@@ -48,6 +48,8 @@ public struct UpdateRequest: Sendable {
     package var allowsRemovedSettings = false
     /// Whether the store has lost the earlier generations and the reports, which machines write again for a new one.
     package var isRecovery = false
+    /// The only specs, keys and secrets that may be signed; `nil` for those in the store.
+    package var recovered: RecoveredObjects?
 
     /// The changes to the specs that were never published and that a revert discards, as lines of a difference.
     public var discardedChanges: [String] { past?.discarded ?? [] }

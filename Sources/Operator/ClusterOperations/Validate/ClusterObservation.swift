@@ -35,6 +35,8 @@ struct ClusterObservation: Sendable {
     var addonFailure: String?
     /// What the cluster has been asked for, but does not provide.
     var unserved: [ValidationReport.Problem] = []
+    /// What the API still shows as it was before a reboot or a restore.
+    var staleStatuses: [ValidationReport.Problem] = []
     /// What keeps the cluster from working, whoever has installed it.
     var blockers = ClusterBlockers.Findings()
     /// The address of kubeconfigs, if it does not answer although another one does.
@@ -150,9 +152,21 @@ struct ClusterObservation: Sendable {
                 cluster: cluster,
                 api: api,
                 generation: current,
+                nodes: result.nodes ?? [],
                 pods: result.pods,
                 now: result.taken
             ).warnings()
+            let record = try ClusterLayout(clusterName: cluster.name).etcdRegister(cluster.etcd.name, Slot.record.path)
+            let written = repository.authenticated.witness.stamps[record].map {
+                Date(timeIntervalSince1970: Double($0) / 1000)
+            }
+            result.staleStatuses = try await StaleStatuses(
+                cluster: cluster,
+                observation: result,
+                api: api,
+                etcdChanged: written
+            )
+            .problems()
             if let current, current.manifest.objects[AddonIndex.objectName] != nil {
                 do {
                     result.addons = try await AddonSurvey(of: current, in: api)
@@ -196,6 +210,8 @@ extension ClusterObservation.Backups {
         etcdCluster = place.etcdCluster
         all = try await place.backups.list()
         health = BackupHealth(of: all, begun: record.begun, now: now)
-        text = health.summary.text(now: now)
+        // Kubernetes writes to this one from its first second.
+        let isEmpty = etcdCluster == EtcdClusterConfig.names[0] && !all.isEmpty && all.allSatisfy(\.isBlank)
+        text = isEmpty ? "no backup has the cluster's objects yet" : health.summary.text(now: now)
     }
 }

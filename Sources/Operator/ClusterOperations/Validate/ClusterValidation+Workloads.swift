@@ -17,7 +17,8 @@ extension ClusterValidation {
             on: controlPlanes.filter { ready.contains($0) },
             of: controlPlanes.count
         )
-        if let outage = workloads.dnsOutage(despite: Set(rows.map(\.name)).subtracting(ready)) {
+        // A backup also brings back the pods of machines that no longer exist.
+        if let outage = workloads.dnsOutage(despite: Set(workloads.pods.compactMap(\.podNode)).subtracting(ready)) {
             problems.append(outage)
         } else if let stray = strayReplica, !stray.isGivenUp {
             let fault = "waits for protokube to move \(stray.text) to another node, once all its pods are ready"

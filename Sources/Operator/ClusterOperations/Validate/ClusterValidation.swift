@@ -49,6 +49,7 @@ struct ClusterValidation {
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + strangeNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         problems += healthProblems() + workloadProblems() + versionProblems() + runtimeProblems()
+        problems += observation.staleStatuses
         problems += observation.addons?.findings(ofRequired: true) ?? []
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []

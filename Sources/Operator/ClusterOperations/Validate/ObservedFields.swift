@@ -13,14 +13,19 @@ enum ObservedFields {
 
     static let pod: FieldMask = [
         "metadata": [
-            "name": .all, "namespace": .all, "labels": .all, "deletionTimestamp": .all,
+            "name": .all, "namespace": .all, "labels": .all, "creationTimestamp": .all, "deletionTimestamp": .all,
             "ownerReferences": ["kind": .all],
         ],
         "spec": ["nodeName": .all, "priorityClassName": .all, "containers": container],
         "status": [
             "phase": .all, "reason": .all, "conditions": condition, "containerStatuses": containerStatus,
-            "initContainerStatuses": containerStatus,
+            "initContainerStatuses": containerStatus, "podIPs": .all,
         ],
+    ]
+
+    static let endpointSlice: FieldMask = [
+        "metadata": ["namespace": .all, "labels": .all],
+        "endpoints": ["addresses": .all, "conditions": .all, "targetRef": ["name": .all]],
     ]
 
     static let lease: FieldMask = [

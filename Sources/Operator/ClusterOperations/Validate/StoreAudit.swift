@@ -106,11 +106,9 @@ package struct StoreAudit {
         warnings += try await checking("the tickets") { try await cluster.launcher.audit(cluster, in: store) }
         var damage = try await damage(in: history, endedBy: historyError)
         damage += try await checking("the stored agents") { try await damagedAgents(of: current) }
+        warnings += try await checking("the recovery copy") { try await recoveryCopy(of: current) }
         if isWhole {
             warnings += try await checking("the markers and claims") { try await traces(observation) }
-            warnings += try await checking("the recovery copy") {
-                try await RecoveryCopy(of: cluster.name, in: repository).flaw().map { ["\($0); run \(update)"] } ?? []
-            }
             for etcd in cluster.etcdClusters {
                 damage += try await checking("the backups of etcd \(etcd.name)") {
                     let found = try await audit(of: etcd.name).backups()
@@ -124,6 +122,18 @@ package struct StoreAudit {
             try await rollbacks(in: history, observation, besides: named)
         }
         return isWhole ? (unchecked + damage, warnings) : (unchecked, warnings + damage)
+    }
+
+    /// Only a check of the whole store downloads it.
+    private func recoveryCopy(of current: Generation) async throws -> [String] {
+        let copy = RecoveryCopy(of: cluster.name, in: repository)
+        if isWhole, let flaw = try await copy.flaw() { return ["\(flaw); run \(update)"] }
+        guard isWhole || !cluster.secondStores(beside: store.url).isEmpty, try await !copy.isOffered(of: current.number)
+        else { return [] }
+        return [
+            "\(try layout.recoveryReceipt()) names no copy of the specs and keys of generation \(current.number), so a"
+                + " recovery would find older ones; run \(update)"
+        ]
     }
 
     private static func unchecked(_ subject: String, _ error: any Error) -> String {

@@ -18,12 +18,16 @@ struct UnservedObjects {
     let cluster: ResolvedCluster
     let api: any KubernetesAPI
     let generation: Generation?
+    var nodes: [JSONValue] = []
     let pods: [JSONValue]
     let now: Date
 
     /// A list that cannot be had says nothing about the cluster's health.
     func warnings() async -> [ValidationReport.Problem] {
-        do { return try await policies() + loadBalancers() + claims() } catch {
+        do {
+            return try await policies() + loadBalancers() + claims()
+                + LostVolumes(api: api, nodes: nodes, pods: pods).warnings()
+        } catch {
             let reason = CommandFailure.lines(of: error).joined(separator: "; ")
             return [
                 .init(

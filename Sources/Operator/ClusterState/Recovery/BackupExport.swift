@@ -27,17 +27,24 @@ package struct BackupExport {
         self.repository = repository
     }
 
-    /// Writes a ``BackupFile``.
-    package func writeSealed(to path: String, now: Date) async throws {
+    /// Writes a ``BackupFile``, and returns what is doubtful about it, which only `acceptsDifferences` lets pass.
+    package func writeSealed(to path: String, acceptsDifferences: Bool, now: Date) async throws -> [String] {
         let keyring = try await repository.keyringPlace(of: place.clusterName).existing()
         // The file would make good what an update refuses.
-        if let failure = try await ReplayCheck(of: place.clusterName, in: repository).failure() { throw failure }
-        var state = try await SavedState(of: place.clusterName, in: repository, now: now)
+        let view = try await repository.pinned(place.clusterName)
+        let check = ReplayCheck(of: place.clusterName, in: view)
+        let doubts = [try await check.olderHead(), try await check.failure()].compactMap(\.self)
+        if let doubt = doubts.first, !acceptsDifferences {
+            let ways = "to export it as it is, add --accept-differences; to save only etcd's data, add --plain"
+            throw CommandFailure(reasons: doubts.flatMap(\.reasons), details: doubt.details + [ways])
+        }
+        var state = try await SavedState(of: place.clusterName, in: view, now: now)
         state.backup = record
         try await write(path) { append in
             try await BackupFile(path, with: keyring)
                 .write(state, pieces: { try await read(with: keyring, $0) }, to: append)
         }
+        return doubts.flatMap(\.reasons)
     }
 
     /// Writes the snapshot as `etcdctl snapshot save` does.

@@ -111,19 +111,29 @@ package struct BackupFile {
     package func read(_ take: ([UInt8]) async throws -> Void = { _ in }) async throws -> SavedState {
         let file = try Self.open(name)
         defer { try? file.close() }
-        return try await read(from: { try SnapshotFile.read(file, $0) }, isInStore: false, take)
+        return try await read(from: { try SnapshotFile.read(file, $0) }, take)
     }
 
     /// The key to which the file with that name is sealed, if that has been distrusted since.
     package func distrustedKey() throws -> String? {
         let file = try Self.open(name)
         defer { try? file.close() }
-        let line = try SnapshotFile.read(file, Self.headerLimit).prefix { $0 != 10 }
+        return try distrustedKey(of: SnapshotFile.read(file, Self.headerLimit))
+    }
+
+    /// The same for an object of a store that has been opened.
+    package func distrustedKey(of bytes: [UInt8]) throws -> String? {
+        let line = bytes.prefix(Self.headerLimit).prefix { $0 != 10 }
         let key = try JSONDecoder().decode(Header.self, from: Data(line)).key
         return keyring.keys(of: .admin).contains { $0.id == key } ? nil : key
     }
 
-    /// Reads an object of a store, where whoever has a distrusted key could have put it.
+    /// Why an operator has to confirm a source that is sealed with a distrusted key.
+    package static func doubt(about source: String, sealedWith key: String) -> String {
+        "\(source) is sealed with the key \(key), which has been distrusted, so whoever had that key may have written it"
+    }
+
+    /// Reads an object of a store.
     package func read(_ bytes: [UInt8]) async throws -> SavedState {
         var rest = bytes[...]
         return try await read(
@@ -131,17 +141,12 @@ package struct BackupFile {
                 defer { rest = rest.dropFirst(count) }
                 return Array(rest.prefix(count))
             },
-            isInStore: true,
             { _ in }
         )
     }
 
-    private func read(
-        from next: Reader,
-        isInStore: Bool,
-        _ take: ([UInt8]) async throws -> Void
-    ) async throws -> SavedState {
-        let seal = try seal(from: next, isInStore: isInStore)
+    private func read(from next: Reader, _ take: ([UInt8]) async throws -> Void) async throws -> SavedState {
+        let seal = try seal(from: next)
         let first = try frame(0, from: next, seal)
         guard let state = try? JSONDecoder().decode(SavedState.self, from: Data(first)) else {
             throw damage("its list of contents cannot be read")
@@ -151,7 +156,7 @@ package struct BackupFile {
         return state
     }
 
-    private func seal(from next: Reader, isInStore: Bool) throws -> Seal {
+    private func seal(from next: Reader) throws -> Seal {
         var line: [UInt8] = []
         while line.count < Self.headerLimit, let byte = try next(1).first, byte != 10 { line.append(byte) }
         try StoredFormat.check(line, of: name)
@@ -163,7 +168,10 @@ package struct BackupFile {
             )
         }
         guard header.cluster == cluster else {
-            throw CommandFailure("\(name) is a backup of the cluster \(header.cluster.onOneLine), not of \(cluster)")
+            throw CommandFailure(
+                "\(name) is a backup of the cluster \(header.cluster.onOneLine), not of \(cluster)",
+                remedy: "name that cluster, or use a backup of this one"
+            )
         }
         guard let reader = try keyring.key(of: .admin).lineage.first(where: { $0.id == header.key }) else {
             throw Failure(
@@ -172,9 +180,6 @@ package struct BackupFile {
                 "\(name) is sealed to the operators' key \(header.key.onOneLine), which this keyring does not have",
                 hint: "pass that cluster's newest keyring, or its recovery keyring, with --keyring FILE"
             )
-        }
-        if isInStore, !keyring.keys(of: .admin).contains(where: { $0.id == reader.id }) {
-            throw CommandFailure("\(name) is not used, because its key \(reader.id) has been distrusted")
         }
         return Seal(header, line: line, with: reader)
     }
@@ -198,7 +203,13 @@ package struct BackupFile {
     private static func open(_ path: String) throws -> FileDescriptor {
         do {
             guard try FilePath(path).stat().type == .regular else {
-                throw CommandFailure("\(path) is not a regular file", remedy: "save the backup to a file first")
+                let isDirectory = try FilePath(path).stat().type == .directory
+                throw CommandFailure(
+                    "\(path) is not a regular file",
+                    remedy: isDirectory
+                        ? "name a file; recover takes a second store as file://\(URL(fileURLWithPath: path).path)"
+                        : "save the backup to a file first"
+                )
             }
             return try FileDescriptor.open(path, .readOnly, options: .closeOnExec)
         } catch let error as Errno {

@@ -5,6 +5,9 @@ import StateStore
 
 /// The sealed copy of a cluster's specs and keys in its store, which control planes keep and pass on to a second store.
 package struct RecoveryCopy {
+    /// How many copies are tried beside the one that the receipt names; a store has one, unless somebody has added junk.
+    private static let candidateLimit = 8
+
     private let repository: ClusterRepository
     private let layout: ClusterLayout
 
@@ -15,24 +18,29 @@ package struct RecoveryCopy {
 
     private var store: any StateStore { repository.store }
 
-    /// Writes a new copy, unless the newest one opens and is of a given generation; returns a warning if that fails.
+    /// Writes a new copy, unless the current one is whole and of a given generation; returns a warning if that fails.
     package func renew(unlessOf generation: Int? = nil, now: Date) async -> String? {
         do {
             let former = try await RecoveryCopyName.all(of: layout, in: store)
-            if let last = former.last, last.generation == generation, try await flaw(of: last) == nil { return nil }
-            guard let head = try await repository.generations(of: layout.clusterName).head()?.head.generation
-            else { return nil }
+            if let generation, former.last?.generation == generation, try await flaw() == nil { return nil }
+            guard try await repository.generations(of: layout.clusterName).head() != nil else { return nil }
             // The name has to grow even if this clock is behind that of the last operator.
-            let least = former.last(where: { $0.generation == head }).map {
-                Date(timeIntervalSince1970: Double(min($0.time + 1, RecoveryCopyName.limit)))
+            let times = [try await receipt()?.name.time, try await newest()?.time].compactMap(\.self)
+            let least = Date(timeIntervalSince1970: Double((times.max() ?? 0) + 1))
+            let view = try await repository.pinned(layout.clusterName)
+            // A recovery would sign what an update refuses.
+            if let failure = try await ReplayCheck(of: layout.clusterName, in: view).failureOfSecrets() {
+                throw failure
             }
-            let state = try await SavedState(of: layout.clusterName, in: repository, now: max(now, least ?? now))
+            let state = try await SavedState(of: layout.clusterName, in: view, now: max(now, least))
             var bytes: [UInt8] = []
             try await file(named: "").write(state, pieces: { _ in }, to: { bytes += $0 })
             guard bytes.count <= StoredObject.sizeLimit else {
                 throw CommandFailure("with the add-ons it is larger than \(StoredObject.sizeLimit >> 20) MiB")
             }
             try await store.write(bytes, to: layout.recoveryCopy("\(state.name)"), when: .always)
+            let receipt = RecoveryReceipt(for: bytes, named: state.name)
+            try await store.write(receipt.encoded(), to: layout.recoveryReceipt(), when: .always)
             // They were listed before the head was read, so none is that of a later update.
             for name in former where name != state.name {
                 try await store.remove(layout.recoveryCopy("\(name)"), when: .always)
@@ -45,28 +53,52 @@ package struct RecoveryCopy {
         }
     }
 
-    /// The newest copy; `nil` if the store has none.
-    ///
-    /// - Throws: As ``BackupFile/read(_:)``.
+    /// The newest copy that opens and is what its name says; `nil` if the store has none.
     package func newest() async throws -> SavedState? {
-        guard let name = try await RecoveryCopyName.all(of: layout, in: store).last else { return nil }
-        let key = try layout.recoveryCopy("\(name)")
-        guard let bytes = try await store.read(key)?.bytes else { return nil }
-        return try await file(named: "\(key)").read(bytes)
+        var names = Set(try await RecoveryCopyName.all(of: layout, in: store).suffix(Self.candidateLimit))
+        if let named = try await receipt()?.name { names.insert(named) }
+        for name in names.sorted(by: >) {
+            if case .success(let state)? = try await open(name) { return state }
+        }
+        return nil
     }
 
-    /// Why the newest copy is of no use; `nil` if it opens and is what its name says, or if there is none.
+    /// Why the newest copy is of no use, or why control planes do not take it; `nil` if all is well, or there is none.
     package func flaw() async throws -> String? {
-        guard let name = try await RecoveryCopyName.all(of: layout, in: store).last else { return nil }
-        return try await flaw(of: name)
+        let receipt = try await receipt()
+        guard let name = try await RecoveryCopyName.all(of: layout, in: store).last else {
+            return try receipt.map { "\(try layout.recoveryCopy("\($0.name)")) is missing" }
+        }
+        if case .failure(let flaw)? = try await open(name) { return "\(flaw)" }
+        guard receipt?.name == name, try await receipt?.copy(of: layout, in: store) != nil else {
+            return "\(try layout.recoveryReceipt()) does not confirm the copy \(name) of the specs and keys"
+        }
+        return nil
     }
 
-    private func flaw(of name: RecoveryCopyName) async throws -> String? {
+    /// Whether control planes are offered a copy of a generation, as far as that shows without downloading it.
+    package func isOffered(of generation: Int) async throws -> Bool {
+        guard let name = try await receipt()?.name, name.generation >= generation else { return false }
+        return try await RecoveryCopyName.all(of: layout, in: store).contains(name)
+    }
+
+    private func receipt() async throws -> RecoveryReceipt? {
+        try await RecoveryReceipt.read(of: layout, in: store).receipt
+    }
+
+    /// Returns `nil` if there is no such object.
+    private func open(_ name: RecoveryCopyName) async throws -> Result<SavedState, CommandFailure>? {
         let key = try layout.recoveryCopy("\(name)")
-        guard let bytes = try await store.read(key)?.bytes else { return nil }
+        guard let bytes = try await store.readUnlessOversized(key)?.bytes else { return nil }
         let file = try await file(named: "\(key)")
-        guard let state = try? await file.read(bytes) else { return "\(key) cannot be opened with this keyring" }
-        return state.name == name ? nil : "\(key) is the copy \(state.name) under another name"
+        guard let state = try? await file.read(bytes) else {
+            return .failure(CommandFailure("\(key) cannot be opened with this keyring"))
+        }
+        if let distrusted = try file.distrustedKey(of: bytes) {
+            return .failure(CommandFailure("\(key) is sealed with the distrusted key \(distrusted)"))
+        }
+        return state.name == name
+            ? .success(state) : .failure(CommandFailure("\(key) is the copy \(state.name) under another name"))
     }
 
     private func file(named name: String) async throws -> BackupFile {

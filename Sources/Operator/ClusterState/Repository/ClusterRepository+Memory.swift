@@ -43,6 +43,12 @@ extension ClusterRepository {
         return superseded.isEmpty ? [:] : try await sealedDigests(of: cluster).filter { superseded.contains($1) }
     }
 
+    /// Those among some objects that this operator has replaced or deleted.
+    package func superseded(among objects: [StoreKey: [UInt8]], of cluster: String) async throws -> [StoreKey] {
+        let superseded = try await memory(of: cluster).superseded
+        return objects.filter { ProtectedObject(at: $0) == .secret && superseded.contains($1.sha256) }.keys.sorted()
+    }
+
     private func sealedDigests(of cluster: String) async throws -> [StoreKey: String] {
         let layout = ClusterLayout(clusterName: cluster)
         let keys = try await store.list(layout.secrets(for: .controlPlane)) + store.list(layout.secrets(for: .node))
@@ -69,7 +75,7 @@ extension ClusterRepository {
             throw CommandFailure(
                 "this copy of the keyring of \(cluster) is older than the one that last changed its keys",
                 remedy: "get the current one from the operator who changed them"
-                    + (sharedKeyrings == nil ? "" : ", or move your file away if the keyring is shared")
+                    + (sharedKeyrings == nil ? "" : "; a shared keyring may show a change only after some minutes")
             )
         }
         return keyring

@@ -55,9 +55,22 @@ package struct ReplayCheck {
         var current: Generation?
         do { current = try await repository.generations(of: name).current() } catch is GenerationError {}
         if let failure = try await withdrawnDrafts(beside: current) { return failure }
+        return try await failure(since: current) { _ in true }
+    }
+
+    /// The same for what is copied together with the published specs.
+    func failureOfSecrets() async throws -> CommandFailure? {
+        if let failure = try await superseded() { return failure }
+        return try await failure(since: repository.generations(of: name).current()) {
+            ProtectedObject(at: $0) == .secret
+        }
+    }
+
+    private func failure(since current: Generation?, among isJudged: (StoreKey) -> Bool) async throws -> CommandFailure?
+    {
         // Older releases did not note when an object was written.
         guard let current, current.manifest.isFromKeyring else { return nil }
-        let replayed = try await replayed(since: current)
+        let replayed = try await replayed(since: current).filter(isJudged)
         guard !replayed.isEmpty else { return nil }
         let remedy =
             replayed.contains { ProtectedObject(at: $0) == .secret }

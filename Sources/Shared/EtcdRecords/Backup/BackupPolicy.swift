@@ -39,7 +39,7 @@ public struct BackupPolicy: Codable, Sendable, Equatable {
         {
             return true
         }
-        let last = backups.compactMap(\.tried).filter { $0 <= now }.max()
+        let last = backups.provable.compactMap(\.tried).filter { $0 <= now }.max()
         return last.map { now.timeIntervalSince($0) >= proofInterval } ?? true
     }
 }

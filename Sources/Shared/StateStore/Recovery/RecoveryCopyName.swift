@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The name of a sealed copy of a cluster's specs and keys, which says how new it is.
-package struct RecoveryCopyName: Comparable, Sendable, CustomStringConvertible {
+package struct RecoveryCopyName: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The largest number in a name; anybody who writes to the store can choose a name.
     package static let limit = 1 << 48
 
@@ -23,7 +23,14 @@ package struct RecoveryCopyName: Comparable, Sendable, CustomStringConvertible {
 
     /// Those in a store, oldest first.
     package static func all(of layout: ClusterLayout, in store: any StateStore) async throws -> [Self] {
-        try await store.list(layout.recoveryCopies()).compactMap { $0.parts.last.flatMap(Self.init) }.sorted()
+        let folder = try layout.recoveryCopies()
+        let keys = try await store.list(folder).filter { $0.parts.count == folder.parts.count + 1 }
+        return keys.compactMap { $0.parts.last.flatMap(Self.init) }.sorted()
+    }
+
+    /// Whether it is later by both numbers; a recovery from an old source goes back to a lower generation.
+    package func supersedes(_ other: Self) -> Bool {
+        self != other && generation >= other.generation && time >= other.time
     }
 
     package var description: String { "\(generation)-\(time)" }

@@ -25,9 +25,16 @@ package struct SecondStore: StateStore {
         try await base.list(place(of: prefix)).map { try StoreKey(parts: Array($0.parts.dropFirst())) }
     }
 
+    /// A locked bucket refuses to replace an object even by itself, as a copy does after an interruption.
+    @discardableResult
     package func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
-        try await base.write(bytes, to: place(of: key), when: condition)
+        do {
+            return try await base.write(bytes, to: place(of: key), when: condition)
+        } catch StoreError.refused(let refusal) where condition == .always {
+            guard let found = try? await read(key), found.bytes == bytes else { throw StoreError.refused(refusal) }
+            return found.version
+        }
     }
 
     package func remove(_ key: StoreKey, when condition: WriteCondition) async throws {

@@ -17,7 +17,7 @@ import Testing
 @Suite(.tier(.integration)) struct RecoveryTests {
     private static let name = "demo.example.com"
     private static let layout = ClusterLayout(clusterName: name)
-    private static let snapshot = (0..<5000).map { UInt8(truncatingIfNeeded: $0 * $0 / 7) }
+    private static let snapshot = SampleBackup.snapshot
 
     /// A cluster with machines, a secret and a backup of five chunks, which has been exported.
     struct Scene {
@@ -50,33 +50,12 @@ import Testing
         }
 
         func backUp(age: Double, identity: String = "0123", in store: (any StateStore)? = nil) async throws {
-            let path = "\(directory)/snapshot"
-            try Data(snapshot).write(to: URL(fileURLWithPath: path))
-            let record = BackupRecord(
-                name: BackupName(taken: bench.now - age, revision: 7),
-                source: BackupSource(clusterName: name, etcdCluster: "main", identity: identity, epoch: 1),
-                member: "a",
-                etcdRelease: "3.4.23",
-                reason: .scheduled,
-                taken: (bench.now - age).formatted(.iso8601),
-                snapshot: SnapshotFacts(
-                    size: 5000,
-                    sha256: snapshot.sha256,
-                    hash: 1,
-                    revision: 7,
-                    keys: 3,
-                    records: 3,
-                    hashKV: nil
-                ),
-                chunks: []
+            try await SampleBackup.upload(
+                taken: bench.now - age,
+                identity: identity,
+                to: store ?? bench.authenticated,
+                sealedTo: keyring.backupRecipients()
             )
-            try await BackupStore(
-                store: store ?? bench.authenticated,
-                layout: layout,
-                etcdCluster: "main",
-                chunkSize: 1024
-            )
-            .upload(FilePath(path), as: record, sealedTo: keyring.backupRecipients())
         }
 
         mutating func loseEverything() {
@@ -169,9 +148,14 @@ import Testing
                 "create keypair control-plane-reader --force",
                 "update cluster --yes"
             )
+            let restore = await scene.bench.run("etcd restore --from \(scene.file) --yes")
+            #expect(restore.code == 1 && restore.notes.contains("add --accept-differences"), "\(restore.text)")
+            #expect(try await scene.place.registers.read(.command) == nil)
+            try await scene.bench.succeed("etcd restore --from \(scene.file) --yes --accept-differences")
             scene.loseEverything()
             let refused = await scene.bench.run("\(scene.recover) --yes")
             #expect(refused.code == 1 && refused.output.contains("\(former), which has been distrusted"))
+            #expect(refused.output.contains("will have these secrets: login"), "\(refused.text)")
             try await scene.bench.succeed("\(scene.recover) --yes --accept-differences")
             try await scene.expectRecovered(with: authorities)
         }

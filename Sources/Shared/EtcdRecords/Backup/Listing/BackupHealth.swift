@@ -30,7 +30,7 @@ public struct BackupHealth: Sendable, Equatable {
             date.map(now.timeIntervalSince).flatMap { $0 >= -Self.slack ? max(0, $0) : nil }
         }
         let newest = backups.filter { age($0.name.taken) != nil }.sorted { $0.name > $1.name }
-        let proven = newest.first { $0.proofStatus == .proven }?.name
+        let proven = newest.provable.first { $0.proofStatus == .proven }?.name
         let damaged = newest.filter { backup in backup.proofStatus == .failed && proven.map { backup.name > $0 } ?? true
         }
         if let worst = damaged.first {

@@ -18,7 +18,7 @@ public struct BackupSummary: Codable, Sendable, Equatable {
         let sorted = backups.sorted { $0.name < $1.name }
         count = sorted.count
         newest = sorted.last?.name.taken.formatted(.iso8601)
-        newestProven = sorted.last { $0.proofStatus == .proven }?.name.taken.formatted(.iso8601)
+        newestProven = sorted.provable.last { $0.proofStatus == .proven }?.name.taken.formatted(.iso8601)
         damaged = sorted.compactMap { backup in
             guard backup.proofStatus == .failed else { return nil }
             return "\(backup.name) (\((backup.damage ?? backup.proof?.damage)?.code ?? "unknown"))"

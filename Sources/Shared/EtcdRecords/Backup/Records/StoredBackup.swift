@@ -47,6 +47,14 @@ public struct StoredBackup: Sendable, Equatable {
     /// The same as a failure of an operation that needs this backup.
     package func fault(_ commands: OperatorCommands) -> Failure? { flaw?.failure(of: name.description, commands) }
 
+    /// Whether it was taken before anything had been written to etcd.
+    package var isBlank: Bool { record?.snapshot.keys == 0 && name.revision <= 1 }
+
     /// When the backup was last tested.
     public var tried: Date? { proof.flatMap { try? Date($0.tried, strategy: .iso8601) } }
+}
+
+extension [StoredBackup] {
+    /// Those whose test proves something: a blank one counts only as long as nothing has been written.
+    var provable: [StoredBackup] { allSatisfy(\.isBlank) ? self : filter { !$0.isBlank } }
 }

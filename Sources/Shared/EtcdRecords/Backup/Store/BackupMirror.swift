@@ -6,7 +6,8 @@ import StateStore
 
 /// Copies the backups of an etcd cluster to a second store, and prunes them there by the same rules.
 ///
-/// A copy does not go when its original does, so that an emptied state store takes none with it.
+/// A copy does not go when its original does, so that an emptied state store takes none with it. A store that
+/// refuses to delete or to replace still gets every new backup.
 package struct BackupMirror: Sendable {
     /// A long history must not hold up the backups that are taken meanwhile.
     private static let backupsPerPass = 8
@@ -32,26 +33,38 @@ package struct BackupMirror: Sendable {
         _ retention: Retention,
         now: Date
     ) async throws -> Bool {
-        let copies = try await target.list().filter { $0.record?.source.identity == identity }
+        let present = try await target.list()
+        let copies = present.filter { $0.record?.source.identity == identity }
         let known = Dictionary(uniqueKeysWithValues: copies.map { ($0.name, $0) })
+        // Such as those whose key has been distrusted since.
+        let unreadable = Set(present.filter { $0.record == nil }.map(\.name))
         var room = Self.backupsPerPass
+        var replacements = RefusalBudget()
         for original in originals.sorted(by: { $0.name > $1.name }) {
             guard let record = original.record, record.source.identity == identity else { continue }
             if known[original.name] == nil {
                 guard original.flaw == nil else { continue }
                 guard room > 0 else { return false }
+                if unreadable.contains(original.name) {
+                    let place = try target.key(original.name, BackupStore.recordName)
+                    guard try await replacements.attempt({ try await target.store.remove(place, when: .always) }) else {
+                        continue
+                    }
+                }
                 guard try await copy(record) else { continue }
                 room -= 1
             }
-            if let proof = original.proof, proof != known[original.name]?.proof {
-                try await target.write(proof, of: original.name)
+            // Anybody can put an earlier proof back into the state store.
+            if let proof = original.proof, proof.tried > known[original.name]?.proof?.tried ?? "" {
+                try await replacements.attempt { try await target.write(proof, of: original.name) }
             }
         }
         let all = try await target.list().filter { $0.record?.source.identity == identity }
+        var deletions = RefusalBudget()
         for name in retention.expired(all, now: now, needed: Set(originals.map(\.name))) {
-            try await target.delete(name)
+            try await deletions.attempt { try await target.delete(name) }
         }
-        try await target.sweep(takenBefore: now - Self.garbageAge)
+        try await deletions.attempt { try await target.sweep(takenBefore: now - Self.garbageAge) }
         return true
     }
 

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import ClusterState
+import EtcdRecords
+import StateStore
+
+struct EtcdBackupsCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "backups",
+        abstract: "List backups, newest first, and whether a test restore has succeeded.",
+        discussion: "With a backupStore, the column COPIED says which backups have reached it."
+    )
+
+    @OptionGroup var options: EtcdOptions
+
+    func run(in context: CommandContext) async throws {
+        let place = try await options.place(in: context)
+        let backups = try await place.backups.listCheckingChunks().sorted { $0.name > $1.name }
+        var columns = BackupTable.columns
+        var rows = BackupTable.rows(backups, now: context.world.now)
+        if !rows.isEmpty, let copied = try await copied(backups, of: place, context) {
+            columns.append("COPIED")
+            rows = zip(rows, copied).map { $0 + [$1] }
+        }
+        if !rows.isEmpty { context.console.output(Table(columns, rows: rows, isSorted: false).text + "\n") }
+        context.console.line(BackupSummary(of: backups).text(now: context.world.now))
+    }
+
+    /// One word for each backup; `nil` if the cluster has no second store.
+    private func copied(
+        _ backups: [StoredBackup],
+        of place: EtcdPlace,
+        _ context: CommandContext
+    ) async throws -> [String]? {
+        let repository = try options.state.repository(in: context)
+        let configs = await CurrentConfiguration(of: place.clusterName, in: repository)?.nodes.values
+        guard let url = configs?.lazy.compactMap({ $0.controlPlane?.etcd(place.etcdCluster)?.backupStore }).first else {
+            return nil
+        }
+        do {
+            let keyring = try await repository.keyringPlace(of: place.clusterName).available()
+            let copies = try await SecondStoreView(
+                at: url,
+                of: place.clusterName,
+                beside: repository.store.url,
+                context.world
+            )
+            .backups(of: place.etcdCluster, with: keyring).listCheckingChunks()
+            let whole = Set(copies.filter { $0.damage == nil }.map(\.name))
+            return backups.map { whole.contains($0.name) ? "yes" : "no" }
+        } catch let error where !(error is CancellationError) {
+            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            context.console.note("warning: the backupStore cannot be read from here: \(reason)")
+            return backups.map { _ in "unknown" }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import Foundation
+import KubeAPI
+import Operations
+import Testing
+
+@testable import ClusterOperations
+@testable import ClusterState
+@testable import CommandTesting
+
+/// What `validate` makes of an API that still shows the time before a reboot, a restore or a recovery.
+struct AftermathTests {
+    private static let restored = Date(timeIntervalSince1970: 86400)
+    private static let node: JSONValue = [
+        "metadata": ["name": "a"], "status": ["conditions": [["type": "Ready", "status": "True"]]],
+    ]
+
+    private static func pod(container: String = "old", address: String = "10.0.0.2", node: String = "a") -> JSONValue {
+        let started = container == "old" ? "1970-01-01T00:00:00Z" : "1970-01-02T00:00:05Z"
+        let status: JSONValue = [
+            "name": "web", "containerID": .string(container), "state": ["running": ["startedAt": .string(started)]],
+        ]
+        return [
+            "metadata": ["namespace": "shop", "name": "web", "creationTimestamp": "1970-01-01T00:00:00Z"],
+            "spec": ["nodeName": .string(node), "containers": [["name": "web"]]],
+            "status": [
+                "phase": "Running", "conditions": [["type": "Ready", "status": "True"]], "containerStatuses": [status],
+                "podIPs": [["ip": .string(address)]],
+            ],
+        ]
+    }
+
+    /// The subjects of the problems; `kubelet` is what really runs, or `nil` if it does not answer.
+    private func problems(shown: JSONValue, kubelet: [JSONValue]?, after age: Double = 10) async throws -> [String] {
+        var observation = ClusterObservation(taken: Self.restored + age)
+        observation.nodes = [Self.node]
+        observation.pods = [shown]
+        var kube = TestKube()
+        let labels: JSONValue = [
+            "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+            "kubernetes.io/service-name": "web",
+        ]
+        let slice: JSONValue = [
+            "metadata": ["namespace": "shop", "labels": labels],
+            "endpoints": [["addresses": ["10.0.0.2"], "conditions": ["ready": true], "targetRef": ["name": "web"]]],
+        ]
+        for version in ["v1", "v1beta1"] { kube.others["/apis/discovery.k8s.io/\(version)/endpointslices"] = [slice] }
+        for path in ["pods", "runningpods/"] { kube.others["/api/v1/nodes/a/proxy/\(path)"] = kubelet }
+        let cluster = try SampleSpecs.resolved("")
+        return try await StaleStatuses(
+            cluster: cluster,
+            observation: observation,
+            api: kube,
+            etcdChanged: Self.restored
+        )
+        .problems().map(\.name)
+    }
+
+    @Test func aStatusCountsOnlyIfKubeletConfirmsIt() async throws {
+        let before = Self.pod()
+        #expect(try await problems(shown: before, kubelet: [before]) == [])
+        #expect(try await problems(shown: before, kubelet: []) == ["a"])
+        #expect(try await problems(shown: before, kubelet: [Self.pod(container: "new")]) == ["a"])
+        #expect(try await problems(shown: before, kubelet: nil) == ["a"])
+    }
+
+    @Test func aClusterAtRestIsNotAsked() async throws {
+        #expect(try await problems(shown: Self.pod(), kubelet: nil, after: 301) == [])
+        #expect(try await problems(shown: Self.pod(container: "new"), kubelet: nil) == [])
+    }
+
+    @Test func aServiceMustNotLeadToAFormerAddress() async throws {
+        #expect(
+            try await problems(shown: Self.pod(container: "new", address: "10.0.0.9"), kubelet: nil) == ["shop/web"]
+        )
+        #expect(try await problems(shown: Self.pod(node: "gone"), kubelet: nil) == ["shop/web"])
+    }
+
+    @Test(arguments: [("a", true, true), ("a", false, false), ("gone", false, true)])
+    func aLostDirectoryIsNamed(host: String, isWaiting: Bool, isNamed: Bool) async throws {
+        let term: JSONValue = [
+            "matchExpressions": [["key": "kubernetes.io/hostname", "operator": "In", "values": [.string(host)]]]
+        ]
+        let spec: JSONValue = [
+            "local": ["path": "/opt/data"], "claimRef": ["namespace": "shop", "name": "data"],
+            "nodeAffinity": ["required": ["nodeSelectorTerms": [term]]],
+        ]
+        var kube = TestKube()
+        kube.others["/api/v1/persistentvolumes"] = [
+            ["metadata": ["name": "pvc-1"], "spec": spec, "status": ["phase": "Bound"]]
+        ]
+        let message =
+            #"MountVolume.NewMounter initialization failed for volume "pvc-1" : path "/opt/data" does not exist"#
+        kube.others["/api/v1/events"] = [
+            ["involvedObject": ["namespace": "shop", "name": "web"], "message": .string(message)]
+        ]
+        var pod = Self.pod()
+        if isWaiting { pod["status"] = ["phase": "Pending"] }
+        let warnings = try await LostVolumes(api: kube, nodes: [Self.node], pods: [pod]).warnings()
+        #expect(
+            warnings.map { $0.message.contains("kubectl delete pvc data --namespace shop") } == (isNamed ? [true] : [])
+        )
+    }
+}
