@@ -165,10 +165,12 @@ test-scripts: test-build test-servers
 	@Tests/docs/team .build/debug
 	@Tests/docs/first-hour .build/debug
 	@Tests/fuzz/command-lines .build/debug
+	@Tests/fuzz/store-life .build/debug
 	@"$$(Tests/tools/python-environment schema-venv jsonschema==4.26.0 PyYAML==6.0.3)/bin/python" Tests/docs/json-schema .build/debug/kopslite
 	@Tests/releases/commands .build/debug
 	@for release in $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))); do \
 		Tests/releases/open-fixture $$release .build/debug || exit; done
+	@Tests/releases/recover-fixture a60548ff .build/debug
 
 test-tools:
 	@packaging/tools python3 curl ip jq openssl patch xz shellcheck systemd-analyze nginx bind
