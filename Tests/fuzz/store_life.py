@@ -206,6 +206,7 @@ class Life:
     def look(self) -> bool:
         lines = ["validate cluster --whole-store", "watch cluster --once", "get instances", "etcd backups", "log", "delete cluster"]
         lines += [f"export join --instance-group nodes --host 10.0.0.{self.random.randrange(8, 250)}", "delete instance worker --cloudonly"]
+        lines += [f"etcd restore --from {source} --yes" for source in self.sources[-2:]]
         self.run(self.random.choice(lines))
         return True
 
@@ -279,6 +280,8 @@ def main() -> None:
         commands += sum(line.startswith("kopslite") for line in life.history)
         if os.environ.get("VERBOSE"):
             print("\n".join(life.history))
+    if not os.environ.get("TEST_SEED") and signers != {"update", "reconcile", "revert", "delete", "recover"}:
+        sys.exit(f"store-life: only these commands have signed, so the law says little: {signers}")
     print(f"ok: {commands} commands beside a hostile writer, of which these have signed: {', '.join(sorted(signers))}")
 
 

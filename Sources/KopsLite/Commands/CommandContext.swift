@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import ClusterAPI
 import ClusterOperations
 import ClusterState
@@ -82,6 +83,15 @@ struct CommandContext: Sendable {
             let reason = CommandFailure.lines(of: error).joined(separator: "; ")
             console.note("warning: the keyring is still only in a file, because it cannot be shared: \(reason)")
         }
+    }
+
+    /// A call of kopslite, to paste into a shell.
+    static func commandLine(_ arguments: [String]) -> String {
+        let words: [String] = arguments.map { word in
+            let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "-_./:=".contains($0) }
+            return isPlain && !word.isEmpty ? word : word.shellQuoted
+        }
+        return (["kopslite"] + words).joined(separator: " ")
     }
 
     /// Shows the plan of an update, or applies it if it is confirmed.

@@ -34,11 +34,6 @@ struct PlanOption: ParsableArguments {
         var approving: [String] = arguments[..<end].filter { $0 != "--yes=false" }
         approving += ["--yes", "--expect-plan", digest]
         approving += arguments[end...]
-        let words: [String] = approving.map { word in
-            let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "-_./:=".contains($0) }
-            return isPlain && !word.isEmpty ? word : word.shellQuoted
-        }
-        let line = words.joined(separator: " ")
-        return "To apply exactly this plan: kopslite \(line)"
+        return "To apply exactly this plan: \(CommandContext.commandLine(approving))"
     }
 }

@@ -69,6 +69,7 @@ struct RecoverClusterCommand: PlanningCommand {
         }
         guard plan.newerKeysets.isEmpty else { return try await stopBeforeUpdate(recovery, plan, of: name, console) }
         var rehearsed = try await request(for: name, in: plan.rehearsal)
+        rehearsed.rehearsed = CommandContext.commandLine(context.arguments)
         guard yes else {
             try await context.update(rehearsed, isConfirmed: false)
             let options = plan.differences.isEmpty ? "--yes" : "--yes --accept-differences"
@@ -89,7 +90,7 @@ struct RecoverClusterCommand: PlanningCommand {
         } catch let error where !(error is CancellationError) {
             throw CommandFailure(
                 reasons: CommandFailure.lines(of: error),
-                details: ["the store is recovered; to go on: kopslite update cluster \(name) --yes --accept-rollback"]
+                details: ["the store is recovered; \(Self.publication(of: name))"]
             )
         }
         if try await repository.keyringPlace(of: name).existing().isRecovering {
@@ -108,6 +109,11 @@ struct RecoverClusterCommand: PlanningCommand {
         return request
     }
 
+    /// That update signs what it finds, so its plan has to be read.
+    private static func publication(of name: String) -> String {
+        "to publish, read this plan, and then add --yes: kopslite update cluster \(name) --accept-rollback"
+    }
+
     /// Publishing would take keys away from machines that use them.
     private func stopBeforeUpdate(
         _ recovery: ClusterRecovery,
@@ -123,7 +129,7 @@ struct RecoverClusterCommand: PlanningCommand {
             reasons: ["the store is written, but \(reason)"],
             details: [
                 "fetch them: kopslite import keypair \(keysets) --from MACHINE --name \(name)",
-                "then publish: kopslite update cluster \(name) --yes --accept-rollback",
+                Self.publication(of: name),
             ]
         )
     }

@@ -38,7 +38,7 @@ struct UpdateReport {
     }
 
     private func printAcceptance() {
-        guard update.request.acceptsRollback else { return }
+        guard update.request.acceptsRollback, !update.request.isRecovery else { return }
         console.note("The store is accepted as it is: validate no longer warns of what it has lost until now.")
     }
 

@@ -89,6 +89,8 @@ actor StatusReporter: ConvergeObserver {
         if status.failedGeneration != nil { status.generation = fallback?.generation }
     }
 
+    func note(booted: Date?) { status.booted = booted }
+
     func note(_ program: NodeupUpgrade.Program?) {
         status.programDigest = program?.sha256
         status.isPackaged = program?.isPackaged == true ? true : nil

@@ -45,7 +45,12 @@ struct RecoveryCopyStep: Step {
         let newest = try await kept.newest()
         guard let own = receipt?.name ?? newest else { return }
         // Without a receipt, this one may be out of date although the store's has none either.
-        if !listed.contains(own), receipt != nil || listed.allSatisfy({ $0 < own }) {
+        var isDue = !listed.contains(own) && (receipt != nil || listed.allSatisfy { $0 < own })
+        // A copy may be large, so it is only compared in a store that awaits a recovery.
+        if let receipt, !isDue, try await store.read(layout.head()) == nil {
+            isDue = try await receipt.copy(of: layout, in: store) == nil
+        }
+        if isDue {
             try await store.write(kept.read(own), to: layout.recoveryCopy("\(own)"), when: .always)
         }
         if let receipt, offered.map({ $0.name < own }) ?? true {

@@ -91,7 +91,7 @@ package struct ClusterRecovery {
         if let kept, kept.name > state.name {
             if kept.generation > state.generation {
                 differences += [
-                    "The control planes have kept generation \(kept.generation), which is recovered instead of"
+                    "The store has a copy of generation \(kept.generation), which is recovered instead of"
                         + " generation \(state.generation) from \(origin). These are the differences:"
                 ]
                 differences += ObjectDifference(from: state.objects, to: kept.objects).lines()
@@ -165,6 +165,12 @@ package struct ClusterRecovery {
             progress("import backup \(snapshot.record.name)" + (plan.restores ? " as \(record.name)" : ""))
             if plan.restores { try await orderRestore(of: record, in: place, by: plan.members) }
         }
+        // validate would take the tickets that were lost with the store for the work of an intruder.
+        let list = MachineAddresses(store: repository.store, layout: layout)
+        let tickets = try await Set(base.list(layout.joinTickets()).compactMap(\.parts.last))
+        for machine in try await list.tickets().keys where !tickets.contains("\(machine).json") {
+            try await list.record(nil, of: machine)
+        }
         for (key, bytes) in plan.entries.suffix(1) { try await base.write(bytes, to: key, when: .absent) }
     }
 
@@ -183,7 +189,7 @@ package struct ClusterRecovery {
             reasons: ["\(base.url) already has a cluster \(name), which a recovery never replaces"],
             details: [
                 "to see what it lacks: kopslite validate cluster \(name)",
-                "to finish an interrupted recovery: kopslite update cluster \(name) --yes --accept-rollback",
+                "to finish an interrupted recovery, read this plan, and then add --yes: kopslite update cluster \(name) --accept-rollback",
                 "to restore only etcd: kopslite etcd restore \(name) --from FILE",
                 "if it has only junk or old copies: move its folder \(name) aside, and run this command again",
             ]

@@ -63,7 +63,9 @@ struct RecoverySource {
             throw refusals.first?.error
                 ?? CommandFailure(
                     "\(store.url) has no copy of the specs and keys of \(keyring.cluster)",
-                    remedy: "pass the backupStore of etcd main, as it stood in the spec, or a file from etcd export"
+                    remedy:
+                        "pass the backupStore of etcd main, as it stood in the spec, or a file from etcd export; in a"
+                        + " bucket with versions, remove the markers of what somebody has deleted"
                 )
         }
         state = newest.state

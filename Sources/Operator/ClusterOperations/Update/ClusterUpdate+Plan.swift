@@ -230,7 +230,17 @@ extension ClusterUpdate {
             try await check.run(publishing: objects, over: stored.standing)
             return []
         }
-        let older = try await repository.superseded(in: cluster.name).keys.sorted().map { Change("+", "\($0)") }
+        var older = try await repository.superseded(in: cluster.name).keys.sorted().map { Change("+", "\($0)") }
+        // The other changes are those to the store's generation, which may be an old copy too.
+        if !request.isRecovery, let seen = try await repository.newestKnown(of: cluster.name),
+            seen.generation > stored.standing.generation?.number ?? 0
+        {
+            let names = Set(seen.objects.keys).union(objects.keys).filter { seen.objects[$0] != objects[$0]?.sha256 }
+            older += names.sorted().map { name in
+                let sign = objects[name] == nil ? "-" : seen.objects[name] == nil ? "+" : "~"
+                return Change(sign, "\(name), compared with generation \(seen.generation)")
+            }
+        }
         return older.isEmpty ? [] : [PlanEntry(.modify, "accepted older copies", changes: older)]
     }
 

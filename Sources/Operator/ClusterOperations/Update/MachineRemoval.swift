@@ -110,7 +110,8 @@ extension ClusterUpdate {
                 "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
                 Urgency.option: request.isUrgent, "--skip-preflight": request.skipsPreflight,
                 "--allow-removed-settings": request.allowsRemovedSettings,
-            ].filter(\.value).keys.sorted() + (request.expectedDigests.map { ["--expect-digests \($0)"] } ?? [])
+            ].filter(\.value).keys.sorted() + (request.expectedDigests.map { ["--expect-digests \($0)"] } ?? []),
+            rehearsed: request.rehearsed
         )
     }
 

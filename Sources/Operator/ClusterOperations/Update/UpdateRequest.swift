@@ -50,6 +50,8 @@ public struct UpdateRequest: Sendable {
     package var isRecovery = false
     /// The only specs, keys and secrets that may be signed; `nil` for those in the store.
     package var recovered: RecoveredObjects?
+    /// The command line for which this is a rehearsal in memory, and which a refusal therefore has to name.
+    package var rehearsed: String?
 
     /// The changes to the specs that were never published and that a revert discards, as lines of a difference.
     public var discardedChanges: [String] { past?.discarded ?? [] }

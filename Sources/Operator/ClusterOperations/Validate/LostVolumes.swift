@@ -24,13 +24,14 @@ struct LostVolumes {
             let hosts = Self.hosts(of: volume)
             let place = "\(Self.path(of: volume) ?? "") on \(hosts.first ?? "its node")"
             if !hosts.isEmpty, hostnames.isDisjoint(with: hosts) {
-                return warning(about: volume, "was \(place), which is no longer a node")
+                return warning(about: volume, "is in \(place), which is no longer a node", "bring that node back")
             }
             let isMissing = complaints.contains { message in
                 message.contains("\"\(volume.objectName)\"")
                     && ["does not exist", "is not a directory"].contains { message.contains($0) }
             }
-            return isMissing ? warning(about: volume, "was \(place), which no longer exists") : nil
+            return isMissing
+                ? warning(about: volume, "was in \(place), which no longer exists", "put the data back there") : nil
         }
     }
 
@@ -43,11 +44,11 @@ struct LostVolumes {
             .filter { waiting.contains(name($0["involvedObject"])) }.compactMap { $0["message"]?.string }
     }
 
-    private func warning(about volume: JSONValue, _ fate: String) -> ValidationReport.Problem {
+    private func warning(about volume: JSONValue, _ fate: String, _ remedy: String) -> ValidationReport.Problem {
         let namespace = volume.member(at: "spec.claimRef.namespace")?.string ?? ""
         let claim = volume.member(at: "spec.claimRef.name")?.string ?? ""
         let message =
-            "its data \(fate), so its pods cannot start; put the data back there, or start empty: run kubectl delete pvc"
+            "its data \(fate), so its pods cannot start; \(remedy), or give the data up: run kubectl delete pvc"
             + " \(claim) --namespace \(namespace) --wait=false, delete its pods, and apply the claim again"
         return .init(kind: "PersistentVolumeClaim", name: "\(namespace)/\(claim)", message: message)
     }

@@ -8,8 +8,6 @@ import FoundationEssentials
 import KubeAPI
 
 /// Finds pods and endpoints that the API still shows as they were before a reboot, a restore or a recovery.
-///
-/// Times only choose whom to ask, so a wrong clock costs requests, and never a verdict.
 struct StaleStatuses: Sendable {
     /// For how many seconds after such an event a node is asked; its kubelet corrects the API within a minute.
     private static let window: TimeInterval = 300
@@ -42,7 +40,12 @@ struct StaleStatuses: Sendable {
 
     private var alive: Set<String> { Set(observation.observedNodes.filter(\.isAlive).map(\.row.name)) }
 
-    private func isRecent(_ time: Date) -> Bool { abs(observation.taken.timeIntervalSince(time)) < Self.window }
+    /// By this computer's clock or by the nodes', since either may be wrong.
+    private func isRecent(_ time: Date) -> Bool {
+        [observation.taken, observation.newestRenewal].contains { now in
+            now.map { abs($0.timeIntervalSince(time)) < Self.window } == true
+        }
+    }
 
     /// The pods that a backup has just brought back for machines that are gone.
     private var orphans: Set<String> {
@@ -79,7 +82,11 @@ struct StaleStatuses: Sendable {
             let running = try await kubeletPods(of: node, at: "runningpods/")
             // Until kubelet has noticed a restore, it knows of containers that were started after the backup.
             let known = try await kubeletPods(of: node, at: "pods")
+            // From then on, it repeats the API's old status for up to ten seconds.
+            let booted =
+                etcdChanged.map(isRecent) == true ? observation.board.report(of: "nodeup", on: node)?.booted : nil
             let stale = pods.filter { pod in
+                if let booted, Self.claims(pod, before: booted - 1) { return true }
                 let name = Self.name(of: pod)
                 let containers = Set(
                     (running[name]?["spec"]?["containers"]?.array ?? []).compactMap { $0["name"]?.string }

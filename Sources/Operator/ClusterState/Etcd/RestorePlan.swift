@@ -88,7 +88,10 @@ package struct RestorePlan {
         }
         if answering.isEmpty {
             let silences = members.map { "\($0.name) \($0.silence ?? "")" }.joined(separator: ", ")
-            remarks.append("no member answers, so the current data is not backed up first: \(silences)")
+            remarks.append(
+                "no member answers, so the current data is not backed up first"
+                    + (silences.isEmpty ? "" : ": \(silences)")
+            )
         }
         if case .restore(let restore)? = record?.operation {
             remarks.append("a restore of \(restore.backup) is under way; this one will replace it")

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 package import EtcdRecords
 package import Foundation
@@ -20,6 +21,7 @@ package struct BackupExport {
             throw CommandFailure(
                 "etcd \(place.etcdCluster) of \(place.clusterName) has no usable backup",
                 remedy: "take one with kopslite etcd backup \(place.clusterName)"
+                    + (place.etcdCluster == EtcdClusterConfig.names[0] ? "" : " --etcd-cluster \(place.etcdCluster)")
             )
         }
         self.record = record
@@ -33,7 +35,9 @@ package struct BackupExport {
         // The file would make good what an update refuses.
         let view = try await repository.pinned(place.clusterName)
         let check = ReplayCheck(of: place.clusterName, in: view)
-        let doubts = [try await check.olderHead(), try await check.failure()].compactMap(\.self)
+        let doubts = [keyring.isRecovering ? nil : try await check.olderHead(), try await check.failure()].compactMap(
+            \.self
+        )
         if let doubt = doubts.first, !acceptsDifferences {
             let ways = "to export it as it is, add --accept-differences; to save only etcd's data, add --plain"
             throw CommandFailure(reasons: doubts.flatMap(\.reasons), details: doubt.details + [ways])
@@ -67,6 +71,13 @@ package struct BackupExport {
         let target = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
         if let type = try? FilePath(target).stat().type, type != .regular {
             throw CommandFailure("\(path) is not a regular file", remedy: "name a file")
+        }
+        // A keyring has a few kilobytes, and may be the only copy.
+        if (try? FilePath(target).stat().size) ?? .max < 1 << 20,
+            let bytes = FileManager.default.contents(atPath: target),
+            (try? JSONValue(parsing: [UInt8](bytes)))?["readers"]?.array != nil
+        {
+            throw CommandFailure("\(path) is a keyring, so it is not replaced", remedy: "name another file")
         }
         let temporary = "\(target).\(UUID().uuidString.prefix(8)).partial"
         defer { unlink(temporary) }

@@ -11,19 +11,23 @@ package struct UpdateCommands: Sendable, Equatable {
     package var deletedGroups: [String] = []
     /// The options with which the operator has overridden earlier refusals.
     var overrides: [String] = []
+    /// The command that has to be repeated, if this update is only its rehearsal.
+    var rehearsed: String?
 
     package init(
         clusterName: String,
         leavesMachines: Bool = false,
         past: Int? = nil,
         deletedGroups: [String] = [],
-        overrides: [String] = []
+        overrides: [String] = [],
+        rehearsed: String? = nil
     ) {
         self.clusterName = clusterName
         self.leavesMachines = leavesMachines
         self.past = past
         self.deletedGroups = deletedGroups
         self.overrides = overrides
+        self.rehearsed = rehearsed
     }
 
     /// Applies the specs in the store.
@@ -43,7 +47,7 @@ package struct UpdateCommands: Sendable, Equatable {
     }
 
     /// Repeats the update, so that another option can be added.
-    package var retry: String { ([resume] + overrides).joined(separator: " ") }
+    package var retry: String { rehearsed ?? ([resume] + overrides).joined(separator: " ") }
 
     /// What to do instead of a change that is refused.
     ///

@@ -130,6 +130,7 @@ import Testing
                 try #require(try await scene.kept == kept, "seed \(seed): \(place)")
             }
             await scene.bench.store.restore([:])
+            try await scene.bench.store.write([1], to: Self.layout.recoveryCopy("\(current)"), when: .always)
             try await scene.copy()
             #expect(try await scene.kept == kept)
             #expect(try await RecoveryCopy(of: Self.name, in: scene.bench.repository).newest()?.name == current)

@@ -33,10 +33,19 @@ struct AftermathTests {
     }
 
     /// The subjects of the problems; `kubelet` is what really runs, or `nil` if it does not answer.
-    private func problems(shown: JSONValue, kubelet: [JSONValue]?, after age: Double = 10) async throws -> [String] {
+    private func problems(
+        shown: JSONValue,
+        kubelet: [JSONValue]?,
+        booted: Date? = nil,
+        after age: Double = 10
+    ) async throws -> [String] {
         var observation = ClusterObservation(taken: Self.restored + age)
         observation.nodes = [Self.node]
         observation.pods = [shown]
+        var report = AgentStatus.sample("a", .converged)
+        report.started = .distantPast
+        report.booted = booted
+        observation.board = StatusBoard(reports: [report])
         var kube = TestKube()
         let labels: JSONValue = [
             "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
@@ -64,6 +73,7 @@ struct AftermathTests {
         #expect(try await problems(shown: before, kubelet: []) == ["a"])
         #expect(try await problems(shown: before, kubelet: [Self.pod(container: "new")]) == ["a"])
         #expect(try await problems(shown: before, kubelet: nil) == ["a"])
+        #expect(try await problems(shown: before, kubelet: [before], booted: Self.restored - 3600) == ["a"])
     }
 
     @Test func aClusterAtRestIsNotAsked() async throws {
