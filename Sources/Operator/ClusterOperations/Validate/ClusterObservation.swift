@@ -48,6 +48,8 @@ struct ClusterObservation: Sendable {
     private(set) var newestRenewal: Date?
     /// Why the API server could not be asked.
     var apiFailure: String?
+    /// Whether that is because no keyring gives the credentials.
+    var lacksKeyring = false
     /// The machines' reports.
     var board = StatusBoard()
     /// The etcd clusters that have been started.
@@ -164,7 +166,8 @@ struct ClusterObservation: Sendable {
                 cluster: cluster,
                 observation: result,
                 api: api,
-                etcdChanged: written
+                etcdChanged: written,
+                clock: world.clock
             )
             .problems()
             if let current, current.manifest.objects[AddonIndex.objectName] != nil {
@@ -179,6 +182,11 @@ struct ClusterObservation: Sendable {
         } catch {
             result.nodes = nil
             result.apiFailure = line(of: error)
+            do {
+                _ = try await repository.keyringPlace(of: cluster.name).existing()
+            } catch {
+                result.lacksKeyring = line(of: error) == result.apiFailure
+            }
         }
         return result
     }

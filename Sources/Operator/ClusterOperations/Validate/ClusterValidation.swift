@@ -104,8 +104,9 @@ struct ClusterValidation {
             )
         }
         if let reason = observation.apiFailure {
+            let fault = observation.lacksKeyring ? "cannot be asked" : "does not answer"
             problems.append(
-                .init(kind: "API", name: cluster.network.apiHost, message: "the API server does not answer: \(reason)")
+                .init(kind: "API", name: cluster.network.apiHost, message: "the API server \(fault): \(reason)")
             )
         }
         return problems + (hasSharedAddress ? silentAddress() : [])

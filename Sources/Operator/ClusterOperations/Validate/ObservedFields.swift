@@ -24,7 +24,7 @@ enum ObservedFields {
     ]
 
     static let endpointSlice: FieldMask = [
-        "metadata": ["namespace": .all, "labels": .all],
+        "metadata": ["namespace": .all, "labels": .all, "managedFields": ["time": .all]],
         "endpoints": ["addresses": .all, "conditions": .all, "targetRef": ["name": .all]],
     ]
 

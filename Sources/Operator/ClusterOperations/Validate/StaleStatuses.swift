@@ -13,12 +13,15 @@ struct StaleStatuses: Sendable {
     private static let window: TimeInterval = 300
     /// How many nodes are asked, since a restore concerns all of them; those with the cluster's DNS come first.
     private static let nodeLimit = 32
+    /// kube-proxy writes its rules once a second, and the API's times lack the fraction of a second.
+    private static let proxyDelay: TimeInterval = 2.5
 
     let cluster: ResolvedCluster
     let observation: ClusterObservation
     let api: any KubernetesAPI
     /// When the record of etcd's main cluster was last written, as it is at the end of a restore.
     let etcdChanged: Date?
+    let clock: any Clock<Duration>
 
     func problems() async throws -> [ValidationReport.Problem] {
         let survivors = survivors()
@@ -58,6 +61,7 @@ struct StaleStatuses: Sendable {
     private func survivors() -> [String: (since: Date, pods: [JSONValue])] {
         let alive = alive
         var events: [String: Date] = [:]
+        let podsByNode = Dictionary(grouping: observation.pods.filter(\.isLivePod), by: \.podNode)
         for node in observation.nodes ?? [] where alive.contains(node.objectName) {
             let name = node.objectName
             let times = [
@@ -65,7 +69,8 @@ struct StaleStatuses: Sendable {
                 observation.board.report(of: "nodeup", on: name)?.started,
                 Self.time(node.readyCondition?["lastTransitionTime"]),
             ]
-            events[name] = times.compactMap(\.self).filter(isRecent).max()
+            events[name] =
+                times.compactMap(\.self).filter(isRecent).max() ?? belatedBoot(of: name, podsByNode[name] ?? [])
         }
         guard !events.isEmpty else { return [:] }
         return observation.pods.reduce(into: [:]) { found, pod in
@@ -74,6 +79,15 @@ struct StaleStatuses: Sendable {
             else { return }
             found[node, default: (since, [])].pods.append(pod)
         }
+    }
+
+    /// The time of a boot after which the node's pods start only now, because the API has been down since.
+    private func belatedBoot(of node: String, _ pods: [JSONValue]) -> Date? {
+        guard let booted = observation.board.report(of: "nodeup", on: node)?.booted else { return nil }
+        let starts = pods.flatMap(Self.runningContainers).compactMap {
+            Self.time($0.member(at: "state.running.startedAt"))
+        }
+        return starts.contains { $0 < booted - 1 } || starts.allSatisfy(isRecent) ? booted : nil
     }
 
     private func problem(on node: String, _ pods: [JSONValue]) async -> ValidationReport.Problem? {
@@ -133,6 +147,7 @@ struct StaleStatuses: Sendable {
         let byName = Dictionary(pods.map { (Self.name(of: $0), $0) }) { first, _ in first }
         let orphans = orphans
         var stale: Set<String> = []
+        var written = Date.distantPast
         var unlisted = Set(pods.filter { DNSPlacement.isReplica($0) && $0.isReady }.map(Self.name))
         for slice in slices {
             let labels = slice["metadata"]?["labels"]
@@ -143,17 +158,24 @@ struct StaleStatuses: Sendable {
             for endpoint in slice["endpoints"]?.array ?? [] {
                 let name = "\(namespace)/\(endpoint["targetRef"]?["name"]?.string ?? "")"
                 unlisted.remove(name)
+                if byName[name] != nil { written = max(written, Self.lastWrite(of: slice)) }
                 guard Self.isStale(endpoint, of: byName[name], isOrphan: orphans.contains(name)) else { continue }
                 stale.insert("\(namespace)/\(labels?["kubernetes.io/service-name"]?.string ?? "")")
             }
         }
         if !unlisted.isEmpty { stale.insert("kube-system/kube-dns") }
+        let lag = min(Self.proxyDelay, Self.proxyDelay - observation.taken.timeIntervalSince(written))
+        if stale.isEmpty, lag > 0 { try await clock.sleep(for: .seconds(lag)) }
         return stale.sorted().map { service in
             let message =
                 "Service \"\(service)\" does not lead to its pods as they are now; if this lasts, check that"
                 + " kube-controller-manager runs"
             return .init(kind: "Service", name: service, message: message)
         }
+    }
+
+    private static func lastWrite(of object: JSONValue) -> Date {
+        (object["metadata"]?["managedFields"]?.array ?? []).compactMap { time($0["time"]) }.max() ?? .distantPast
     }
 
     private static func isStale(_ endpoint: JSONValue, of pod: JSONValue?, isOrphan: Bool) -> Bool {

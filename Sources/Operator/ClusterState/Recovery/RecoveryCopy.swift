@@ -22,7 +22,7 @@ package struct RecoveryCopy {
     package func renew(unlessOf generation: Int? = nil, now: Date) async -> String? {
         do {
             let former = try await RecoveryCopyName.all(of: layout, in: store)
-            if let generation, former.last?.generation == generation, try await flaw() == nil { return nil }
+            if let generation, former.last?.generation == generation, try await flaw(of: former.last) == nil { return nil }
             guard try await repository.generations(of: layout.clusterName).head() != nil else { return nil }
             // The name has to grow even if this clock is behind that of the last operator.
             let times = [try await receipt()?.name.time, try await newest()?.time].compactMap(\.self)
@@ -58,19 +58,24 @@ package struct RecoveryCopy {
         var names = Set(try await RecoveryCopyName.all(of: layout, in: store).suffix(Self.candidateLimit))
         if let named = try await receipt()?.name { names.insert(named) }
         for name in names.sorted(by: >) {
-            if case .success(let state)? = try await open(name) { return state }
+            guard let bytes = try await read(name) else { continue }
+            if case .success(let state) = try await open(bytes, named: name) { return state }
         }
         return nil
     }
 
     /// Why the newest copy is of no use, or why control planes do not take it; `nil` if all is well, or there is none.
     package func flaw() async throws -> String? {
+        try await flaw(of: RecoveryCopyName.all(of: layout, in: store).last)
+    }
+
+    private func flaw(of newest: RecoveryCopyName?) async throws -> String? {
         let receipt = try await receipt()
-        guard let name = try await RecoveryCopyName.all(of: layout, in: store).last else {
-            return try receipt.map { "\(try layout.recoveryCopy("\($0.name)")) is missing" }
+        guard let name = newest, let bytes = try await read(name) else {
+            return try (newest ?? receipt?.name).map { "\(try layout.recoveryCopy("\($0)")) is missing" }
         }
-        if case .failure(let flaw)? = try await open(name) { return "\(flaw)" }
-        guard receipt?.name == name, try await receipt?.copy(of: layout, in: store) != nil else {
+        if case .failure(let flaw) = try await open(bytes, named: name) { return "\(flaw)" }
+        guard receipt == RecoveryReceipt(for: bytes, named: name) else {
             return "\(try layout.recoveryReceipt()) does not confirm the copy \(name) of the specs and keys"
         }
         return nil
@@ -86,10 +91,12 @@ package struct RecoveryCopy {
         try await RecoveryReceipt.read(of: layout, in: store).receipt
     }
 
-    /// Returns `nil` if there is no such object.
-    private func open(_ name: RecoveryCopyName) async throws -> Result<SavedState, CommandFailure>? {
+    private func read(_ name: RecoveryCopyName) async throws -> [UInt8]? {
+        try await store.readUnlessOversized(layout.recoveryCopy("\(name)"))?.bytes
+    }
+
+    private func open(_ bytes: [UInt8], named name: RecoveryCopyName) async throws -> Result<SavedState, CommandFailure> {
         let key = try layout.recoveryCopy("\(name)")
-        guard let bytes = try await store.readUnlessOversized(key)?.bytes else { return nil }
         let file = try await file(named: "\(key)")
         guard let state = try? await file.read(bytes) else {
             return .failure(CommandFailure("\(key) cannot be opened with this keyring"))

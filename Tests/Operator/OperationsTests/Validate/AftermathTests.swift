@@ -62,7 +62,8 @@ struct AftermathTests {
             cluster: cluster,
             observation: observation,
             api: kube,
-            etcdChanged: Self.restored
+            etcdChanged: Self.restored,
+            clock: ContinuousClock()
         )
         .problems().map(\.name)
     }
@@ -79,6 +80,12 @@ struct AftermathTests {
     @Test func aClusterAtRestIsNotAsked() async throws {
         #expect(try await problems(shown: Self.pod(), kubelet: nil, after: 301) == [])
         #expect(try await problems(shown: Self.pod(container: "new"), kubelet: nil) == [])
+    }
+
+    @Test func aRebootCountsHoweverLongTheAPIWasDownAfterIt() async throws {
+        #expect(try await problems(shown: Self.pod(), kubelet: [], booted: Self.restored, after: 3600) == ["a"])
+        // So it looks if the machine's clock was wrong while it booted.
+        #expect(try await problems(shown: Self.pod(), kubelet: [Self.pod()], booted: Self.restored, after: 3600) == [])
     }
 
     @Test func aServiceMustNotLeadToAFormerAddress() async throws {

@@ -16,6 +16,7 @@ struct UnservedObjectsTests {
         kube.others = [
             "/apis/networking.k8s.io/v1/networkpolicies": [["metadata": metadata]],
             "/api/v1/services": [["metadata": metadata, "spec": ["type": "LoadBalancer"]]],
+            "/api/v1/persistentvolumes": [],
             "/api/v1/persistentvolumeclaims": [
                 ["metadata": metadata, "spec": ["storageClassName": "local-path"], "status": ["phase": "Pending"]]
             ],
