@@ -8,6 +8,8 @@ import StateStore
 struct DeclarationFile {
     private struct Entry {
         var object: APIObject
+        /// What the object was made of.
+        var value: JSONValue
         var document: YamlDocument
         var file: String
         /// Set if the document is of Cluster API.
@@ -18,7 +20,7 @@ struct DeclarationFile {
     let file: String
     /// The files as command-line options, without the first `-f`.
     private let source: String
-    private let entries: [Entry]
+    private var entries: [Entry]
     /// The position of each entry, by cluster and subject.
     private let places: [[String]: Int]
     /// A line for each unknown field that was left out.
@@ -47,9 +49,9 @@ struct DeclarationFile {
                 )
             }
             for document in documents {
+                var value = try document.valueWithHelmsTypes
                 do throws(SpecError) {
                     let translation = try CAPITranslation(document.value)
-                    var value = document.value
                     for problem in validation == .strict || translation != nil ? [] : APIObject.unknownFields(in: value)
                     {
                         value = value.removing(problem.path)
@@ -60,7 +62,9 @@ struct DeclarationFile {
                         }
                     }
                     let object = if let translation { translation.object } else { try APIObject(tolerating: value) }
-                    entries.append(Entry(object: object, document: document, file: file, translation: translation))
+                    entries.append(
+                        Entry(object: object, value: value, document: document, file: file, translation: translation)
+                    )
                 } catch {
                     lines += Self.lines(of: error, document, file: file)
                 }
@@ -79,6 +83,23 @@ struct DeclarationFile {
         self.file = files.joined(separator: ", ")
         source = paths.joined(separator: " -f ")
         self.entries = entries
+    }
+
+    /// Keeps the types that charts' values have in the store, and returns a warning for each that helm would change.
+    mutating func keepStoredTypes(in repository: ClusterRepository) async throws -> [String] {
+        var warnings: [String] = []
+        for (index, entry) in entries.enumerated() where entry.value != entry.document.value {
+            // A spec that cannot be read is named by whoever replaces it.
+            guard case .cluster(let cluster) = entry.object, entry.translation == nil,
+                let stored = try? await repository.cluster(cluster.metadata.name)
+            else { continue }
+            var types = StoredValueTypes()
+            let kept = types.keep(in: entry.value, literal: entry.document.value, stored: stored.document)
+            entries[index].object = try APIObject(tolerating: kept)
+            let found = SpecError(subject: entry.object.subject, problems: types.warnings)
+            warnings += Self.lines(of: found, entry.document, file: entry.file)
+        }
+        return warnings
     }
 
     /// The specs in the files, grouped by cluster in the order of their first object.

@@ -30,7 +30,8 @@ struct ReplaceCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
-        let file = try DeclarationFile(input.filenames, validation: validation.mode, read: context.readFile)
+        var file = try DeclarationFile(input.filenames, validation: validation.mode, read: context.readFile)
+        for warning in try await file.keepStoredTypes(in: repository) { context.console.note("warning: \(warning)") }
         if force, !dryRun, context.dialect == .kops { try state.createDirectory(in: context) }
         var replacements: [Replacement] = []
         for declaration in try file.declarations(only: nameOption.name) {

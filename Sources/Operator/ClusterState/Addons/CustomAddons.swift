@@ -21,6 +21,7 @@ struct CustomAddons {
         }
         for url in spec.addons.compactMap({ ManifestURL($0.manifest) }) { try await add(from: url, to: &result) }
         for chart in spec.charts { try await add(chart: chart, to: &result) }
+        try warnOfSecrets(in: &result)
         try ChartNamespaces.declare(of: spec.charts, in: &result.published)
         // Its source may have left the spec already.
         for override in spec.addonOverrides where override.managed == false {
@@ -29,6 +30,17 @@ struct CustomAddons {
             if isKnown, result.published.index.addons[key] == nil {
                 try release(override.name, inputs: [:], in: &result)
             }
+        }
+    }
+
+    private func warnOfSecrets(in result: inout ResolvedAddons) throws {
+        let charts = spec.charts.filter { $0.spec.skipHooks == true }
+        guard !charts.isEmpty else { return }
+        let secrets = UndeclaredSecrets(among: try result.published.addons().flatMap(\.objects))
+        for chart in charts {
+            let key = Addon.Origin.custom.key(of: chart.name)
+            guard let manifest = result.published.manifests[key] else { continue }
+            result.warnings += secrets.warnings(about: try Addon(key: key, json: manifest).objects, of: chart.name)
         }
     }
 

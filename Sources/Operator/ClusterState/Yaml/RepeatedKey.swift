@@ -24,12 +24,18 @@ package struct RepeatedKey: Error {
     /// A text without the entries that later ones replace, and a warning for each.
     ///
     /// Other lines keep their numbers.
-    package static func keepingLast(in text: String, file: String) throws -> (text: String, warnings: [String]) {
+    package static func keepingLast(
+        in text: String,
+        file: String,
+        isManifest: Bool = false
+    ) throws -> (text: String, warnings: [String]) {
         // YAML has further line breaks, with which the positions would name other lines.
         guard !text.contains(where: { $0.isNewline && $0 != "\n" && $0 != "\r\n" }) else { return (text, []) }
         var text = text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
         var warnings: [String] = []
-        while warnings.count < limit, let key = try YamlOutline.firstRepeatedKey(in: text, file: file) {
+        while warnings.count < limit,
+            let key = try YamlOutline.firstRepeatedKey(in: text, file: file, isManifest: isManifest)
+        {
             text = key.removingEarlierEntry(from: text)
             warnings.append("\(key.message), so only the last value counts")
         }

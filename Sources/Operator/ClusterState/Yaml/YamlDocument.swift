@@ -9,6 +9,20 @@ package struct YamlDocument {
     package let value: JSONValue
     private let node: Node
 
+    /// The same with the values of a cluster's charts as helm reads them, for which `0400` and `n` are not text.
+    package var valueWithHelmsTypes: JSONValue {
+        get throws {
+            do {
+                return try NodeReading(
+                    isManifest: false,
+                    wayToValues: [["spec"], ["addons", "addonOverrides"], ["values"]]
+                ).value(node)
+            } catch let error as NodeReading.Refusal {
+                throw CommandFailure("line \(error.line): \(error.reason)")
+            }
+        }
+    }
+
     /// Parses all documents in a text, without empty ones.
     ///
     /// - Parameters:
@@ -35,8 +49,15 @@ package struct YamlDocument {
 
     /// The Kubernetes objects in a text.
     package static func manifest(_ text: String, file: String) throws -> [JSONValue] {
+        var text = text
+        // helm takes the last of a repeated key, and nobody can correct a text that a chart has made.
+        if text.contains("---\n# Source: ") {
+            let documents = text.components(separatedBy: "\n---\n")
+            text = documents.map { (try? RepeatedKey.keepingLast(in: $0, file: file, isManifest: true).text) ?? $0 }
+                .joined(separator: "\n---\n")
+        }
         // kubectl ends the last line too, which a block scalar keeps.
-        try all(in: text.utf8.last == 10 ? text : text + "\n", file: file, isManifest: true).map(\.value)
+        return try all(in: text.utf8.last == 10 ? text : text + "\n", file: file, isManifest: true).map(\.value)
     }
 
     /// The documents as the parser has them, for a text that is to be changed and written again.
@@ -44,7 +65,7 @@ package struct YamlDocument {
         // Some editors start files with a byte order mark.
         let text = text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
         try YamlDiagnostic(file: file, text: text).refuseNonBreakingSpaces()
-        try YamlOutline.check(text, file: file)
+        try YamlOutline.check(text, file: file, isManifest: isManifest)
         do {
             let resolver = isManifest ? try Resolver.default.appending(.bool, "^[yYnN]$") : .default
             let parser = try Parser(yaml: text, resolver: resolver)
@@ -85,11 +106,22 @@ private struct NodeReading {
     }
 
     let isManifest: Bool
+    /// The keys that lead to a chart's values, level by level; lists are passed through. `nil` if none are below.
+    var wayToValues: ArraySlice<[String]>?
+
+    private var isInValues: Bool { wayToValues?.isEmpty == true }
+
+    private func below(_ key: String) -> Self {
+        guard let keys = wayToValues?.first else { return self }
+        let rest = keys.contains(key) ? wayToValues?.dropFirst() : nil
+        return Self(isManifest: rest?.isEmpty == true, wayToValues: rest)
+    }
 
     func value(_ node: Node) throws -> JSONValue {
         let line = node.mark?.line ?? 1
         switch node {
         case .scalar(let scalar):
+            if isInValues, let value = Self.helmValue(scalar, tag: node.tag) { return value }
             if isManifest, let value = try Self.manifestValue(scalar, tag: node.tag) { return value }
             return Self.value(scalar, tag: node.tag)
         case .sequence(let sequence): return .array(try sequence.map { try value($0) })
@@ -106,7 +138,7 @@ private struct NodeReading {
                 guard own.insert(name).inserted else {
                     throw Refusal(line: key.mark?.line ?? line, reason: "\"\(name)\" is given twice; keep one")
                 }
-                members[name] = try value(member)
+                members[name] = try below(name).value(member)
             }
             return .object(members)
         case .alias: throw Refusal(line: line, reason: "an alias has no anchor")
@@ -137,6 +169,14 @@ private struct NodeReading {
         return "\(flag)"
     }
 
+    /// A spec is not parsed as a manifest is, and the store keeps a whole number without its fraction.
+    private static func helmValue(_ scalar: Node.Scalar, tag: Tag) -> JSONValue? {
+        guard scalar.style == .plain else { return .none }
+        if ["y", "Y", "n", "N"].contains(scalar.string) { return .bool(scalar.string.lowercased() == "y") }
+        guard case .double(let number)? = number(scalar, tag: tag) else { return .none }
+        return Int(exactly: number).map(JSONValue.int)
+    }
+
     /// What kubectl reads in another way than kops.
     private static func manifestValue(_ scalar: Node.Scalar, tag: Tag) throws -> JSONValue? {
         if tag == Tag(.bool), ["y", "Y", "n", "N"].contains(scalar.string) {
@@ -153,7 +193,9 @@ private struct NodeReading {
     private static func number(_ scalar: Node.Scalar, tag: Tag) -> JSONValue? {
         if scalar.string.contains(":") { return .none }
         if tag == Tag(.int), let number = Int.construct(from: scalar) { return .int(number) }
-        if tag == Tag(.float), let number = Double(scalar.string), number.isFinite { return .double(number) }
+        if tag == Tag(.float), let number = Double(scalar.string.replacing("_", with: "")), number.isFinite {
+            return .double(number)
+        }
         return .none
     }
 

@@ -9,6 +9,8 @@ struct YamlOutline {
     static let depthLimit = 100
     /// The values of one object, with those that its aliases stand for.
     static let valueLimit = 50_000
+    /// The largest definitions, such as Argo CD's, have a tenth of these.
+    static let manifestValueLimit = 500_000
     static let documentLimit = 10_000
 
     /// What a node amounts to once its aliases are expanded.
@@ -36,28 +38,29 @@ struct YamlOutline {
 
     private let file: String
     private let byteLimit: Int
+    private let valueLimit: Int
     private var open: [Level] = []
     private var anchors: [String: Size] = [:]
     private var (line, documents, values, bytes) = (1, 0, 0, 0)
     private var column = 0
 
     /// Throws ``CommandFailure`` with the line and the limit; errors of syntax are left to the parser.
-    static func check(_ text: String, file: String) throws {
-        if let key = try firstRepeatedKey(in: text, file: file) { throw key.refusal }
+    static func check(_ text: String, file: String, isManifest: Bool = false) throws {
+        if let key = try firstRepeatedKey(in: text, file: file, isManifest: isManifest) { throw key.refusal }
     }
 
     /// The same, but returns a repeated key whose earlier entry could be left out.
-    static func firstRepeatedKey(in text: String, file: String) throws -> RepeatedKey? {
+    static func firstRepeatedKey(in text: String, file: String, isManifest: Bool) throws -> RepeatedKey? {
         do {
-            try read(text, file: file)
+            try read(text, file: file, valueLimit: isManifest ? manifestValueLimit : valueLimit)
             return nil
         } catch let key as RepeatedKey {
             return key
         }
     }
 
-    private static func read(_ text: String, file: String) throws {
-        var outline = Self(file: file, byteLimit: 2 * text.utf8.count + (1 << 20))
+    private static func read(_ text: String, file: String, valueLimit: Int) throws {
+        var outline = Self(file: file, byteLimit: 2 * text.utf8.count + (1 << 20), valueLimit: valueLimit)
         // The parser keeps pointers to itself and to its input.
         let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
         yaml_parser_initialize(parser)
@@ -75,7 +78,11 @@ struct YamlOutline {
         }
     }
 
-    private init(file: String, byteLimit: Int) { (self.file, self.byteLimit) = (file, byteLimit) }
+    private init(file: String, byteLimit: Int, valueLimit: Int) {
+        self.file = file
+        self.byteLimit = byteLimit
+        self.valueLimit = valueLimit
+    }
 
     private mutating func take(_ event: yaml_event_t) throws {
         line = event.start_mark.line + 1
@@ -124,9 +131,9 @@ struct YamlOutline {
         if open.count + size.depth > Self.depthLimit {
             throw refusal("the document is nested deeper than \(Self.depthLimit) levels", nil)
         }
-        if values > Self.valueLimit {
+        if values > valueLimit {
             throw refusal(
-                "the document is too large: it has more than \(Self.valueLimit) values",
+                "the document is too large: it has more than \(valueLimit) values",
                 "split it, or use fewer aliases"
             )
         }

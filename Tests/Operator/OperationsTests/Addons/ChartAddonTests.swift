@@ -79,6 +79,23 @@ struct ChartAddonTests {
 
     private static let folder = "addons: [{chart: FOLDER}]"
 
+    @Test func aSecretThatOnlyASkippedHookMakesIsNamed() async throws {
+        let site = try Site(
+            """
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: app}
+            spec:
+              containers: [{name: app, image: app, envFrom: [{secretRef: {name: made}}, {secretRef: {name: own}}]}]
+              volumes: [{name: extra, secret: {secretName: extra, optional: true}}]
+            ---
+            {apiVersion: v1, kind: Secret, metadata: {name: own}}
+            """
+        )
+        let warnings = try await site.resolve("addons: [{chart: FOLDER, skipHooks: true}]").warnings
+        #expect(warnings.count == 1 && warnings[0].contains("need the Secret default/made"), "\(warnings)")
+    }
+
     private static func map(_ value: String = "{{ quote .Values.text }}") -> String {
         "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}\ndata:\n  value: \(value)\n"
     }
