@@ -42,7 +42,7 @@ let catalogue = [
     "calico",
     "cert-manager", "cilium", "cluster-autoscaler", "external-dns", "flannel", "gce-cloud-controller",
     "gce-pd-csi-driver", "kindnet", "kube-router", "metrics-server", "node-exporter", "node-local-dns",
-    "node-problem-detector", "kube-network-policies", "local-path-provisioner", "metallb",
+    "node-problem-detector", "kube-network-policies", "local-path-provisioner", "metallb", "traefik",
     "pod-identity-webhook", "snapshot-controller",
     "digitalocean-cloud-controller", "digitalocean-csi-driver", "openstack-cinder-csi-driver",
     "openstack-cloud-controller", "vsphere-cloud-controller", "vsphere-csi-driver",
@@ -94,8 +94,13 @@ func provider(of cloud: String) -> Target {
     library("\(cloud)Provider", ofProviders, path: "Sources/Clouds/\(cloud)/Provider")
 }
 
-func program(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: strict)
+func program(
+    _ name: String,
+    _ dependencies: [Target.Dependency],
+    path: String? = nil,
+    resources: [Resource] = []
+) -> Target {
+    .executableTarget(name: name, dependencies: dependencies, path: path, resources: resources, swiftSettings: strict)
 }
 
 /// The tests of a module, whose folder below `Tests` is named like the module's below `Sources`.
@@ -266,8 +271,8 @@ let operatorTargets: [Target] = [
     library(
         "Operator/ClusterOperations",
         [
-            "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState",
-            "Convergence",
+            "Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI",
+            "ClusterState", "Convergence",
             "Core", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders",
             "NodeProtocols",
             "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", system,
@@ -277,6 +282,8 @@ let operatorTargets: [Target] = [
             .embedInCode("Machines/UserData/launch.sh"), .embedInCode("Machines/UserData/read-nodeup.py"),
             .embedInCode("Enroll/join.sh"), .embedInCode("Enroll/cloud-config.yaml"),
             .embedInCode("Enroll/meta-data.yaml"), .embedInCode("Validate/Traffic/probe.sh"),
+            .embedInCode("Serving/nginx.conf"), .embedInCode("Serving/kopslite-store.service"),
+            .embedInCode("Serving/kopslite-gateway.service"), .embedInCode("Serving/kopslite-gateway.socket"),
         ]
     ),
     library(
@@ -303,7 +310,8 @@ let operatorTargets: [Target] = [
             "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "ClusterOperations", "ClusterState", "Core",
             "EtcdRecords", "KopsTakeover", "KubeAPI", "NodeAPI", "ObjectStores", "PKI", "StateStore", "Toolbox",
             argumentParser, subprocess, system, yams,
-        ] + providers
+        ] + providers,
+        resources: ["bash", "fish", "zsh"].map { .embedInCode("Completion/kopslite.\($0)") }
     ),
 ]
 

@@ -146,9 +146,18 @@ struct Run: Sendable {
                 server.later + cloud.machines
                 + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)
             let members = Dictionary(uniqueKeysWithValues: zip(blueprint.etcdClusters, etcd.map(\.runner)))
-            return steps + clusterSteps(clusterState, reporter, watches, decides) + [
-                maintenanceStep(members, witness, watches, decides)
-            ]
+            steps += clusterSteps(clusterState, reporter, watches, decides)
+            if blueprint.isEnrolled {
+                let balancer = NodeBalancerStep(
+                    config: { try await nodeState.inputs().config },
+                    client: { try await watched.client() },
+                    watches: watches,
+                    addresses: { try await clusterState.addresses(nodeState) },
+                    decides: decides
+                )
+                steps.append(balancer)
+            }
+            return steps + [maintenanceStep(members, witness, watches, decides)]
         }
     }
 

@@ -9,4 +9,7 @@
 // <sys/mman.h> declares this only for _GNU_SOURCE.
 int memfd_create(const char *name, unsigned int flags);
 
+// <stdio.h> declares this only for _GNU_SOURCE.
+int renameat2(int fromDirectory, const char *from, int toDirectory, const char *to, unsigned int flags);
+
 #endif

@@ -27,6 +27,13 @@ struct CommandContext: Sendable {
 
     var plans: PlanPrinter { PlanPrinter(console: console, isFull: showsFullPlans) }
 
+    /// The context for a step of a command whose own suggestions would mislead; warnings still reach standard error.
+    var withoutOutput: CommandContext {
+        var quiet = self
+        quiet.console.rawOutput = { _ in }
+        return quiet
+    }
+
     var channels: ChannelReader {
         ChannelReader(in: world, readFile: readFile) { text, file in
             try Channel(YamlDocument.all(in: text, file: file).first?.value ?? .null, name: file)

@@ -238,7 +238,14 @@ struct CreateClusterCommand: ContextCommand {
     private func chosenNetwork() throws -> IPv4CIDR? {
         guard let networkCIDR else { return nil }
 
-        guard let network = IPv4CIDR([networkCIDR].items.first ?? "") else {
+        let text = [networkCIDR].items.first ?? ""
+        guard let network = IPv4CIDR(text) else {
+            if let around = IPv4CIDR(loose: text) {
+                throw CommandFailure(
+                    "--network-cidr: \(text) is not a CIDR, since it has bits of a host",
+                    remedy: "write \(around)"
+                )
+            }
             throw CommandFailure(
                 "--network-cidr: \"\(networkCIDR)\" is not a CIDR",
                 remedy: "use one such as 10.64.0.0/24"

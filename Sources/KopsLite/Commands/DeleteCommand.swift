@@ -108,7 +108,11 @@ struct DeleteClusterCommand: ContextCommand {
         try await KubectlConfiguration(environment: context.world.environment)?.remove(name, clock: context.world.clock)
         context.console.line("Deleted cluster: \"\(name)\"")
         for host in hosts { context.console.line(host.resetAdvice) }
-        if let advice = TokenAdvice.revoking(of: name, store: repository.store.url) { context.console.line(advice) }
+        if let advice = TokenAdvice.revoking(of: name, store: repository.store.url),
+            try await ServerRecord(in: repository.store) == nil
+        {
+            context.console.line(advice)
+        }
     }
 
     /// The cloud in the cluster's spec, or every one that needs no region if the spec is gone.

@@ -50,6 +50,10 @@ struct DeleteInstanceCommand: ContextCommand {
         }
         var deletion = try await checked(among: launched)
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
+        var hadToken = false
+        if host != nil {
+            hadToken = try await repository.store.read(ClusterLayout(clusterName: cluster).token(of: machine)) != nil
+        }
         if deletion.isThere {
             try await checkVolumes(of: cluster, in: repository, context)
         }
@@ -87,7 +91,9 @@ struct DeleteInstanceCommand: ContextCommand {
             context.console.note("warning: \(warning)")
         }
         context.console.line(host.resetAdvice)
-        if let advice = TokenAdvice.revoking(host.name, of: cluster, store: repository.store.url) {
+        if hadToken {
+            context.console.line("Its token for the state store is revoked.")
+        } else if let advice = TokenAdvice.revoking(host.name, of: cluster, store: repository.store.url) {
             context.console.line(advice)
         }
     }

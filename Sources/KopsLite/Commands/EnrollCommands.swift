@@ -31,6 +31,7 @@ struct HostOptions: ParsableArguments {
         )
         var enrollment = try Enrollment(of: login, into: instanceGroup, of: cluster, in: repository, context.world)
         enrollment.machine = machine
+        enrollment.note = { [console = context.console] in console.note($0) }
         enrollment.credentials = try credentials.map(context.readFile)
         enrollment.etcdVolumes = try Self.volumes(in: etcdVolume)
         return enrollment

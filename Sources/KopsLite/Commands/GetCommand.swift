@@ -41,7 +41,11 @@ struct GetClusters: ContextCommand {
         var printer = try shape.printer(for: output, in: context)
         let repository = try state.repository(in: context)
         let all = try await repository.names()
-        guard !all.isEmpty || shape.list else { throw repository.noClusters() }
+        if all.isEmpty, !shape.list {
+            // A store from which the cluster has moved says where it is.
+            if let name = names.first, DNSName.isClusterName(name) { _ = try await repository.cluster(name) }
+            throw repository.noClusters()
+        }
         let chosen = nameOption.name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
         let names = names.isEmpty && !chosen.isEmpty ? [chosen] : names
         var clusters: [Cluster] = []

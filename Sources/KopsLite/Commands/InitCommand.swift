@@ -29,11 +29,31 @@ struct InitCommand: ContextCommand {
     var ignore: [String] = []
     @Option(help: "How long to wait for the cluster to become ready once the machine is set up; defaults to 10m.")
     var wait: DurationArgument?
+    @Flag(help: "Also serve claims, LoadBalancers and Ingresses; the API then has the port 6443.")
+    var withAddons = false
+    @Option(help: "Recover the machine from a file of etcd export, or from the URL that was its backupStore.")
+    var from: String?
+    @Option(help: "With --from: the cluster's keyring or its recovery keyring, of which this machine keeps a copy.")
+    var keyring: String?
+    @Flag(help: "With --from: go on although changes are undone, or the source has a distrusted key.")
+    var acceptDifferences = false
     @OptionGroup var software: SoftwareOptions
     @OptionGroup var fields: FieldOptions
     @OptionGroup var digests: DigestOption
 
+    /// The fields that `--with-addons` stands for.
+    private static let addonFields = [
+        "localPathProvisioner.enabled=true", "nodeLoadBalancer.enabled=true", "traefik.enabled=true",
+        "kubeAPIServer.securePort=6443",
+    ]
+
     func validate() throws {
+        if from == nil, keyring != nil || acceptDifferences {
+            throw ValidationError("--keyring and --accept-differences require --from")
+        }
+        if from != nil, try withAddons || !fields.edits().isEmpty {
+            throw ValidationError("--from recovers the spec as it was, so change that afterwards")
+        }
         if let clusterName, !DNSName.isClusterName(clusterName) {
             throw ValidationError(ClusterCheck.badName(clusterName, at: SpecPath()).description)
         }
@@ -44,36 +64,62 @@ struct InitCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let host = try await LocalHost(in: context.world)
-        let state = try StateOption.parse(["--state", LocalStore.url])
+        let state = try StateOption.parse(["--state", OwnCluster.store(in: context) ?? LocalStore.url])
         let repository = try state.repository(in: context)
         let name: String
         if let joined = OwnCluster.name(in: context) {
+            if from != nil { throw InitRecovery.occupied(by: joined) }
             name = joined
             try accept(existing: name, context.console)
             try await host.startNodeup()
+        } else if let from {
+            let recovered = try await InitRecovery(command: self, source: from, host: host, context: context).run(
+                state: state
+            )
+            name = recovered.cluster
+            try await enrollment(
+                of: recovered.node,
+                at: recovered.address,
+                into: name,
+                in: state.repository(in: context),
+                context
+            )
+            .join(ignoring: ignore, progress: context.console.line)
         } else {
             name = try await setUp(host, with: state, in: repository, context)
         }
-        if let other = context.world.environment["KOPS_STATE_STORE"], other != LocalStore.url {
+        if let other = context.world.environment["KOPS_STATE_STORE"], other != repository.store.url {
             context.console.note("warning: KOPS_STATE_STORE names another store; unset it to work on this cluster")
         }
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
+        // Workers that know another address cannot return before they are enrolled again.
+        let awaitsWorkers = try await ServerRecord(in: repository.store) != nil || from == nil
         let report = try await ValidationReport.validating(
             cluster,
             in: repository,
             world: context.world,
             wait: wait?.duration ?? .seconds(600),
             interval: .seconds(1),
+            maxUnreadyNodes: awaitsWorkers ? 0 : cluster.hosts.count,
             note: context.console.note
         )
         guard report.isValid else {
             try report.print(for: cluster, format: .table, to: context.console)
             throw CommandFailure("\(name) is not ready", remedy: "run this command again to go on waiting", exitCode: 2)
         }
-        for warning in report.warnings { context.console.note("warning: \(warning.message)") }
+        for warning in report.warnings {
+            context.console.note("warning: \(warning.kind) \(warning.name): \(warning.message)")
+        }
         context.console.line("Your cluster \(name) is ready, and nothing is left to do. As root:")
         context.console.line(" * use it: kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes")
         context.console.line(" * try real traffic: kopslite validate cluster \(name) --deep")
+        context.console.line(" * add a worker: kopslite toolbox enroll \(name) --instance-group nodes --host ADDRESS")
+        guard !cluster.cluster.spec.hasNodeBalancer else { return }
+        let settings = Self.addonFields.dropLast().map { "spec.\($0)" }.joined(separator: " ")
+        context.console.note(
+            "Claims, LoadBalancers and Ingresses stay pending without init --with-addons. To add them now: kopslite set"
+                + " cluster \(name) \(settings), and then kopslite update cluster \(name) --yes"
+        )
     }
 
     /// Declares, publishes and joins, as far as that has not happened; returns the cluster's name.
@@ -83,7 +129,6 @@ struct InitCommand: ContextCommand {
         in repository: ClusterRepository,
         _ context: CommandContext
     ) async throws -> String {
-        try await host.preflight(ignoring: ignore)
         let (own, network) = try await host.address(chosen: address)
         let hostName = try await host.name()
         let node = machine ?? hostName
@@ -95,10 +140,16 @@ struct InitCommand: ContextCommand {
         let existing: String? = isMissing ? nil : try await repository.names().first
         let name = existing ?? clusterName ?? "\(node).kopslite.local"
         if existing != nil {
+            try await host.preflight(ignoring: ignore, apiPort: repository.existing(name).spec.apiPort)
             try accept(existing: name, context.console)
         } else {
             let declaration = try declaration(of: name, in: network, context)
             // Whatever would stop a later step stops this one, before anything is written.
+            try await host.preflight(
+                ignoring: ignore,
+                apiPort: declaration.cluster?.spec.apiPort ?? ClusterSpec.standardAPIPort
+            )
+            if withAddons { try await refuseWebServer(context) }
             let rehearsal = ClusterRepository(store: MemoryStore(url: LocalStore.url), providers: .supported)
             _ = try await declaration.create(in: rehearsal.store, now: context.world.now)
             try await enrollment(of: node, at: own, into: name, in: rehearsal, context).requirePlace()
@@ -112,14 +163,21 @@ struct InitCommand: ContextCommand {
         context.console.line("Making \(node), at \(own), the cluster \(name).")
         var request = try await request(for: name, in: repository)
         try await context.declareFoundSettings(in: &request)
-        // The update's suggestions are the steps that follow here; its warnings still reach standard error.
-        var quiet = context
-        quiet.console.rawOutput = { _ in }
-        try await quiet.update(request, isConfirmed: true)
+        try await context.withoutOutput.update(request, isConfirmed: true)
         try await enrollment(of: node, at: own, into: name, in: repository, context).join(ignoring: ignore) {
             context.console.line($0)
         }
         return name
+    }
+
+    private func refuseWebServer(_ context: CommandContext) async throws {
+        for port in [80, 443]
+        where try await RootShell(in: context.world).listens(on: port) && !ignore.contains("ports-in-use") {
+            throw CommandFailure(
+                "another program uses the TCP port \(port), which the Ingress needs",
+                remedy: "stop what ss -tlnp shows for it, or leave out --with-addons"
+            )
+        }
     }
 
     /// Goes on with the cluster of an earlier run, unless another one is asked for.
@@ -127,7 +185,7 @@ struct InitCommand: ContextCommand {
         if let clusterName, clusterName != name {
             throw CommandFailure(
                 "this machine already has the cluster \(name), in \(LocalStore.url)",
-                remedy: "leave out the name to go on with it; the guide for bare metal says how to start over"
+                remedy: "leave out the name to go on with it; to start over, run kopslite reset"
             )
         }
         console.note(
@@ -143,7 +201,8 @@ struct InitCommand: ContextCommand {
         draft.nodeCount = 0
         draft.chosenNetwork = network
         try software.apply(to: &draft, mirror: context.world.environment["KOPSLITE_RELEASES"])
-        let edits = try [FieldEdit(setting: "spec.allowSchedulingOnControlPlanes=true")] + fields.edits()
+        let own = ["allowSchedulingOnControlPlanes=true"] + (withAddons ? Self.addonFields : [])
+        let edits = try own.map { try FieldEdit(setting: "spec.\($0)") } + fields.edits()
         func edited(_ draft: ClusterDraft) throws -> Cluster {
             try Cluster(document: FieldEdit.apply(edits, to: .cluster(draft.cluster)).document)
         }
@@ -183,7 +242,7 @@ struct InitCommand: ContextCommand {
         return request
     }
 
-    private func enrollment(
+    func enrollment(
         of node: String,
         at address: String,
         into name: String,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Clouds
 import ClusterAPI
 import ClusterOperations
 import ClusterState
@@ -60,11 +61,11 @@ struct RecoverClusterCommand: PlanningCommand {
         recovery.copyTimeout = wait?.duration ?? recovery.copyTimeout
         recovery.dropsBackupStores = withoutBackupStore
         let plan = try await recovery.plan(from: InputFile.expanded(from), backup: backup, note: console.note)
-        for line in summary(of: plan, in: repository, now: context.world.now) + [""] { console.line(line) }
-        if yes, !plan.differences.isEmpty, !acceptDifferences {
-            throw CommandFailure(
-                "nothing was written, because the plan names differences, or the machines may be ahead of the backup",
-                remedy: "read the lines above, and add --accept-differences"
+        for line in plan.summary(in: repository.store.url, now: context.world.now) + [""] { console.line(line) }
+        if yes { try plan.refuseDifferences(unless: acceptDifferences) }
+        if try await repository.keyringPlace(of: name).existingWithoutCluster().isRecovering {
+            console.line(
+                "With the recovery keyring, machines stop trusting the signing key of the keyring that is lost.\n"
             )
         }
         guard plan.newerKeysets.isEmpty else { return try await stopBeforeUpdate(recovery, plan, of: name, console) }
@@ -93,6 +94,14 @@ struct RecoverClusterCommand: PlanningCommand {
                 details: ["the store is recovered; \(Self.publication(of: name))"]
             )
         }
+        if let keyring = state.keyring {
+            console.line(" * give these commands the keyring too: export KOPSLITE_KEYRING=\(keyring.shellQuoted)")
+        }
+        if !plan.restores, plan.survivors == nil, plan.backup != nil {
+            console.line(
+                " * if the control planes are lost: enroll new ones, and then run kopslite etcd restore \(name)"
+            )
+        }
         if try await repository.keyringPlace(of: name).existing().isRecovering {
             console.line(
                 " * make a new keyring from the recovery keyring: kopslite create keypair signing --name \(name) --force"
@@ -101,10 +110,8 @@ struct RecoverClusterCommand: PlanningCommand {
     }
 
     private func request(for name: String, in repository: ClusterRepository) async throws -> UpdateRequest {
-        var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        var request = try await UpdateRequest(recovering: name, in: repository)
         request.leavesMachines = scope.leavesMachines
-        request.acceptsRollback = true
-        request.isRecovery = true
         digests.apply(to: &request)
         return request
     }
@@ -133,20 +140,30 @@ struct RecoverClusterCommand: PlanningCommand {
             ]
         )
     }
+}
 
-    private func summary(of plan: ClusterRecovery.Plan, in repository: ClusterRepository, now: Date) -> [String] {
-        let age = Age.text(now.timeIntervalSince(plan.saved))
+extension ClusterRecovery.Plan {
+    func refuseDifferences(unless isAccepted: Bool) throws {
+        guard !differences.isEmpty, !isAccepted else { return }
+        throw CommandFailure(
+            "nothing was written, because the plan names differences, or the machines may be ahead of the backup",
+            remedy: "read the lines above, and add --accept-differences"
+        )
+    }
+
+    func summary(in store: String, now: Date) -> [String] {
+        let age = Age.text(now.timeIntervalSince(saved))
         var lines = [
-            "\(repository.store.url.prefix { $0 != "?" }) gets generation \(plan.generation) with its specs and keys, saved \(age) ago."
+            "\(store.prefix { $0 != "?" }) gets generation \(generation) with its specs and keys, saved \(age) ago."
         ]
-        if let survivors = plan.survivors {
+        if let survivors {
             lines.append("The cluster still has \(survivors), so etcd keeps its data and no backup is restored.")
         }
-        if let backup = plan.backup {
+        if let backup {
             let taken = "backup \(backup.name), taken \(Age.text(now.timeIntervalSince(backup.name.taken))) ago"
             let restore = "kopslite etcd restore \(backup.source.clusterName)"
             lines.append(
-                plan.restores
+                restores
                     ? "No control plane or volume is left, so etcd starts from \(taken). Later changes are lost."
                     : "No control plane runs, so \(taken), is imported. If etcd's data turns out to be lost: \(restore)"
             )
@@ -158,11 +175,11 @@ struct RecoverClusterCommand: PlanningCommand {
                 )
             }
         }
-        for url in plan.secondStores where plan.survivors == nil {
+        for url in secondStores where survivors == nil {
             lines.append(
                 "Backups will be copied to \(url). If the original still does that, add --without-backup-store."
             )
         }
-        return lines + plan.differences
+        return lines + differences
     }
 }

@@ -11,7 +11,8 @@ struct Root: ParsableCommand {
         discussion: Trace.help,
         version: Release.version,
         subcommands: [
-            CreateCommand.self, InitCommand.self, EditCommand.self, SetCommand.self, UnsetCommand.self,
+            CreateCommand.self, InitCommand.self, ResetCommand.self, EditCommand.self, SetCommand.self,
+            UnsetCommand.self,
             ReplaceCommand.self,
             GetCommand.self, ExplainCommand.self, UpdateCommand.self, RollingUpdateCommand.self, ReconcileCommand.self,
             UpgradeCommand.self, PreflightCommand.self,
@@ -20,7 +21,8 @@ struct Root: ParsableCommand {
             DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,
             ImportCommand.self, AdoptCommand.self, RecoverCommand.self,
             ValidateCommand.self, WatchCommand.self, ExportCommand.self,
-            DeleteCommand.self, EtcdCommand.self, ToolboxCommand.self, HelpersCommand.self, VersionCommand.self,
+            DeleteCommand.self, EtcdCommand.self, ToolboxCommand.self, HelpersCommand.self, CompletionCommand.self,
+            VersionCommand.self,
         ]
     )
 }
@@ -50,11 +52,18 @@ struct Runner: Sendable {
             if invocation.path.first != "helpers" {
                 for line in FeatureFlags(in: context).warnings { context.console.note("warning: \(line)") }
             }
-            let arguments = ProviderOptions.expanding(invocation.arguments, environment: context.world.environment)
+            let environment = context.world.environment
+            let arguments = ProviderOptions.expanding(
+                CompletionCommand.replacingOption(in: invocation.arguments, environment: environment),
+                environment: environment
+            )
             let unknown = Spelling.unknownCommand(in: arguments, of: Root.self as any ParsableCommand.Type) {
                 ([$0._commandName] + $0.configuration.aliases, $0.configuration.subcommands)
             }
-            if let unknown { throw CommandFailure(unknown.message, remedy: unknown.remedy) }
+            if let unknown {
+                throw CommandFailure(unknown.message, remedy: CommandHints.remedy(for: arguments) ?? unknown.remedy)
+            }
+            try CommandHints.refuseMissingNoun(in: arguments)
             var command = try parse(arguments)
             for line in IdleOptions(in: invocation, typed: typed, dialect: context.dialect).warnings {
                 context.console.note("warning: \(line)")
@@ -105,7 +114,7 @@ struct Runner: Sendable {
             return text
         }
         let end = text.last == "." ? text.dropLast() : text[...]
-        return "\(end); see \(hint[hint.index(after: open)..<close])"
+        return "\(end)\(end.last == "?" ? " See" : "; see") \(hint[hint.index(after: open)..<close])"
     }
 
     private func complain(_ line: String) { context.console.note("error: \(line)") }

@@ -33,7 +33,7 @@ struct SoftwareOptions: ParsableArguments {
     var networking: String?
     @Option(
         name: .customLong("preload-image"),
-        help: "An image from the file repository to load on every worker at boot; may be repeated."
+        help: "An image from the file repository to load at boot on every machine that runs pods; may be repeated."
     )
     var preloadImages: [String] = []
     @Option(help: "The image of busybox that validate --deep uses for this cluster, if not the stock one.")

@@ -12,6 +12,7 @@ struct ToolboxCommand: ParsableCommand {
         subcommands: [
             ToolboxStop.self, ToolboxStart.self, ToolboxExec.self, ToolboxConsole.self, ToolboxPolicy.self,
             ToolboxReaderKey.self, ToolboxMachineKey.self, ToolboxBootConfig.self, ToolboxMoveKeyring.self,
+            ToolboxMoveStore.self,
             ToolboxEnroll.self, ToolboxDump.self, ToolboxStore.self, ToolboxMonitoring.self, ToolboxTemplate.self,
         ]
     )
@@ -109,6 +110,17 @@ struct ToolboxExec: ContextCommand {
     func run(in context: CommandContext) async throws {
         guard !program.isEmpty else { throw CommandFailure("no command given", remedy: "put it after --") }
         let (cloud, cluster) = try await argument.find(in: context)
+        if context.console.isTerminal,
+            let line = try await (cloud as? any ForegroundExecution)?.commandLine(
+                running: program,
+                in: argument.machine,
+                of: cluster
+            )
+        {
+            let status = try await Program.run(line, [:])
+            guard status != 0 else { return }
+            throw CommandFailure(reasons: [], exitCode: Int32(status))
+        }
         let end = try await cloud.execute(program, in: argument.machine, of: cluster)
         context.console.relay(end.standardOutput, errors: end.standardError)
         if end.status != 0 { throw CommandFailure(reasons: [], exitCode: Int32(end.status)) }

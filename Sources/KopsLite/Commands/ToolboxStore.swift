@@ -10,7 +10,7 @@ struct ToolboxStore: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "store",
         abstract: "Serve a directory of this machine as an https:// state store, behind a web server.",
-        subcommands: [Serve.self, Grant.self, Revoke.self]
+        subcommands: [ToolboxStoreSetup.self, Serve.self, Grant.self, Revoke.self]
     )
 
     struct DirectoryOption: ParsableArguments {

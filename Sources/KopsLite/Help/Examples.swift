@@ -15,7 +15,13 @@ extension Root {
         create secret dockerconfig -f config.json --name demo.example.com
         create sshpublickey demo.example.com -i ~/.ssh/id_ed25519.pub
         init
-        init lab.example.com --address 192.168.1.11
+        init lab.example.com --address 192.168.1.11 --with-addons
+        init --from backup --keyring keyring.json
+        reset --yes
+        toolbox store setup --host 192.168.1.5 --ssh-user admin
+        toolbox move-store lab.example.com --to https://192.168.1.5:3980 --yes
+        helpers complete -- get cl
+        completion bash
         edit cluster demo.example.com
         edit instancegroup nodes --name demo.example.com --set spec.maxSize=5
         set cluster demo.example.com spec.kubelet.maxPods=50

@@ -10,14 +10,13 @@ extension CommandTable {
           --alsologtostderrthreshold= --legacy_stderr_threshold_behavior ~ only -v chooses what is logged
           old --logtostderr --alsologtostderr --stderrthreshold= --vmodule= --log_backtrace_at= --one_output ~ only -v chooses what is logged
           old --log_dir= --log_file= --log_file_max_size= --add_dir_header --skip_headers --skip_log_headers ~ messages go to standard error
-        completion bash > --generate-completion-script bash
+        completion bash
           --no-descriptions = the completions for bash have none
-        completion fish > --generate-completion-script fish
+        completion fish
           --no-descriptions ~ the completions always have descriptions
-        completion zsh > --generate-completion-script zsh
+        completion zsh
           --no-descriptions ~ the completions always have descriptions
         completion powershell ! use the completions for bash, fish or zsh
-        completion ! name the shell, as in kopslite completion bash
         create
           -f,--filename=
         create cluster

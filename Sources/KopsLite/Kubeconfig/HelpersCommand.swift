@@ -8,7 +8,7 @@ struct HelpersCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "helpers",
         abstract: "Commands that other programs run.",
-        subcommands: [KubectlAuthCommand.self]
+        subcommands: [KubectlAuthCommand.self, CompleteCommand.self]
     )
 }
 

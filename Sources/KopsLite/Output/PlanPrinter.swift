@@ -40,6 +40,7 @@ struct PlanPrinter {
         guard console.isTerminal else { return }
         let isShortened = isFull == false && plan.abridgedText != plan.text
         console.line(PlanSummary.objects(in: plan) + (isShortened ? " --full shows every detail." : ""))
+        if let software = PlanSummary.software(in: plan, of: cluster) { console.line(software) }
         if let rollout { console.line(PlanSummary(of: plan, rollout, for: cluster).machines) }
         console.line()
     }

@@ -66,7 +66,9 @@ struct UpdateReport {
         guard isConfirmed else {
             for line in plan.acceptedDigests { console.note("warning: \(line)") }
             try await show(plan)
-            return console.line("Must specify --yes to apply changes")
+            // A recovery names its own options.
+            if !update.request.isRecovery { console.line("Must specify --yes to apply changes") }
+            return
         }
         if console.isTerminal { try await showBeforeApplying(plan) }
         let console = console

@@ -17,14 +17,21 @@ struct PreflightCommand: AsyncParsableCommand {
 
     @Flag(help: "Check what a control plane needs, which is more than a worker does.")
     var controlPlane = false
+    @Option(help: "With --control-plane: the TCP port that the API server needs.")
+    var apiPort = 443
     @OptionGroup var ignored: IgnoreOption
 
     func run() async throws {
         try Nodeup.requireRoot()
         let node = LiveNode()
         try await JoinRun.refuseMember(node)
-        try await MachinePreflight(node: node, runner: SubprocessRunner(), role: controlPlane ? .controlPlane : .node)
-            .findings().require(ignoring: ignored.codes, show: Console.print)
+        try await MachinePreflight(
+            node: node,
+            runner: SubprocessRunner(),
+            role: controlPlane ? .controlPlane : .node,
+            apiPort: apiPort
+        )
+        .findings().require(ignoring: ignored.codes, show: Console.print)
         Console.print("This machine can become a node.")
     }
 }

@@ -36,7 +36,7 @@ struct JoinRun {
             return try await boot.configuration(in: store, after: nil, now: now).config
         }
         _ = try await ImageCheck(node: node).admit(to: config)
-        let preflight = MachinePreflight(node: node, runner: runner, role: config.role)
+        let preflight = MachinePreflight(node: node, runner: runner, role: config.role, apiPort: config.network.apiPort)
         return try await preflight.findings() + preflight.findings(for: config, volumes: document.volumes, in: store)
     }
 

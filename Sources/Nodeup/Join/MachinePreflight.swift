@@ -11,6 +11,7 @@ struct MachinePreflight {
     let node: any NodeReader
     let runner: any CommandRunner
     let role: InstanceRole
+    var apiPort = 443
 
     func findings() async throws -> [Finding] {
         let facts = try await NodeFactsProbe.observe(node)
@@ -119,7 +120,7 @@ struct MachinePreflight {
     }
 
     /// The TCP ports that other machines connect to.
-    private var publicPorts: [Int] { role == .controlPlane ? [443, 2379, 2380, 2382, 2383, 10250] : [10250] }
+    private var publicPorts: [Int] { role == .controlPlane ? [apiPort, 2379, 2380, 2382, 2383, 10250] : [10250] }
 
     private func ports() async -> Finding? {
         let needed = publicPorts + [10248, 10249, 10256] + (role == .controlPlane ? [10257, 10259] : [])

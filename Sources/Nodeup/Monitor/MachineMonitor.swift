@@ -22,6 +22,8 @@ struct MachineMonitor {
     private var inputs: NodeInputs?
     private var nextReading = Duration.zero
     private var rebootFailures = 0
+    private var ports = PortListing()
+    private var portFailures = 0
 
     init(
         node: any NodeWriter,
@@ -58,6 +60,7 @@ struct MachineMonitor {
             if rebootFailures == 5 { log("cannot look after a reboot: \(error)") }
         }
         await file.write(health.samples(of: inputs, at: now))
+        if inputs.config.hasNodeBalancer == true { await listPorts(inputs, elapsed: elapsed) }
         // Nothing is known yet that would be better than what the Node says.
         guard health.lastRun != nil || health.problem != nil else { return }
         var writer = writer ?? ConditionWriter(of: inputs.boot.instance)
@@ -69,6 +72,18 @@ struct MachineMonitor {
             if writer.failures == 5 { log("the Node's conditions are not renewed: \(error)") }
         }
         self.writer = writer
+    }
+
+    private mutating func listPorts(_ inputs: NodeInputs, elapsed: Duration) async {
+        do {
+            try await ports.keep(of: inputs.boot.instance, on: node, elapsed: elapsed) { [client] in
+                try await client(inputs)
+            }
+            portFailures = 0
+        } catch {
+            portFailures += 1
+            if portFailures == 5 { log("the Node's list of ports is not renewed: \(error)") }
+        }
     }
 
     /// Has the machine rebooted if its Node is cordoned and says so.

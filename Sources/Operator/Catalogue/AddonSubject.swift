@@ -48,7 +48,8 @@ struct AddonSubject {
         let facts: JSONValue = [
             "name": .string(cluster.metadata.name), "minor": .int(kubernetes.minor), "replicas": .int(replicas),
             "subnets": .int(cluster.spec.subnets.count), "kubeProxy": .bool(!cluster.spec.omitsKubeProxy),
-            "tolerations": tolerations(besides: []),
+            "tolerations": tolerations(besides: []), "apiPort": .int(cluster.spec.apiPort),
+            "hasNodeBalancer": .bool(cluster.spec.hasNodeBalancer),
         ]
         let others = JSONValue.object(addons.reduce(into: [:]) { $0[$1] = true })
         return ["spec": spec, "cloud": cloud, "cluster": facts, "addons": others, "scaling": scaling]

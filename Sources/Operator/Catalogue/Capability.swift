@@ -15,6 +15,7 @@ extension Catalogue {
         keepsDefault: (String) -> Bool
     ) -> String? {
         let spec = cluster.cluster.spec
+        if capability == .loadBalancers, spec.hasNodeBalancer { return "protokube" }
         return entries(with: capability, for: cluster).first {
             $0.isChosen(in: spec.document, spec.override(of: $0.name)) ?? ($0.isDefault && keepsDefault($0.name))
         }?.name
@@ -22,9 +23,11 @@ extension Catalogue {
 
     /// The fields with which a running cluster could get a capability.
     package func fields(for capability: Capability, in cluster: ResolvedCluster) -> [String] {
-        entries(with: capability, for: cluster).filter { !$0.isPodNetwork }.map {
-            "spec.\($0.field)\($0.defaults["enabled"] == nil ? "" : ".enabled")"
-        }
+        let isOwn = capability == .loadBalancers && cluster.facts.launching == .byEnrollment
+        return (isOwn ? ["spec.nodeLoadBalancer.enabled"] : [])
+            + entries(with: capability, for: cluster).filter { !$0.isPodNetwork }.map {
+                "spec.\($0.field)\($0.defaults["enabled"] == nil ? "" : ".enabled")"
+            }
     }
 
     /// Whether an add-on has a capability with its default settings.

@@ -33,6 +33,6 @@ extension Catalogue {
         PackageResources.openstack_cloud_controller_yaml,
         PackageResources.vsphere_cloud_controller_yaml,
         PackageResources.vsphere_csi_driver_yaml,
-
+        PackageResources.traefik_yaml,
     ]
 }

@@ -9,7 +9,10 @@ extension PlanEntry {
     package var abridged: PlanEntry {
         var entry = self
         guard action == .create else {
-            entry.changes = changes.flatMap { Abridgement.changes(for: $0, isOwn: false) }
+            // The cause comes before what follows from it.
+            let ordered =
+                changes.filter { $0.field.hasPrefix("spec/") } + changes.filter { !$0.field.hasPrefix("spec/") }
+            entry.changes = ordered.flatMap { Abridgement.changes(for: $0, isOwn: false) }
             return entry
         }
         entry.changes = []
@@ -63,8 +66,15 @@ private enum Abridgement {
         return value != .omitted
     }
 
+    private static func isURL(_ change: Change) -> Bool {
+        guard case .text(let value)? = change.to ?? change.from else { return false }
+        return value.contains("://")
+    }
+
     private static func limited(_ changes: [Change], counting isCounted: (Change) -> Bool) -> [Change] {
-        let surplus = Set(changes.indices.filter { isCounted(changes[$0]) }.dropFirst(limit))
+        let counted = changes.indices.filter { isCounted(changes[$0]) }
+        // With another repository, every file has another URL.
+        let surplus = Set(counted.dropFirst(limit)).union(counted.filter { isURL(changes[$0]) }.dropFirst(1))
         guard surplus.count > 1 else { return changes }
         let kept: [Change] = changes.indices.filter { !surplus.contains($0) }.map { changes[$0] }
         return kept + [Change("~", "and \(surplus.count) more values")]

@@ -2,6 +2,7 @@
 import Core
 import Eviction
 import KubeAPI
+import NodeAPI
 import NodeBuilders
 import Turns
 
@@ -11,13 +12,16 @@ struct ClusterWatches: Sendable {
     /// The requests for kubelets' serving certificates that have not been decided.
     let requests: WatchedObjects
     let dnsPods: WatchedObjects
+    /// The LoadBalancers, and the pods that take ports of their nodes; only a node balancer asks for them.
+    let services: WatchedObjects
+    let hostPortPods: WatchedObjects
     let routes: RoutePublisher
 
     private static let conditions: FieldMask = ["type": .all, "status": .all]
     private static let annotations = FieldMask(
         members: Dictionary(
             uniqueKeysWithValues: ([NodeMarking.annotation, InstancesStep.idAnnotation, NodeAnnotation.reboot]
-                + [DrainRecord.annotation] + TrialNode.annotations).map { ($0, .all) }
+                + [DrainRecord.annotation, ListeningPorts.annotation] + TrialNode.annotations).map { ($0, .all) }
         )
     )
     private static let nodeFields: FieldMask = [
@@ -49,6 +53,22 @@ struct ClusterWatches: Sendable {
                 client: client
             )
         )
+        services = WatchedObjects(
+            Informer(
+                "/api/v1/services",
+                fields: BalancedService.fields,
+                keeps: { BalancedService(object: $0).matters },
+                client: client
+            )
+        )
+        hostPortPods = WatchedObjects(
+            Informer(
+                "/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed",
+                fields: ["metadata": ["namespace": .all], "spec": ["nodeName": .all, "containers": ["ports": .all]]],
+                keeps: { !NodeBalancerStep.hostPorts(of: $0).isEmpty },
+                client: client
+            )
+        )
         routes = RoutePublisher(nodes: nodes, client: client)
     }
 
@@ -58,6 +78,8 @@ struct ClusterWatches: Sendable {
             group.addTask { await nodes.run(on: clock) { routes.wake() } }
             group.addTask { await requests.run(on: clock) { pipeline.wake(ServingCertificatesStep.name) } }
             group.addTask { await dnsPods.run(on: clock) }
+            group.addTask { await services.run(on: clock) { pipeline.wake(NodeBalancerStep.name) } }
+            group.addTask { await hostPortPods.run(on: clock) }
             group.addTask { await routes.run(on: clock) }
         }
     }

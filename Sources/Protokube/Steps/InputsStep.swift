@@ -16,6 +16,7 @@ struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
     /// What carries the API servers' addresses besides the store.
     var carriers: [String]
     var awaitsSnapshot: Bool
+    var isEnrolled: Bool
 
     init(_ config: NodeConfig) {
         etcdClusters = config.controlPlane?.etcdClusters.map(\.name) ?? []
@@ -23,6 +24,7 @@ struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
         terminationQueue = config.controlPlane?.terminationQueue
         termination = config.controlPlane?.termination
         awaitsSnapshot = config.controlPlane?.awaitsSnapshot == true
+        isEnrolled = config.facts.launching == .byEnrollment
         carriers = (config.usesGossip == true ? ["gossip"] : []) + (config.controlPlane?.names == nil ? [] : ["DNS"])
     }
 

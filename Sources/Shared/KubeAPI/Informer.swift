@@ -9,7 +9,7 @@ import Synchronization
 package final class Informer: Sendable {
     /// The collection at one time.
     package struct Snapshot: Sendable {
-        /// The objects by name, with the informer's fields.
+        /// The objects by name, or by `namespace/name` if they are of several namespaces, with the informer's fields.
         package var objects: [String: JSONValue] = [:]
         /// The resource version up to which all changes are included.
         package var version = ""
@@ -53,7 +53,7 @@ package final class Informer: Sendable {
     package func list() async throws -> Snapshot {
         var snapshot = Snapshot()
         snapshot.version = try await client().list(path, fields: fields) { object in
-            if keeps(object), let name = object["metadata"]?["name"]?.string { snapshot.objects[name] = object }
+            if keeps(object), let key = key(of: object) { snapshot.objects[key] = object }
         }
         return snapshot
     }
@@ -90,6 +90,15 @@ package final class Informer: Sendable {
         }
     }
 
+    /// Names are unique only within a namespace.
+    private func key(of object: JSONValue) -> String? {
+        guard let name = object["metadata"]?["name"]?.string else { return nil }
+        guard !path.contains("/namespaces/"), let namespace = object["metadata"]?["namespace"]?.string else {
+            return name
+        }
+        return "\(namespace)/\(name)"
+    }
+
     private func fill(_ changed: () -> Void) async throws {
         let snapshot = try await list()
         state.withLock { ($0.snapshot, $0.failure) = (snapshot, nil) }
@@ -124,7 +133,7 @@ package final class Informer: Sendable {
     }
 
     private func update(from object: JSONValue, keeping: Bool) -> Bool {
-        let name = object["metadata"]?["name"]?.string ?? ""
+        let name = key(of: object) ?? ""
         let version = object["metadata"]?["resourceVersion"]
         return state.withLock { state in
             if let text = version?.string { state.snapshot?.version = text }

@@ -33,6 +33,7 @@ public import NodeAPI
 /// <cluster>/etcd/<main|events>/backups/<name>/meta.json                     written last: completes the backup
 /// <cluster>/etcd/<main|events>/backups/<name>/proof.json                    the result of a trial restore
 /// <cluster>/etcd/recovery/backups/<generation>-<time>                       the specs and keys, sealed to the operators
+/// <cluster>/private/admin/tokens/<machine>.json                             the digest of its token for a served store
 /// <cluster>/etcd/recovery/receipt.json                                      names the copy that an operator has written
 /// ```
 ///
@@ -168,6 +169,10 @@ public struct ClusterLayout: Sendable, Equatable {
     }
     /// The sealed copies of the specs and keys, where control planes may read, write and delete large objects.
     package func recoveryCopies() throws(StoreError) -> StoreKey { try backups(of: "recovery") }
+    /// The digest of a machine's token for a store that kopslite has set up.
+    package func token(of machine: String) throws(StoreError) -> StoreKey {
+        try key("private", "admin", "tokens", "\(machine).json")
+    }
     /// The ``RecoveryReceipt``.
     package func recoveryReceipt() throws(StoreError) -> StoreKey { try key("etcd", "recovery", "receipt.json") }
     /// One of the recovery copies; see ``RecoveryMirror`` for those in a second store.

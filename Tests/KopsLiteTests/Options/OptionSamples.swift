@@ -229,6 +229,9 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --filename=none !
         init
           --address --machine --etcd-volume --ignore --wait > InitTests
+          --with-addons > Tests/e2e/cases/198-small-site/run
+          --from --keyring > Tests/e2e/cases/198-one-machine/run
+          --accept-differences as recover cluster
           --kubernetes-version --etcd-version --file-repository --container-runtime --bootstrapper --networking as create cluster
           --preload-image --deep-image --channel --authorization --set --unset as create cluster
           --accept-new-digests --expect-digests=a request
@@ -257,6 +260,8 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --force --force-conflicts > GitTests changesOfOthersAreKeptAndConflictsRefused
         replace -f odd.yaml
           --validate=warn
+        reset
+          --yes > Tests/e2e/cases/198-one-machine/run
         revert 1
           --yes
           --target=store --accept-rollback --allow-downgrade request
@@ -307,6 +312,11 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --cluster=a.b !
           --all > ServedStoreTests revokingAllFailsForAWrongNameOrDirectory
           --directory=bogus !
+        toolbox move-store
+          --to --script --yes > StoreMoveTests
+        toolbox store setup
+          --host --ssh-user > Tests/e2e/cases/198-growing-site/run
+          --ssh-port --address --port --holder > StoreSetupTests
         toolbox store serve
           --directory > Tests/e2e/metal
         toolbox template

@@ -132,6 +132,7 @@ enum ChangeSamples {
         "cloudRegistries": config { $0.cloudRegistries = ["*.example.com"] },
         "timeServers": config { $0.timeServers = [] },
         "updatePolicy": config { $0.updatePolicy = .external },
+        "hasNodeBalancer": config { $0.hasNodeBalancer = true },
         "hasNodeDefaults": config { $0.hasNodeDefaults = true },
         "nodeup": config { $0.nodeup = ["amd64": other] },
         "maxUnavailable": config { $0.maxUnavailable = "2" },

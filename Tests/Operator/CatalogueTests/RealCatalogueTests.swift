@@ -83,6 +83,7 @@ struct RealCatalogueTests {
         ("kube-network-policies", "local", "networkPolicies: {enabled: true, failOpen: false}"),
         ("metallb", "local", "metalLB: {addresses: [192.0.2.10-192.0.2.20]}"),
         ("local-path-provisioner", "local", "localPathProvisioner: {enabled: true}"),
+        ("traefik", "local", "traefik: {enabled: true}"),
         ("node-exporter", "local", "nodeExporter: {enabled: true}"),
         ("node-problem-detector", "local", "nodeProblemDetector: {enabled: true}"),
     ]

@@ -15,7 +15,7 @@ public import SystemPackage
 ///
 /// - Shape: `<root>/<cluster>/network.json`, `machines/<name>/{machine.json,rootfs,console.log,run}`,
 ///   `volumes/<name>.{img,json}`.
-public struct LocalCloud: Cloud {
+public struct LocalCloud: Cloud, ForegroundExecution {
     /// `local`.
     public let name = "local"
 
@@ -274,6 +274,20 @@ extension LocalCloud: MachineControl {
     /// - Returns: The exit status and up to 64 MiB of each output stream.
     /// - Throws: `Failure` `no-such-machine`, `machine-not-running`.
     public func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution {
+        let result = try await command(running: arguments, in: machine, of: clusterName).result()
+        return Execution(status: Int(result.code), standardOutput: result.output, standardError: result.errors)
+    }
+
+    package func commandLine(
+        running arguments: [String],
+        in machine: String,
+        of clusterName: String
+    ) throws -> [String]? {
+        let command = try command(running: arguments, in: machine, of: clusterName)
+        return [command.program] + command.arguments
+    }
+
+    private func command(running arguments: [String], in machine: String, of clusterName: String) throws -> Command {
         let host = try host(of: clusterName).reader
         let record = try host.existing(machine)
         guard let leader = host.groups.leader(of: try host.controlGroup(of: record)) else {
@@ -291,8 +305,7 @@ extension LocalCloud: MachineControl {
             "HOME=/root", "USER=root", "LC_ALL=C.UTF-8", "container=systemd-nspawn",
         ]
         let nsenter = ["nsenter", "--target", String(leader), "--all", "--wd=/proc/\(leader)/root", "--"]
-        let result = try await Command.onHost(environment + nsenter + arguments).result()
-        return Execution(status: Int(result.code), standardOutput: result.output, standardError: result.errors)
+        return Command.onHost(environment + nsenter + arguments)
     }
 
     /// The console log of a machine since its creation; empty before the first start.

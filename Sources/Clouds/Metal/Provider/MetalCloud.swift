@@ -9,7 +9,7 @@ public import StateStore
 /// Machines that operators have enrolled; their list in the store takes the place of a cloud's API.
 ///
 /// Deleting a machine only takes it off the list: `nodeup reset` cleans up the machine itself.
-public struct MetalCloud: MachineControl {
+public struct MetalCloud: MachineControl, ForegroundExecution {
     /// `metal`.
     public let name = MetalProvider().name
 
@@ -78,21 +78,36 @@ public struct MetalCloud: MachineControl {
     /// Does nothing, since the list goes with the rest of the cluster's state.
     public func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) {}
 
-    /// Takes a machine off the list, and makes its join document useless.
+    /// Takes a machine off the list, and makes its join document and its token useless.
     public func deleteMachine(_ machine: String, of clusterName: String) async throws {
         let layout = ClusterLayout(clusterName: clusterName)
         for role in InstanceRole.allCases {
             try await store.remove(layout.joinTicket(of: machine, as: role), when: .always)
+        }
+        if try await store.read(layout.token(of: machine)) != nil {
+            try await store.remove(layout.token(of: machine), when: .always)
         }
         try await list(of: clusterName).changeHosts { $0.removeAll { $0.name == machine } }
     }
 
     /// Runs a program over ssh.
     public func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution {
+        try await shell.execute(arguments, at: login(of: machine, in: clusterName), input: [])
+    }
+
+    package func commandLine(
+        running arguments: [String],
+        in machine: String,
+        of clusterName: String
+    ) async throws -> [String]? {
+        try await (shell as? DirectShell)?.commandLine(arguments, at: login(of: machine, in: clusterName))
+    }
+
+    private func login(of machine: String, in clusterName: String) async throws -> SSHLogin {
         guard let host = try await list(of: clusterName).hosts().first(where: { $0.name == machine }) else {
             throw Failure(.permanent, code: "no-such-machine", "no machine \(machine) is enrolled in \(clusterName)")
         }
-        return try await shell.execute(arguments, at: host.login, input: [])
+        return host.login
     }
 
     /// Throws, since nothing could start the machine again.

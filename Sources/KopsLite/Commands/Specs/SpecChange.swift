@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
+import StateStore
 
 /// Changes one stored spec.
 struct SpecChange {
@@ -24,7 +25,7 @@ struct SpecChange {
     /// Makes the edits; without any, opens an editor.
     func run(_ edits: [FieldEdit]) async throws {
         guard edits.isEmpty else {
-            return try await save(FieldEdit.apply(edits, to: original)) { changed in
+            return try await save(FieldEdit.apply(edits, to: original), isFromOptions: true) { changed in
                 // What an earlier release has accepted may have to be removed from one object after the other.
                 let stored = Declaration(clusterName: changed.clusterName, objects: [original])
                 try await changed.check(in: repository, tolerating: edits.allSatisfy(\.isRemoval) ? stored : nil)
@@ -38,7 +39,22 @@ struct SpecChange {
         }
     }
 
-    private func save(_ changed: APIObject, check: (Declaration) async throws -> Void) async throws {
+    /// An editor's file has its warnings with their lines instead.
+    private func warnings(of object: APIObject) -> [SpecProblem] {
+        guard case .cluster(let cluster) = object else { return [] }
+        return ClusterCheck(
+            cluster: cluster,
+            groups: [],
+            store: repository.store.url,
+            clouds: repository.providers.rules
+        ).warnings()
+    }
+
+    private func save(
+        _ changed: APIObject,
+        isFromOptions: Bool = false,
+        check: (Declaration) async throws -> Void
+    ) async throws {
         let replacement = try await Replacement(
             changing: original,
             to: changed,
@@ -48,6 +64,11 @@ struct SpecChange {
         try await check(replacement.merged)
         try await replacement.apply()
         replacement.print(to: context.console)
+        if isFromOptions {
+            for warning in warnings(of: changed) where !warnings(of: original).contains(warning) {
+                context.console.note("warning: \(warning)")
+            }
+        }
         await context.warnOfRemainingSteps(of: replacement.merged.clusterName, in: repository)
         guard replacement.outcomes.contains(where: { $0.action != .nothing }) else { return }
         context.console.line()

@@ -159,6 +159,7 @@ extension Aspect {
         Aspect("name-servers", .field(\.upstreamNameservers), .reload),
         Aspect("mounts", .field(\.mounts), .reload),
         Aspect("addon-chains", .field(\.addonChains), .reload),
+        Aspect("node-balancer", .field(\.hasNodeBalancer), .reload).shared,
         Aspect("node-defaults", .field(\.hasNodeDefaults), .reload),
         Aspect("server-names", .controlPlane(\.apiServerNames), .reload),
         Aspect("encrypts", .controlPlane(\.encryptsSecrets), .reload),

@@ -83,7 +83,7 @@ objects:
   apiVersion: v1
   kind: ConfigMap
   metadata: {name: kubernetes-services-endpoint, namespace: kube-system}
-  data: {KUBERNETES_SERVICE_HOST: "${spec.masterInternalName}", KUBERNETES_SERVICE_PORT: "443"}
+  data: {KUBERNETES_SERVICE_HOST: "${spec.masterInternalName}", KUBERNETES_SERVICE_PORT: "${cluster.apiPort | text}"}
 patches:
 - target: {kind: ConfigMap, name: calico-config}
   patch:

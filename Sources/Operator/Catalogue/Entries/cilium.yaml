@@ -158,7 +158,7 @@ values:
   ipam: {mode: "${settings.ipam}"}
   ipv4NativeRoutingCIDR: {$if: let.isNative && !let.isENI, $then: "${spec.podCIDR}"}
   k8sServiceHost: ${spec.masterInternalName}
-  k8sServicePort: 443
+  k8sServicePort: ${cluster.apiPort}
   kubeProxyReplacement: {$if: settings.enableNodePort || !cluster.kubeProxy, $then: true}
   # Load balancers ask kube-proxy's port whether a node is healthy.
   kubeProxyReplacementHealthzBindAddr: {$if: "!cluster.kubeProxy", $then: "0.0.0.0:10256"}

@@ -114,6 +114,7 @@ public struct ClusterSpec: Sendable, Equatable {
     /// `nil` if only an operator reboots machines.
     package var reboots: RebootSpec?
     package var drain: DrainSpec?
+    package var nodeLoadBalancer: NodeLoadBalancerSpec?
 
     /// Creates a specification without any field set.
     public init() {}
@@ -170,6 +171,7 @@ extension ClusterSpec: SpecObject {
         fields.field("sysctlParameters", &sysctlParameters)
         fields.field("topology", &topology)
         fields.field("hooks", &hooks)
+        fields.field("nodeLoadBalancer", &nodeLoadBalancer)
         fields.field("ntp", &ntp)
         fields.field("tasks", &tasks)
         fields.field("reboots", &reboots)

@@ -15,7 +15,7 @@ extension ClusterCheck {
             cluster.spec.containerd?.warnings(in: cluster.spec) ?? [], roomWarnings(), rules.warnings(in: self),
             clouds.addons.warnings(in: self), cluster.metadata.architectureWarnings(isOfGroup: false),
             apiWarnings(), bastionWarnings(), schedulingWarnings(), BalancerAddresses(of: full).warnings(),
-            groups.flatMap(sizeWarnings), zoneWarnings(), chartWarnings(),
+            groups.flatMap(sizeWarnings), zoneWarnings(), chartWarnings(), nodePortWarnings(),
             [store.flatMap { rules.conflict(of: cluster, withStore: $0) }].compactMap(\.self),
         ]
         return all.flatMap { $0 }

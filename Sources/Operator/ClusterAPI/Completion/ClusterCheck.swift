@@ -69,7 +69,7 @@ public struct ClusterCheck: Sendable {
             emulationProblems(), cluster.generationLifetimeProblems, cluster.conventionProblems,
             full.rollingUpdate?.problems() ?? [], flagProblems(), cloudSettingProblems(), rules.problems(in: self),
             cluster.bootstrapperProblems, full.reboots?.problems ?? [], full.drain?.problems ?? [],
-            BalancerAddresses(of: full).problems(beside: [:]),
+            BalancerAddresses(of: full).problems(beside: [:]), nodePortProblems(),
             addonProblems(), issuerProblems(), ContainerdCheck.problems(of: cluster.spec.containerd, in: cluster.spec),
             egressProxyProblems(), registryProblems(), dnsProblems(), clouds.tasks.problems(of: nil, in: cluster),
         ]

@@ -9,7 +9,7 @@ public struct ResolvedCluster: Sendable, Equatable {
     public let groups: [InstanceGroup]
     /// The groups whose machines only pass on SSH, sorted by name.
     public let bastions: [InstanceGroup]
-    /// The addresses and names in machines' configurations; API servers listen on port 443.
+    /// The addresses and names in machines' configurations.
     public private(set) var network: NetworkConfig
     /// The network of the machines.
     public let networkCIDR: IPv4CIDR
@@ -219,7 +219,7 @@ extension ClusterSpec {
         else { return nil }
         var network = NetworkConfig(
             apiHost: host,
-            apiPort: 443,
+            apiPort: apiPort,
             podCIDR: pods.description,
             serviceCIDR: services.description,
             apiServiceAddress: api.description,

@@ -45,6 +45,7 @@ package struct SpecField: Sendable {
     package var name: String { steps.last ?? object }
     /// Such as `spec.subnets[].zone`.
     package var path: String { steps.joined(separator: ".").replacing(".[]", with: "[]") }
+    package var isListOfObjects: Bool { shape.kind == .list }
     package var typeName: String { Self.typeNames[shape.kind] ?? shape.kind.rawValue }
     /// `nil` for a whole object, and for a field that is supported nowhere.
     package var description: FieldDescription? { FieldDescriptions.all[key] }
@@ -111,7 +112,9 @@ extension SpecField {
     private static func unknown(_ word: String, below ends: [SpecField]) -> Unknown {
         let known: [SpecField] = ends.flatMap { $0.children }
         let near = Spelling.nearest(to: word, in: known.map(\.name))
-        let meant = known.first { $0.name == near }
+        var below = known
+        while !below.isEmpty, !below.contains(where: { $0.name == word }) { below = below.flatMap { $0.children } }
+        let meant = known.first { $0.name == near } ?? below.first { $0.name == word }
         let parent = ends.first { $0.object == meant?.object } ?? ends[0]
         let remedy: String
         if let meant {

@@ -19,6 +19,17 @@ extension Enrollment {
         var named = self
         let hostName = try await run(["uname", "-n"]).prefix { $0 != "." }.lowercased()
         named.machine = machine ?? known?.name ?? hostName
+        if let first = localServer?.address {
+            let shell = RootShell(login, in: world)
+            named.mountsStore = try await shell.has("\(LocalStore.directory)/\(cluster.name)/head")
+            guard try await shell.reaches(first, port: cluster.network.apiPort) else {
+                throw CommandFailure(
+                    "\(login.address) cannot reach the TCP port \(cluster.network.apiPort) of \(first), the cluster's first machine",
+                    remedy:
+                        "check that kopslite validate cluster passes, and open that port and the store's in every firewall between them"
+                )
+            }
+        }
         let generation = try await named.generation(for: architecture, progress: progress)
         try await provideNodeup(of: generation, for: architecture, progress: progress)
         let (document, signed) = try await named.issue()

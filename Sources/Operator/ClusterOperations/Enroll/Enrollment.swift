@@ -18,6 +18,11 @@ public struct Enrollment: Sendable {
     /// How long the join document is valid; a worker's first certificate lasts a day.
     public var validity = Duration.seconds(3600)
 
+    /// Is told when the first machine begins to serve its store.
+    package var note: @Sendable (String) -> Void = { _ in }
+    /// Whether the machine has the first machine's store at the same path.
+    var mountsStore = false
+
     let login: SSHLogin
     let cluster: ResolvedCluster
     let repository: ClusterRepository
@@ -43,6 +48,8 @@ public struct Enrollment: Sendable {
                 remedy: "raise the group's minSize, or create a cluster with --cloud \(others)"
             )
         }
+        let isControlPlane = cluster.groups.first { $0.metadata.name == group }?.spec.role.role == .controlPlane
+        if isControlPlane { try LocalStore.refuseSecondControlPlane(at: login.address, of: cluster, in: repository) }
         guard let found = cluster.groups.first(where: { $0.metadata.name == group }) else {
             throw CommandFailure(
                 "there is no instance group \(group) in \(cluster.name)",
@@ -97,8 +104,10 @@ public struct Enrollment: Sendable {
         let machine = ResolvedMachine(name: host.name, group: host.group, role: host.role)
         let generation = try await generation()
         let keyring = try await repository.currentKeyring(of: cluster.name)
+        try await requirePlace()
+        let server = try await server(isStarted: withCredentials)
         var boot = BootConfig(
-            store: repository.store.url,
+            store: server?.url ?? repository.store.url,
             clusterName: cluster.name,
             instanceGroup: host.group,
             instance: host.name,
@@ -107,11 +116,18 @@ public struct Enrollment: Sendable {
         )
         boot.minimumGeneration = generation.number
         boot.egressProxy = try await NodeConfig("nodes/\(host.group).json", in: generation).egressProxy
-        let files = MachineCredentials(environment: world.environment)
-        let given = try credentials.map {
-            try CredentialExtract.file(for: repository.store.url, from: $0, named: "the file of --credentials")
+        var access: [UInt8]?
+        if withCredentials {
+            access = try await StoreAccessGrant(
+                for: machine,
+                to: boot.store,
+                given: credentials,
+                server: server,
+                keyring: keyring,
+                in: repository,
+                world
+            ).credentials
         }
-        let access = withCredentials ? try given ?? files.bytes(for: machine, store: repository.store.url) : nil
         // nodeup reads documents of up to 1 MiB.
         guard access?.count ?? 0 <= 512 << 10 else {
             throw CommandFailure(
@@ -131,12 +147,27 @@ public struct Enrollment: Sendable {
             machine: issuer.key(of: machine),
             reader: keyring.key(of: SecretReader(host.role))
         )
-        try await refuseRunningMember(besides: host)
         try await list.changeHosts { $0 = try adding(host, to: $0) }
         try await list.record(JoinTicket(of: document, in: repository.store).issue(keys), of: host.name)
         // Without it, a recovery only lacks this host.
         _ = await RecoveryCopy(of: cluster.name, in: repository).renew(now: world.now)
         return (document, try document.signed(by: keyring.signing))
+    }
+
+    /// The server of this machine's store, if kopslite has set it up or is about to.
+    var localServer: LocalStoreServer? {
+        LocalStoreServer(of: cluster, in: repository, world).flatMap { $0.address == login.address ? nil : $0 }
+    }
+
+    private func server(isStarted: Bool) async throws -> ServerRecord? {
+        let record = try await ServerRecord(in: repository.store)
+        guard let localServer else { return record?.url == repository.store.url ? record : nil }
+        // Machines that have joined without a token share the directory.
+        let layout = ClusterLayout(clusterName: cluster.name)
+        let tokens = try await repository.store.read(cluster.hosts.map { try layout.token(of: $0.name) })
+        let isShared = record == nil && (mountsStore || cluster.hosts.count > 1 && tokens.isEmpty)
+        guard isStarted, !isShared else { return record }
+        return try await localServer.serve(note: note)
     }
 
     /// The current generation, which has to describe the group as its spec does.

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 import ClusterAPI
 package import ClusterState
 package import Core
@@ -22,8 +21,9 @@ package struct LocalHost {
     }
 
     /// Runs nodeup's checks for a control plane, which also refuse a machine that is a node already.
-    package func preflight(ignoring ignored: [String]) async throws {
-        let command = ["nodeup", "preflight", "--control-plane"] + ignored.map { "--ignore=\($0)" }
+    package func preflight(ignoring ignored: [String], apiPort: Int = ClusterSpec.standardAPIPort) async throws {
+        var command = ["nodeup", "preflight", "--control-plane"] + ignored.map { "--ignore=\($0)" }
+        if apiPort != ClusterSpec.standardAPIPort { command.append("--api-port=\(apiPort)") }
         _ = try await output(of: command, from: "nodeup")
     }
 
@@ -81,15 +81,6 @@ package struct LocalHost {
     }
 
     private func output(of arguments: [String], from name: String = "coreutils") async throws -> String {
-        let end = try await world.shell.execute(arguments, at: DirectShell.thisMachine, input: [])
-        let lines = String(decoding: end.standardOutput, as: UTF8.self).split(separator: "\n").map(String.init)
-        guard end.status != 0 else { return lines.joined(separator: "\n") }
-        guard end.status != 127 else {
-            throw CommandFailure("this machine lacks \(arguments[0])", remedy: "install the package \(name)")
-        }
-        throw CommandFailure(
-            reasons: ["\(arguments.prefix(2).joined(separator: " ")) failed on this machine"],
-            details: lines + end.errorLines
-        )
+        try await RootShell(in: world).run(arguments, from: name)
     }
 }

@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Foundation
+import StateStore
 import SystemPackage
 
 /// The state store that `init` keeps on the disk of a cluster's first machine.
@@ -9,6 +10,31 @@ package enum LocalStore {
     /// The agents' units can read it, and `nodeup reset` leaves it alone.
     package static let directory = "/var/lib/kopslite-store"
     package static let url = "file://" + directory
+
+    /// The commands with which the store leaves the first machine.
+    package static func wayOut(for cluster: String) -> [String] {
+        [
+            "set up a store on another host: kopslite toolbox store setup --host ADDRESS",
+            "move this one there, or into a bucket: kopslite toolbox move-store \(cluster) --to URL --yes",
+        ]
+    }
+
+    /// The others could not manage etcd while the machine with the store is down.
+    static func refuseSecondControlPlane(
+        at address: String,
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository
+    ) throws {
+        let others = cluster.hosts.filter { $0.role == .controlPlane }
+        // With several, the directory is shared already.
+        guard repository.store.url == url, others.count == 1, others[0].login.address != address else { return }
+        throw CommandFailure(
+            reasons: [
+                "a second control plane needs a state store that is on none of them, but it is on \(others[0].name)"
+            ],
+            details: wayOut(for: cluster.name)
+        )
+    }
 
     /// Only root's units read it, and its specs are no business of the machine's other users.
     package static func closeToOtherUsers() throws {

@@ -53,6 +53,8 @@ package struct ClusterRecovery {
     package var copyTimeout = Duration.seconds(150)
     /// Whether the recovered cluster has no second store, because the original still writes there.
     package var dropsBackupStores = false
+    /// Whether the caller makes sure that no enrolled control plane is left, so that the next one restores the backup.
+    package var replacesEnrolled = false
 
     private let name: String
     private let repository: ClusterRepository
@@ -75,7 +77,8 @@ package struct ClusterRecovery {
         var state = source.state
         var rehearsal = try await rehearse(state, with: own)
         // Enrolled machines may run without anybody knowing it.
-        let isEnrolled = try await rehearsal.repository.resolved(name).facts.launching == .byEnrollment
+        let launching = try await rehearsal.repository.resolved(name).facts.launching
+        let isEnrolled = launching == .byEnrollment && !replacesEnrolled
         let mayRun = isEnrolled && isSameStore(as: state)
         let isAwaited = try await survivors(in: rehearsal.repository, of: state)?.isRunning ?? mayRun
         let kept = try await keptCopy(isAwaited: isAwaited, note: note)

@@ -99,6 +99,7 @@ struct GenerationRenderer {
         try customise(&config, of: group)
         config.egressProxy = cluster.egressProxy
         config.imageKeys = group.imageKeys
+        if spec.hasNodeBalancer { config.hasNodeBalancer = true }
         if usesGossip { config.usesGossip = true }
         config.podMTU = cluster.podMTU(for: group)
         if cluster.bootstrapper != .nodeup { config.bootstrapper = cluster.bootstrapper }

@@ -68,6 +68,13 @@ struct InPlaceCheck {
             let reason = old.apiAddress.map { "machines use \($0)" } ?? "a machine has it"
             throw CommandFailure("\(address) cannot become the API address of \(cluster.name): \(reason)", remedy: undo)
         }
+        guard new.apiPort == old.apiPort else {
+            throw CommandFailure(
+                "spec.kubeAPIServer.securePort of \(cluster.name) cannot be changed from \(old.apiPort) while machines use it",
+                remedy:
+                    "\(undo); beside an API on 443, Traefik serves HTTPS on 8443, or on 443 with an address of spec.metalLB"
+            )
+        }
         try refuseRanges(from: old, because: "while machines use it")
     }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import CloudObjects
 import Clouds
 package import ClusterAPI
 import ClusterState
 import Core
+import StateStore
 
 /// How many objects a plan changes, and what it costs the machines.
 package struct PlanSummary {
@@ -50,6 +52,14 @@ package struct PlanSummary {
             (created, "create"), (plan.changes.count - created - deleted, "modify"), (deleted, "delete"),
         ]
         return "Objects: \(list(counts) ?? "none changes")."
+    }
+
+    /// The sentence that names what a new cluster runs; `nil` once it has a generation.
+    package static func software(in plan: UpdatePlan, of cluster: ResolvedCluster) -> String? {
+        guard plan.standing.place.number == 0, plan.changes.publishes else { return nil }
+        let names = plan.desired.objects.keys.compactMap(AddonIndex.key).map { Addon.Origin.split($0).name }.sorted()
+            .joined(separator: ", ")
+        return "Software: Kubernetes \(cluster.servedVersion)\(names.isEmpty ? "" : ", with the add-ons \(names)")."
     }
 
     /// The machines that the groups lack.

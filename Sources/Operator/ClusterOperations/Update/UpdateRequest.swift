@@ -62,6 +62,13 @@ public struct UpdateRequest: Sendable {
         self.cluster = cluster
     }
 
+    /// Requests the publication that ends a recovery.
+    package init(recovering name: String, in repository: ClusterRepository) async throws {
+        self.init(repository: repository, cluster: try await repository.resolved(name))
+        acceptsRollback = true
+        isRecovery = true
+    }
+
     /// Requests that a cluster go back to an earlier generation.
     public init(reverting name: String, to generation: Int, in repository: ClusterRepository) async throws {
         let history = try await repository.generations(of: name).history()

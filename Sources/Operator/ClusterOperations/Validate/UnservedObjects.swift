@@ -96,14 +96,20 @@ struct UnservedObjects {
         guard !waiting.isEmpty else { return [] }
         let isServed = waiting.count < all.count || provider(of: .loadBalancers) != nil
         let isOrphan = { (service: JSONValue) in !isServed && service.member(at: "spec.loadBalancerClass") == nil }
-        return warning(
-            "Service",
-            waiting.filter(isOrphan),
-            "has no address, and no add-on of the cluster serves LoadBalancers; \(remedy(.loadBalancers))"
-        )
+        let refused = Dictionary(grouping: waiting) { service in
+            let conditions = service["status"]?["conditions"]?.array ?? []
+            return conditions.first { $0["type"]?.string == ListeningPorts.serviceCondition }?["message"]?.string ?? ""
+        }
+        let explained = refused.filter { !$0.key.isEmpty }.sorted { $0.key < $1.key }
+        return explained.flatMap { warning("Service", $0.value, "gets no address, since \($0.key)") }
             + warning(
                 "Service",
-                waiting.filter { !isOrphan($0) && isOverdue($0) },
+                (refused[""] ?? []).filter(isOrphan),
+                "has no address, and no add-on of the cluster serves LoadBalancers; \(remedy(.loadBalancers))"
+            )
+            + warning(
+                "Service",
+                (refused[""] ?? []).filter { !isOrphan($0) && isOverdue($0) },
                 "has got no address; its controller may be missing or have none left, so see kubectl describe service"
             )
     }

@@ -167,13 +167,13 @@ package struct AssetInventory {
 
     /// Images for workloads that machines load at boot, since they may not reach a registry.
     ///
-    /// Of these, control planes run only that of `validate --deep`.
+    /// Of these, control planes without ordinary pods run only that of `validate --deep`.
     private func preloaded(on role: InstanceRole) -> [String] {
         let annotations = cluster.cluster.metadata.annotations
         let images = (annotations[Self.preloadAnnotation] ?? "").split(separator: ",")
             .map { $0.trimmingCharacters(in: .whitespaces) }
-        if role == .controlPlane { return images.filter { $0 == annotations[TrafficOptions.imageAnnotation] } }
-        return role == .node ? images : []
+        guard role == .controlPlane, !cluster.cluster.spec.schedulesOnControlPlanes else { return images }
+        return images.filter { $0 == annotations[TrafficOptions.imageAnnotation] }
     }
 }
 

@@ -128,7 +128,7 @@ package struct FieldEdit: Sendable {
             let fields = Schema.kops.types[shape.type] ?? [:]
             if let field = fields[name] { return Shape(kind: field.kind, type: field.type) }
             throw CommandFailure(
-                SpecProblem.unknown(name, among: fields.keys.sorted(), at: place.key(name)).description
+                Schema.kops.unknown(name, in: shape.type, at: place.key(name)).description
             )
         default: throw failure(place, "has no fields", remedy: "end the path there")
         }

@@ -19,6 +19,12 @@ package struct FollowProgress: Sendable {
         package let obstacle: AgentFailure?
         /// What it waits for, if that needs no operator.
         package var wait: AgentFailure?
+
+        /// A machine that has converged may have done so with an earlier generation.
+        func activity(toward head: Int) -> String {
+            guard state == "converged" else { return state }
+            return (generation ?? 0) < head ? "has not begun" : "finishing"
+        }
     }
 
     let cluster: String
@@ -205,7 +211,9 @@ extension FollowProgress {
                     remedy: hindered?.obstacle?.hint ?? "see kopslite validate cluster \(cluster.name)"
                 )
             }
-            let line = "waiting: " + waiting.map { "\($0.machine) (\($0.state))" }.joined(separator: ", ")
+            let line =
+                "waiting: "
+                + waiting.map { "\($0.machine) (\($0.activity(toward: progress.head)))" }.joined(separator: ", ")
             if line != said { note(line) }
             said = line
             try await world.clock.sleep(for: min(.seconds(5), left))

@@ -75,7 +75,7 @@ public struct ClusterRepository: Sendable {
         try await LossCheck(in: self).refuseLostDeclaration(of: name)
         try await refuseFolderOfKops(name)
         let names = try await names()
-        if keyringPlace(of: name).isRemembered {
+        if keyringPlace(of: name).isRemembered || names.isEmpty && keyringPlace(of: name).isNamed {
             throw CommandFailure(
                 names.isEmpty ? "no clusters found in \(store.url)" : "there is no cluster \(name) in \(store.url)",
                 remedy:

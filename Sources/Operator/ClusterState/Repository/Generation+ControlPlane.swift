@@ -12,7 +12,7 @@ extension Generation {
     /// The full configuration of one control-plane group; `nil` if there is none.
     ///
     /// - Throws: `GenerationError`, `StoreError`.
-    func controlPlaneNode() async throws -> NodeConfig? {
+    package func controlPlaneNode() async throws -> NodeConfig? {
         for name in manifest.objects.keys.sorted() where name.hasPrefix("nodes/") {
             let bytes = try await object(named: name)
             let config = try? JSONDecoder().decode(NodeConfig.self, from: Data(bytes))

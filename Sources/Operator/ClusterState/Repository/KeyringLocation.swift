@@ -102,6 +102,9 @@ package struct KeyringLocation: Sendable {
     /// Whether this machine has the keyring of a cluster in this store that was not deleted from here.
     var isRemembered: Bool { file == nil && own.map { FileManager.default.fileExists(atPath: $0.keyring) } == true }
 
+    /// Whether the operator has named a keyring, which may be that of any cluster.
+    var isNamed: Bool { file != nil }
+
     /// Whether somebody has written the cluster's spec with a keyring.
     func hasAuthenticatedSpec() async throws -> Bool {
         try await store.read(layout.cluster()).map { ObjectAuthenticator.hasCode($0.bytes) } ?? false

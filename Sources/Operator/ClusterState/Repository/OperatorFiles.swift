@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
-import StateStore
+package import StateStore
 
 /// What an operator's own machine keeps about a cluster, out of reach of whoever can read or write the store.
 ///
@@ -119,5 +119,15 @@ package struct OperatorFiles: Sendable {
         }
         try FileManager.default.removeItem(atPath: keyring)
         return former
+    }
+}
+
+extension OperatorFiles {
+    /// Makes a keyring the one for this store; another one that is there is kept as a former one.
+    package func adopt(_ other: Keyring) throws {
+        guard try PrivateFile(keyring).read() != other.encoded() else { return }
+        try retire()
+        prepare()
+        try PrivateFile(keyring).write(other.encoded(), isNew: false)
     }
 }

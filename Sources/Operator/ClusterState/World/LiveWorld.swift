@@ -45,7 +45,13 @@ public struct LiveWorld: World {
     public func store(at url: String, credentialsFile: String?) throws -> any StateStore {
         var context = StoreContext.live
         context.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
-        return try openStore(url, context: credentialsFile.map(context.using(credentialsFile:)) ?? context)
+        var file = credentialsFile
+        if file == nil, environment["KOPSLITE_CREDENTIALS"] == nil, let own = OperatorTokens(in: self),
+            own.hasToken(for: url)
+        {
+            file = own.path
+        }
+        return try openStore(url, context: file.map(context.using(credentialsFile:)) ?? context)
     }
 
     /// The file next to this program, or for the other architecture in `ARCH` or `../lib/kopslite/ARCH` beside it.

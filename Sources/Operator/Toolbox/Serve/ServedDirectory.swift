@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterState
+package import ClusterState
 import Core
 import Foundation
+import NodeAPI
 import ObjectStores
 import StateStore
 import SystemPackage
@@ -75,12 +76,32 @@ package struct ServedDirectory: Sendable {
     /// The holder of a token; `nil` if it is not valid.
     func holder(of token: String) async throws -> TokenHolder? {
         let name = String(token.prefix { $0 != "~" })
-        guard DNSName.isSubdomain(name), let file = try await files.read(Self.key(name)),
-            let record = try? JSONDecoder().decode(Record.self, from: Data(file.bytes)), record.sha256.isSHA256
-        else { return nil }
+        guard DNSName.isSubdomain(name), let record = try await record(named: name), record.sha256.isSHA256 else {
+            return nil
+        }
         // In constant time.
         let difference = zip(record.sha256.utf8, token.utf8.sha256.utf8).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) }
         return difference == 0 ? record.holder : nil
+    }
+
+    private func record(named name: String) async throws -> Record? {
+        if let file = try await files.read(Self.key(name)) {
+            return try? JSONDecoder().decode(Record.self, from: Data(file.bytes))
+        }
+        let parts = name.split(separator: ".", maxSplits: 1).map { String($0) }
+        guard parts.count == 2, try await ServerRecord(in: objects) != nil,
+            let object = try await objects.read(ClusterLayout(clusterName: parts[1]).token(of: parts[0])),
+            let token = MachineToken(decoding: object.bytes)
+        else { return nil }
+        var machine = TokenHolder.Machine(cluster: parts[1], role: token.role)
+        machine.hasQuota = token.role == .node
+        return Record(holder: TokenHolder(parts[0], machine: machine), sha256: token.sha256)
+    }
+
+    /// Issues an operator's token in place of any earlier one of that name.
+    package func regrant(operator name: String, of server: ServerRecord) async throws -> String {
+        try await files.remove(Self.key(TokenHolder.tokenName(name, cluster: nil)), when: .always)
+        return try await grant(TokenHolder(name), url: server.url, authorities: Array(server.certificate.utf8))
     }
 
     private static func key(_ name: String) throws -> StoreKey { try StoreKey(parts: ["tokens", name]) }

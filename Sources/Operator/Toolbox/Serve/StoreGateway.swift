@@ -32,6 +32,8 @@ package struct StoreGateway: Sendable {
         ]
     }
 
+    private static let quota = (count: 8, size: 1 << 20)
+
     private let directory: ServedDirectory
     private let variables: [String: String]
     private let body: [UInt8]
@@ -47,10 +49,21 @@ package struct StoreGateway: Sendable {
             guard let header = variables["HTTP_AUTHORIZATION"], header.hasPrefix("Bearer "),
                 let holder = try await directory.holder(of: String(header.dropFirst("Bearer ".count)))
             else { return Reply(status: 401) }
+            if holder.machine?.hasQuota == true, try await exceedsQuota() { return Reply(status: 413) }
             return try await reply(from: holder.view(of: directory.objects))
         } catch {
             return Self.reply(to: error)
         }
+    }
+
+    /// A worker writes its ticket, and reports into a folder of its own.
+    private func exceedsQuota() async throws -> Bool {
+        guard variables["REQUEST_METHOD"] == "PUT" else { return false }
+        let key = try key()
+        guard body.count <= Self.quota.size, key.parts.count <= 4 else { return true }
+        guard key.parts.count == 4, key.parts[1] == "status" else { return false }
+        let present = try await directory.objects.list(StoreKey(parts: key.parts.dropLast()))
+        return present.count >= Self.quota.count && !present.contains(key)
     }
 
     private func reply(from store: any StateStore) async throws -> Reply {

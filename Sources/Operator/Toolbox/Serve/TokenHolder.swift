@@ -14,6 +14,8 @@ package struct TokenHolder: Codable, Sendable {
         package var isShared: Bool?
         /// Whether it is the token in user-data.
         package var onlyJoins: Bool?
+        /// Whether it may write only a few small objects, since the store may share its disk with etcd.
+        var hasQuota: Bool?
 
         package init(cluster: String, role: InstanceRole) { (self.cluster, self.role) = (cluster, role) }
     }

@@ -215,6 +215,20 @@ public struct FileStore: StateStore {
         do {
             return try body()
         } catch let oddity as UnexpectedFileType {
+            if let cluster = key.parts.first,
+                let bytes = try? StoreDirectory(root: directory).read(cluster, limit: 4096),
+                let note = MoveNote(decoding: bytes)
+            {
+                throw StoreError.refused(
+                    StoreRefusal(
+                        code: "store-moved",
+                        url: url,
+                        reason: "\(cluster) has moved to \(note.movedTo)",
+                        hint:
+                            "use that store; if the move was interrupted, or has missed a machine, repeat the move"
+                    )
+                )
+            }
             throw StoreError.corrupt(key: key.description, reason: oddity.text)
         } catch is OversizedFile {
             throw StoreError.refused(

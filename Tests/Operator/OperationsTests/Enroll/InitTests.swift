@@ -93,6 +93,18 @@ import Testing
         #expect(result.code == 1 && result.notes.contains(words) && keys.isEmpty, "\(result.text)")
     }
 
+    @Test func thePreflightAsksForTheChosenPort() async {
+        let machine = Machine()
+        #expect(await makeBench(machine).run(command, "--set spec.kubeAPIServer.securePort=6443").code == 2)
+        #expect(machine.base.commands.all.contains { $0.hasSuffix("preflight --control-plane --api-port=6443") })
+    }
+
+    @Test func aSecondControlPlaneIsToldHowTheStoreMoves() async throws {
+        let result = try await joined().run("export join --instance-group control-plane-a --host 10.0.0.8")
+        #expect(result.code == 1 && result.output.isEmpty)
+        #expect(result.notes.contains("toolbox store setup") && result.notes.contains("toolbox move-store"))
+    }
+
     @Test func aFindingCanBeIgnored() async {
         let machine = Machine()
         #expect(await makeBench(machine).run(command, "--ignore swap").code == 2)

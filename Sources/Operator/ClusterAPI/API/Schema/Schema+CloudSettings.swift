@@ -18,7 +18,7 @@ extension Schema {
         "authentication", "awsLoadBalancerController", "certManager", "cloudControllerManager", "clusterAutoscaler",
         "externalDns",
         "localPathProvisioner", "metalLB", "metricsServer", "networkPolicies", "nodeExporter", "nodeProblemDetector",
-        "podIdentityWebhook", "snapshotController",
+        "podIdentityWebhook", "snapshotController", "traefik",
     ]
     static let dnsSettings = ["nodeLocalDNS"]
     static let podNetworks = ["amazonvpc", "calico", "cilium", "flannel", "kindnet", "kuberouter"]

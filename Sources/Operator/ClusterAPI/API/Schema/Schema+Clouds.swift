@@ -111,6 +111,10 @@ extension Schema {
             text helperImage
         metalLB
             texts addresses
+        nodeLoadBalancer
+            bool enabled
+        traefik
+            bool enabled
         networkPolicies
             bool enabled failOpen
         drain

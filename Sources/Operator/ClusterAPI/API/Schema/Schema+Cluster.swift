@@ -20,7 +20,7 @@ extension Schema {
                 kubeProxy: kubeScheduler: kubelet: masterKubelet:kubelet
                 metricsServer: networking: nodeAuthorization: nodeExporter:
                 nodeProblemDetector: nodeTerminationHandler: ntp:
-                localPathProvisioner: metalLB: networkPolicies:
+                localPathProvisioner: metalLB: networkPolicies: nodeLoadBalancer: traefik:
                 podIdentityWebhook: reboots: rollingUpdate:
                 serviceAccountIssuerDiscovery:
                 snapshotController: target: topology: warmPool:

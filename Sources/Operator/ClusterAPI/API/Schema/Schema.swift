@@ -79,8 +79,19 @@ package struct Schema: Sendable {
         return members.sorted { $0.key < $1.key }.filter { $0.value != .null }.flatMap { name, member in
             let path = path.key(name)
             return fields[name].map { problems(of: member, in: $0, at: path) }
-                ?? [SpecProblem.unknown(name, among: fields.keys.sorted(), at: path)]
+                ?? [unknown(name, in: type, at: path)]
         }
+    }
+
+    /// The problem of a field that a type lacks, but that one of its objects may have.
+    package func unknown(_ name: String, in type: String, at path: SpecPath) -> SpecProblem {
+        let fields = types[type] ?? [:]
+        let parents = fields.filter { $0.value.kind == .object && types[$0.value.type]?[name] != nil }.keys
+        guard parents.count == 1, let parent = parents.first, Spelling.nearest(to: name, in: Array(fields.keys)) == nil
+        else {
+            return SpecProblem.unknown(name, among: fields.keys.sorted(), at: path)
+        }
+        return SpecProblem(path, SpecProblem.unknownMessage, remedy: "did you mean \(parent).\(name)?")
     }
 
     private func problems(of value: JSONValue, in field: Field, at path: SpecPath) -> [SpecProblem] {

@@ -98,7 +98,7 @@ extension FlagTable {
         requestheaderGroupHeaders --requestheader-group-headers beside=X-Remote-Group
         requestheaderUsernameHeaders --requestheader-username-headers beside=X-Remote-User
         runtimeConfig --runtime-config
-        securePort --secure-port ours=443
+        securePort --secure-port
         serviceAccountIssuer elsewhere
         serviceAccountJWKSURI --service-account-jwks-uri
         serviceAccountKeyFile --service-account-key-file file repeat beside=/etc/kubernetes/pki/kube-apiserver/service-account.pub

@@ -9,15 +9,16 @@ struct LoadBalancerCheck {
 
     let namespace: ProbeNamespace
     let limit: Duration
+    let port: Int
 
     func run() async throws -> TrafficCheck {
-        try await namespace.addService(named: Self.service, type: "LoadBalancer", port: 80)
+        try await namespace.addService(named: Self.service, type: "LoadBalancer", port: port)
         let host = try await namespace.poll(for: limit) {
             let service = try await namespace.api.get("\(namespace.path)/services/\(Self.service)")
             let ingress = service["status"]?["loadBalancer"]?["ingress"]?[0]
             return ingress?["ip"]?.string.map { $0.contains(":") ? "[\($0)]" : $0 } ?? ingress?["hostname"]?.string
         }
-        guard let host else {
+        guard let host = host.map({ port == 80 ? $0 : "\($0):\(port)" }) else {
             return failure(
                 "the Service has got no address\(await namespace.lastWarning(about: Self.service)); check that a cloud"
                     + " controller runs, or give it longer with --deep-timeout"
@@ -37,7 +38,7 @@ struct LoadBalancerCheck {
         }
         guard answered == nil else { return TrafficCheck(.loadBalancer, .passed, "the pods answer at \(host)") }
         return failure(
-            "the pods do not answer at \(host) (\(last)); every firewall must admit TCP port 80 from this computer to"
+            "the pods do not answer at \(host) (\(last)); every firewall must admit TCP port \(port) from this computer to"
                 + " the load balancer, and the node ports from there to the nodes"
         )
     }

@@ -206,10 +206,12 @@ struct TrafficValidation: Sendable {
 
     private func checkCloud(_ kind: TrafficCheck.Kind, note: (String) -> Void) async -> TrafficCheck {
         note("trying a \(kind == .claim ? "claim" : "load balancer"), which may take minutes")
+        // On the nodes' own addresses, an Ingress has the usual port.
+        let port = cluster.cluster.spec.hasNodeBalancer ? 18080 : 80
         do {
             return kind == .claim
                 ? try await ClaimCheck(namespace: namespace, options: options).run()
-                : try await LoadBalancerCheck(namespace: namespace, limit: options.cloudTimeout).run()
+                : try await LoadBalancerCheck(namespace: namespace, limit: options.cloudTimeout, port: port).run()
         } catch {
             return TrafficCheck(kind, preventedBy: error)
         }

@@ -15,10 +15,12 @@ enum AddonDescriptions {
             metricsServer # Configures metrics-server, which serves kubectl top and the pods' autoscalers.
             networkPolicies # Configures the add-on that enforces NetworkPolicies for a pod network that does not.
             nodeExporter # Configures node-exporter, which serves the machines' metrics to Prometheus.
+            nodeLoadBalancer # Gives Services of the type LoadBalancer the addresses of the nodes themselves, on bare metal.
             nodeProblemDetector # Configures node-problem-detector, which reports faults of machines on their Nodes.
             podIdentityWebhook # Configures the webhook that hands pods the credentials of their service account's role.
             snapshotController # Configures the controller that takes snapshots of volumes.
-        awsLoadBalancerController certManager clusterAutoscaler localPathProvisioner metricsServer networkPolicies nodeExporter nodeLocalDNS nodeProblemDetector podIdentityWebhook snapshotController
+            traefik # Configures Traefik, which serves Ingresses.
+        awsLoadBalancerController certManager clusterAutoscaler localPathProvisioner metricsServer networkPolicies nodeExporter nodeLocalDNS nodeProblemDetector podIdentityWebhook snapshotController traefik
             enabled = `false` # Installs the add-on.
         certManager cloudControllerManager clusterAutoscaler metricsServer nodeExporter nodeLocalDNS nodeProblemDetector
             image = the catalogue's # Replaces the image of the add-on's main container.
@@ -119,6 +121,8 @@ enum AddonDescriptions {
             helperImage = `docker.io/library/busybox:1.37.0` # Names the image that creates and removes the folders.
         metalLB
             addresses = required # Lists unused addresses of the machines' network, as ranges or networks.
+        nodeLoadBalancer
+            enabled = `false` # Lets protokube give out the nodes' enrolled addresses, for ports that nothing else uses.
         metricsServer
             insecure = `false` # Accepts any certificate from kubelets.
         networkPolicies

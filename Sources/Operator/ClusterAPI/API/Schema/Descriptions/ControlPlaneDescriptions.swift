@@ -75,6 +75,7 @@ enum ControlPlaneDescriptions {
             requestheaderGroupHeaders = X-Remote-Group # Adds headers in which a proxy states a user's groups.
             requestheaderUsernameHeaders = X-Remote-User # Adds headers in which a proxy states a user's name.
             runtimeConfig # Turns groups and versions of the API on or off.
+            securePort = `443` # Sets the TCP port of the API, for a new cluster on bare metal.
             serviceAccountIssuer = the URL of discoveryStore, or else that of the Service kubernetes # Sets the issuer of service account tokens; those in use stay valid.
             serviceAccountJWKSURI # Sets the URL that the API gives for the keys of its tokens.
             serviceAccountKeyFile = the cluster's own keys # Adds files with public keys whose tokens are accepted.

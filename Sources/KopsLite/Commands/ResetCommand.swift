@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+import ArgumentParser
+import ClusterAPI
+import ClusterOperations
+import ClusterState
+import StateStore
+
+struct ResetCommand: ContextCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "reset",
+        abstract: "Remove the cluster that init has made from this machine; without --yes, only show what is lost.",
+        discussion:
+            "It deletes etcd's data, the state store and the backups in it. If it was interrupted, run it again."
+    )
+
+    @Flag(name: [.short, .long], help: "Remove the cluster.")
+    var yes = false
+
+    func run(in context: CommandContext) async throws {
+        _ = try await LocalHost(in: context.world)
+        let shell = RootShell(in: context.world)
+        let console = context.console
+        let repository = try StateOption.parse(["--state", LocalStore.url]).repository(in: context)
+        let own = OwnCluster.name(in: context)
+        if let own, let store = OwnCluster.store(in: context), store != LocalStore.url {
+            throw CommandFailure(
+                "\(own) has moved to \(store), and may have other control planes",
+                remedy: "remove this machine with kopslite delete instance MACHINE --name \(own), and then run nodeup reset on it"
+            )
+        }
+        guard try await shell.has(LocalStore.directory) || own != nil else {
+            throw CommandFailure(
+                "init has made no cluster on this machine",
+                remedy: "a machine that has joined one is cleaned up by nodeup reset"
+            )
+        }
+        var name = own
+        var lost: [String] = []
+        var workers: [EnrolledHost] = []
+        if try await shell.has(LocalStore.directory), let stored = try await repository.names().first {
+            name = stored
+            let loss = DeletionLoss(of: stored, in: repository)
+            try await loss.refuseProtected()
+            lost = try await loss.lines(now: context.world.now)
+            workers = try await repository.hosts(of: stored).filter { $0.role == .node }
+        }
+        guard yes else {
+            console.line(
+                "This stops all pods of \(name ?? "the cluster") on this machine, and deletes etcd's data and \(LocalStore.directory)."
+            )
+            for line in lost { console.line(line) }
+            return console.line("\nMust specify --yes to remove the cluster")
+        }
+        var left: [String] = []
+        if try await shell.has("/var/lib/kopslite/baseline.json") {
+            let said = try await shell.run(["nodeup", "reset", "--yes", "--delete-etcd-data"], from: "nodeup")
+            left = said.split(separator: "\n").filter { $0.hasPrefix(" * ") }.map { String($0.dropFirst(3)) }
+        }
+        if try await StoreServer(in: context.world).remove() { left.append("the packages nginx and fcgiwrap") }
+        if let name, try await shell.has("\(LocalStore.directory)/\(name)") { _ = try await repository.forget(name) }
+        try await shell.run(["rm", "-rf", LocalStore.directory])
+        if let name, let directory = context.world.keyringDirectory {
+            left.append("the keyrings in \(directory)/\(name), which open the cluster's backups")
+        }
+        let volumes = "/opt/local-path-provisioner"
+        if try await shell.has(volumes) { left.append("the data of claims in \(volumes)") }
+        left += lost.filter { $0.hasPrefix("Will not be deleted: ") }.map {
+            String($0.trimmingPrefix("Will not be deleted: "))
+        }
+        console.line("This machine no longer has \(name ?? "a cluster"). Left in place:")
+        for line in left + workers.map(\.resetAdvice) { console.line(" * \(line)") }
+    }
+}
