@@ -38,9 +38,9 @@ import Testing
 
     @Test func aStoredTextStaysUntilItIsEdited() async throws {
         let bench = try await Bench.withCluster()
-        _ = try await replace(with: #"mode: "0400", debug: "n", "on": 1"#, in: bench)
-        let kept = try await replace(with: "mode: 0400, debug: n, on: 1", in: bench)
-        #expect(kept.stored == ["mode": "0400", "debug": "n", "on": 1])
+        _ = try await replace(with: #"mode: "0400", debug: "n", "on": 1, "y": 2"#, in: bench)
+        let kept = try await replace(with: "mode: 0400, debug: n, on: 1, y: 2", in: bench)
+        #expect(kept.stored == ["mode": "0400", "debug": "n", "on": 1, "y": 2])
         #expect(kept.notes.contains("values.mode: stays the text \"0400\"") && kept.notes.contains("write 256"))
         #expect(try await replace(with: "mode: 0440, debug: n", in: bench).stored == ["mode": 288, "debug": "n"])
     }

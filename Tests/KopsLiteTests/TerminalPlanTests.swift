@@ -27,7 +27,11 @@ import Testing
         let shown = lines(try await bench.succeed(Self.update))
         let objects = piped.filter { $0.hasPrefix("  ") && !$0.hasPrefix("   ") }
         #expect(shown.filter { $0.hasPrefix(" ") } == objects)
-        let summary = ["Objects: \(objects.count) to create. --full shows every detail.", "Software: Kubernetes 1.20.2, with the add-ons bootstrap, kube-dns, kube-proxy, pod-network.", "Machines: 3 to create."]
+        let summary = [
+            "Objects: \(objects.count) to create. --full shows every detail.",
+            "Software: Kubernetes 1.20.2, with the add-ons bootstrap, kube-dns, kube-proxy, pod-network.",
+            "Machines: 3 to create.",
+        ]
         #expect(Array(shown.suffix(5)) == summary + Array(piped.suffix(2)))
 
         let full = lines(try await bench.succeed(Self.update + " --full"))

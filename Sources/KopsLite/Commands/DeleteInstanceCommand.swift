@@ -51,7 +51,7 @@ struct DeleteInstanceCommand: ContextCommand {
         var deletion = try await checked(among: launched)
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
         var hadToken = false
-        if host != nil {
+        if host != nil, try await ServerRecord(in: repository.store) != nil {
             hadToken = try await repository.store.read(ClusterLayout(clusterName: cluster).token(of: machine)) != nil
         }
         if deletion.isThere {

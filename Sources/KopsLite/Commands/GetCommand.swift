@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
+import Core
 import StateStore
 
 struct GetCommand: ParsableCommand {

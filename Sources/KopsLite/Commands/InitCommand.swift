@@ -67,33 +67,27 @@ struct InitCommand: ContextCommand {
         let state = try StateOption.parse(["--state", OwnCluster.store(in: context) ?? LocalStore.url])
         let repository = try state.repository(in: context)
         let name: String
+        let recovery = InitRecovery(command: self, host: host, state: state, context: context)
+        let pending = try await recovery.interrupted()
         if let joined = OwnCluster.name(in: context) {
-            if from != nil { throw InitRecovery.occupied(by: joined) }
+            if from != nil, pending == nil { throw InitRecovery.occupied(by: joined) }
             name = joined
             try accept(existing: name, context.console)
             try await host.startNodeup()
+        } else if let pending {
+            name = pending.cluster
+            context.console.line("Going on with the recovery of \(name).")
+            try await recovery.finish(pending)
         } else if let from {
-            let recovered = try await InitRecovery(command: self, source: from, host: host, context: context).run(
-                state: state
-            )
-            name = recovered.cluster
-            try await enrollment(
-                of: recovered.node,
-                at: recovered.address,
-                into: name,
-                in: state.repository(in: context),
-                context
-            )
-            .join(ignoring: ignore, progress: context.console.line)
+            name = try await recovery.run(from: from)
         } else {
             name = try await setUp(host, with: state, in: repository, context)
         }
         if let other = context.world.environment["KOPS_STATE_STORE"], other != repository.store.url {
             context.console.note("warning: KOPS_STATE_STORE names another store; unset it to work on this cluster")
         }
+        let awaitsWorkers = try await recovery.end()
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
-        // Workers that know another address cannot return before they are enrolled again.
-        let awaitsWorkers = try await ServerRecord(in: repository.store) != nil || from == nil
         let report = try await ValidationReport.validating(
             cluster,
             in: repository,

@@ -13,6 +13,9 @@ enum OwnCluster {
     /// The store for a command that is given none.
     static func store(in context: CommandContext) -> String? { boot(in: context)?["store"]?.string }
 
+    /// The name of this machine's node.
+    static func machine(in context: CommandContext) -> String? { boot(in: context)?["instance"]?.string }
+
     private static func boot(in context: CommandContext) -> JSONValue? {
         guard let bytes = try? context.readFile(BootConfig.path), let boot = try? JSONValue(parsing: bytes) else {
             return nil

@@ -22,12 +22,7 @@ struct ResetCommand: ContextCommand {
         let console = context.console
         let repository = try StateOption.parse(["--state", LocalStore.url]).repository(in: context)
         let own = OwnCluster.name(in: context)
-        if let own, let store = OwnCluster.store(in: context), store != LocalStore.url {
-            throw CommandFailure(
-                "\(own) has moved to \(store), and may have other control planes",
-                remedy: "remove this machine with kopslite delete instance MACHINE --name \(own), and then run nodeup reset on it"
-            )
-        }
+        try refuseOtherCluster(own: own, context)
         guard try await shell.has(LocalStore.directory) || own != nil else {
             throw CommandFailure(
                 "init has made no cluster on this machine",
@@ -37,7 +32,9 @@ struct ResetCommand: ContextCommand {
         var name = own
         var lost: [String] = []
         var workers: [EnrolledHost] = []
-        if try await shell.has(LocalStore.directory), let stored = try await repository.names().first {
+        if try await shell.has(LocalStore.directory),
+            let stored = try await onlyCluster(in: repository, own: own, context)
+        {
             name = stored
             let loss = DeletionLoss(of: stored, in: repository)
             try await loss.refuseProtected()
@@ -69,5 +66,52 @@ struct ResetCommand: ContextCommand {
         }
         console.line("This machine no longer has \(name ?? "a cluster"). Left in place:")
         for line in left + workers.map(\.resetAdvice) { console.line(" * \(line)") }
+    }
+
+    private func refuseOtherCluster(own: String?, _ context: CommandContext) throws {
+        if let own, let store = OwnCluster.store(in: context), store != LocalStore.url {
+            throw CommandFailure(
+                reasons: ["\(own) has moved to \(store), and may have other control planes"],
+                details: [
+                    "to remove this machine: kopslite delete instance MACHINE --name \(own)",
+                    "to remove the whole cluster: kopslite delete cluster \(own)",
+                    "then, on each machine that is removed: nodeup reset --yes --delete-etcd-data",
+                ]
+            )
+        }
+        guard own == nil, (try? context.readFile(BootConfig.path)) != nil else { return }
+        throw CommandFailure(
+            "this machine has joined a cluster that init has not made here",
+            remedy: "use nodeup reset"
+        )
+    }
+
+    /// Throws unless the store belongs to this machine's cluster alone, and that cluster to this machine.
+    private func onlyCluster(
+        in repository: ClusterRepository,
+        own: String?,
+        _ context: CommandContext
+    ) async throws -> String? {
+        // During a move, the store has the only copy, and refuses this.
+        if let own { _ = try await repository.cluster(own) }
+        let names = try await repository.names()
+        guard let name = own ?? names.first else { return nil }
+        if let other = names.first(where: { $0 != name }) {
+            throw CommandFailure(
+                "\(LocalStore.directory) also has the cluster \(other)",
+                remedy:
+                    "move that one to another store, or run kopslite delete cluster \(other) --state \(LocalStore.url)"
+            )
+        }
+        guard names.contains(name) else { return nil }
+        let machine = OwnCluster.machine(in: context)
+        let controlPlanes = try await repository.hosts(of: name).filter { $0.role == .controlPlane }.map(\.name)
+        guard controlPlanes.count <= 1, controlPlanes.allSatisfy({ $0 == machine ?? $0 }) else {
+            throw CommandFailure(
+                "\(LocalStore.directory) is also the store of \(controlPlanes.filter { $0 != machine }.joined(separator: ", "))",
+                remedy: "use nodeup reset for this machine, or kopslite delete cluster \(name)"
+            )
+        }
+        return name
     }
 }

@@ -67,7 +67,10 @@ struct ToolboxStoreSetup: ContextCommand {
 
     private func setUp(on host: String, for holder: String, _ context: CommandContext) async throws {
         guard IPv4Address(host) != nil else {
-            throw CommandFailure("--host: \"\(host)\" is not an IPv4 address", remedy: "use the one at which machines reach that host")
+            throw CommandFailure(
+                "--host: \"\(host)\" is not an IPv4 address",
+                remedy: "use the one at which machines reach that host"
+            )
         }
         let login = SSHLogin(address: host, user: sshUser, port: sshPort)
         guard login.isValid else { throw CommandFailure("\"\(sshUser ?? "")\" is not a user name") }

@@ -9,9 +9,11 @@ enum CommandHints {
     private static let remedies = [
         "backup": "use kopslite etcd backup NAME; for a file, use kopslite etcd export NAME --out FILE",
         "get nodes": "use kubectl get nodes, or kopslite get instances --name NAME",
-        "restore": "use kopslite etcd restore NAME; if the store is lost too, use kopslite recover cluster NAME --from FILE",
+        "restore":
+            "use kopslite etcd restore NAME; if the store is lost too, use kopslite recover cluster NAME --from FILE",
         "status": "use kopslite validate cluster NAME, or kopslite get instances --name NAME",
-        "uninstall": "on a machine of init, use kopslite reset; on a worker, nodeup reset; and else kopslite delete cluster NAME",
+        "uninstall":
+            "on a machine of init, use kopslite reset; on a worker, nodeup reset; and else kopslite delete cluster NAME",
     ]
 
     /// For a command line whose command is unknown.

@@ -48,9 +48,10 @@ struct StoredValueTypes {
         for (key, text) in texts.sorted(by: { $0.key < $1.key }) {
             // helm reads a key such as `on` as a Boolean too.
             let flag = "\(["y", "yes", "on", "true"].contains(key.lowercased()))"
-            if members[key] == nil, stored[key] != nil, let member = members.removeValue(forKey: flag) {
+            if value[key] == nil, stored[key] != nil {
                 warn(at: path.key(key), ofText: key, readAs: flag)
-                members[key] = member
+                if texts[flag] == nil { members[flag] = nil }
+                members[key] = text
             }
             guard let member = members[key] else { continue }
             members[key] = keep(member, literal: text, stored: stored[key], at: path.key(key))

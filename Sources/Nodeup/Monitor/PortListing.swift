@@ -10,6 +10,7 @@ struct PortListing {
     /// A restore or a new registration may have lost the list.
     private static let renewal = Duration.seconds(60)
 
+    private var lastReading: Set<String>?
     private var listed: String?
     private var due = Duration.zero
 
@@ -26,7 +27,9 @@ struct PortListing {
             if table.hasSuffix("6"), try await node.status(of: path) == nil { continue }
             ports.formUnion(ListeningPorts.parse(String(decoding: try await node.read(path), as: UTF8.self), of: table))
         }
-        let text = ports.sorted().joined(separator: ",")
+        let lasting = ports.filter { !ListeningPorts.mayBeEphemeral($0) || lastReading?.contains($0) != false }
+        lastReading = ports
+        let text = lasting.sorted().joined(separator: ",")
         guard text != listed || elapsed >= due else { return }
         let patch: JSONValue = ["metadata": ["annotations": .object([ListeningPorts.annotation: .string(text)])]]
         try await client().merge(patch, into: "/api/v1/nodes/\(machine)")

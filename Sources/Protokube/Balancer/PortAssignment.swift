@@ -57,7 +57,9 @@ struct PortAssignment {
             }
         }
         guard !free.isEmpty else {
-            return .waiting("no node that serves load balancers has listed its ports; they need a current nodeup")
+            return .waiting(
+                "no node that serves load balancers has listed its ports yet; if this lasts, upgrade nodeup there"
+            )
         }
         let ready = free.filter(\.isReady)
         return .served(at: (ready.isEmpty ? free : ready).map(\.address).sorted())

@@ -22,12 +22,13 @@ extension Enrollment {
         if let first = localServer?.address {
             let shell = RootShell(login, in: world)
             named.mountsStore = try await shell.has("\(LocalStore.directory)/\(cluster.name)/head")
-            guard try await shell.reaches(first, port: cluster.network.apiPort) else {
-                throw CommandFailure(
-                    "\(login.address) cannot reach the TCP port \(cluster.network.apiPort) of \(first), the cluster's first machine",
-                    remedy:
-                        "check that kopslite validate cluster passes, and open that port and the store's in every firewall between them"
-                )
+            if named.mountsStore == false {
+                try await requireWay(to: first, port: cluster.network.apiPort, from: shell)
+                try await named.requirePlace()
+                let url = try await named.server(isStarted: true)?.url ?? ""
+                if let port = url.split(separator: ":").last.flatMap({ Int($0) }) {
+                    try await requireWay(to: first, port: port, from: shell)
+                }
             }
         }
         let generation = try await named.generation(for: architecture, progress: progress)
@@ -43,6 +44,14 @@ extension Enrollment {
             try? await withdraw(document)
             throw error
         }
+    }
+
+    private func requireWay(to first: String, port: Int, from shell: RootShell) async throws {
+        guard try await !shell.reaches(first, port: port) else { return }
+        throw CommandFailure(
+            "\(login.address) cannot reach the TCP port \(port) of \(first), the cluster's first machine",
+            remedy: "open that port in every firewall between them, and see kopslite validate cluster \(cluster.name)"
+        )
     }
 
     /// Leaves no trace of a machine that has refused to join; throws if it has taken its keys.

@@ -20,8 +20,8 @@ public struct Enrollment: Sendable {
 
     /// Is told when the first machine begins to serve its store.
     package var note: @Sendable (String) -> Void = { _ in }
-    /// Whether the machine has the first machine's store at the same path.
-    var mountsStore = false
+    /// Whether the machine has the first machine's store at the same path; `nil` without ssh.
+    var mountsStore: Bool?
 
     let login: SSHLogin
     let cluster: ResolvedCluster
@@ -159,13 +159,24 @@ public struct Enrollment: Sendable {
         LocalStoreServer(of: cluster, in: repository, world).flatMap { $0.address == login.address ? nil : $0 }
     }
 
-    private func server(isStarted: Bool) async throws -> ServerRecord? {
+    func server(isStarted: Bool) async throws -> ServerRecord? {
         let record = try await ServerRecord(in: repository.store)
-        guard let localServer else { return record?.url == repository.store.url ? record : nil }
-        // Machines that have joined without a token share the directory.
-        let layout = ClusterLayout(clusterName: cluster.name)
-        let tokens = try await repository.store.read(cluster.hosts.map { try layout.token(of: $0.name) })
-        let isShared = record == nil && (mountsStore || cluster.hosts.count > 1 && tokens.isEmpty)
+        guard let localServer else {
+            guard let record, record.url == repository.store.url else { return nil }
+            guard group.spec.role.role == .controlPlane, record.url.hasPrefix("https://\(login.address):") else {
+                return record
+            }
+            throw CommandFailure(
+                "\(login.address) serves the state store, so it cannot be a control plane",
+                remedy: "choose another machine"
+            )
+        }
+        // Without a server, only machines that share the directory can have reported.
+        let reports = try await repository.store.list(ClusterLayout(clusterName: cluster.name).statuses())
+        let hasOthers = cluster.hosts.contains { host in
+            host.login.address != localServer.address && reports.contains { $0.parts.dropLast().last == host.name }
+        }
+        let isShared = record == nil && (mountsStore ?? hasOthers)
         guard isStarted, !isShared else { return record }
         return try await localServer.serve(note: note)
     }

@@ -39,9 +39,17 @@ package struct FormerControlPlane {
     }
 
     /// Takes it off the list of machines, unless this machine takes its name and its address.
-    package func makeWay(for name: String, at address: String, in repository: ClusterRepository) async throws {
-        guard name != host.name || address != host.login.address else { return }
-        try await MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
-            .changeHosts { $0.removeAll { $0.name == host.name } }
+    package static func makeWay(
+        for name: String,
+        at address: String,
+        of cluster: String,
+        in repository: ClusterRepository
+    ) async throws {
+        func isFormer(_ host: EnrolledHost) -> Bool {
+            host.role == .controlPlane && (host.name != name || host.login.address != address)
+        }
+        guard try await repository.hosts(of: cluster).contains(where: isFormer) else { return }
+        try await MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: cluster))
+            .changeHosts { $0.removeAll(where: isFormer) }
     }
 }

@@ -50,6 +50,11 @@ public struct JoinUserData: Sendable {
         if nodeups.contains(where: \.sources.isEmpty), apt == nil {
             warnings.append("no file repository has nodeup, so the machine's image must; or pass --apt-repository")
         }
+        if document.boot.store == LocalStore.url {
+            warnings.append(
+                "the machine has to mount \(LocalStore.directory); toolbox enroll and export join need no such mount"
+            )
+        }
         if link == nil, BucketLocation(url: document.boot.store) != nil || document.boot.store.hasPrefix("https:") {
             warnings.append("the machine's image must have \(BootConfig.credentialsPath); or pass --credentials-url")
         }

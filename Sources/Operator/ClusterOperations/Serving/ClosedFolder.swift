@@ -8,8 +8,15 @@ import SystemPackage
 
 /// A cluster's folder in a directory store, which is set aside when the cluster moves.
 struct ClosedFolder {
+    /// How far the copy has come; each is a file beside the folder that is set aside.
+    enum Stage: String, CaseIterable {
+        /// The new store may have become the cluster's.
+        case committing
+        case done
+    }
+
     /// `RENAME_EXCHANGE` of renameat2(2).
-    private static let exchange: UInt32 = 2
+    private static let exchangeFlag: UInt32 = 2
 
     private let place: FilePath
     private let aside: FilePath
@@ -33,10 +40,29 @@ struct ClosedFolder {
             throw CommandFailure("\(aside) is left of an earlier move", remedy: "delete it, or keep it somewhere else")
         }
         try remains.createDirectory()
+        for stage in Stage.allCases where hasReached(stage) {
+            try FileManager.default.removeItem(atPath: path(of: stage))
+        }
         try PrivateFile(aside.string).write(encodeForStore(MoveNote(movedTo: destination)), isNew: false)
-        guard renameat2(AT_FDCWD, aside.string, AT_FDCWD, place.string, Self.exchange) == 0 else {
+        try exchange()
+    }
+
+    /// Undoes ``close(for:)``.
+    func reopen() throws {
+        try exchange()
+        try FileManager.default.removeItem(atPath: remains.directory.string)
+    }
+
+    func hasReached(_ stage: Stage) -> Bool { FileManager.default.fileExists(atPath: path(of: stage)) }
+
+    func reach(_ stage: Stage) async throws { try await remains.write([], to: StoreKey(stage.rawValue), when: .always) }
+
+    private func path(of stage: Stage) -> String { remains.directory.appending(stage.rawValue).string }
+
+    private func exchange() throws {
+        guard renameat2(AT_FDCWD, aside.string, AT_FDCWD, place.string, Self.exchangeFlag) == 0 else {
             throw CommandFailure(
-                "\(place) cannot be closed: \(Errno(rawValue: errno))",
+                "\(place) cannot be exchanged: \(Errno(rawValue: errno))",
                 remedy: "run this command as root on the host whose disk has that directory"
             )
         }

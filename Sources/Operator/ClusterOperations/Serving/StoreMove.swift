@@ -21,6 +21,8 @@ package struct StoreMove {
     private let world: any World
     /// `nil` if the move only has machines left.
     private let folder: ClosedFolder?
+    /// The closed folder, if the move leads back to it.
+    private let abandoned: ClosedFolder?
     private var layout: ClusterLayout { ClusterLayout(clusterName: name) }
     private var url: String { target.store.url }
 
@@ -34,22 +36,31 @@ package struct StoreMove {
         self.source = source
         self.target = target
         self.world = world
-        folder = (source.authenticated.base as? FileStore).flatMap {
-            $0.url == target.store.url ? nil : ClosedFolder(of: name, in: $0)
-        }
+        let own = (source.authenticated.base as? FileStore).map { ClosedFolder(of: name, in: $0) }
+        let isSame = source.store.url == target.store.url
+        folder = isSame ? nil : own
+        abandoned = isSame && own?.destination != nil ? own : nil
         guard folder != nil || source.store.url == url else {
             throw CommandFailure(
                 "\(source.store.url) is no directory, so nothing could keep earlier releases from writing there",
                 remedy: "for a served store, run this on its host with --state file:// and the path of its objects"
             )
         }
-        if let other = folder?.destination, other != url {
-            throw CommandFailure("\(name) is moving to \(other) already", remedy: "finish that move first")
+        guard let own, let other = own.destination, other != url else { return }
+        guard !own.hasReached(.committing) else {
+            throw CommandFailure("\(name) has moved to \(other)", remedy: "run this command with that URL in --to")
+        }
+        guard isSame else {
+            throw CommandFailure(
+                "\(name) is moving to \(other) already",
+                remedy: "finish that move, or give it up with --to \(source.store.url)"
+            )
         }
     }
 
     /// The steps that are left; throws what would stop them, and changes nothing.
     package func plan() async throws -> [String] {
+        if let other = abandoned?.destination { return ["give up the move to \(other), and open \(url) again"] }
         var steps: [String] = []
         var hosts: [EnrolledHost] = []
         if let folder, folder.destination == nil {
@@ -63,6 +74,12 @@ package struct StoreMove {
                 _ = try await target.existing(name)
                 return []
             }
+            guard folder?.hasReached(.done) != true || folder?.destination == nil else {
+                throw CommandFailure(
+                    "\(name) has moved to \(url), which no longer has it, and the old objects are outdated",
+                    remedy: "use a backup: kopslite recover cluster \(name) --from SOURCE"
+                )
+            }
             steps.append("copy its objects and backups to \(url)")
         }
         guard !hosts.isEmpty else { return steps }
@@ -71,15 +88,24 @@ package struct StoreMove {
 
     /// Takes the steps, and returns why some machines have not followed, by machine.
     package func apply(progress: (String) -> Void) async throws -> [String: String] {
+        if let abandoned {
+            try abandoned.reopen()
+            progress("opened \(url) again")
+            return [:]
+        }
         if let folder {
             if folder.destination == nil {
                 try await StoreMarker.ensure(in: target.authenticated.base, now: world.now)
+                // A store that takes no writes must show before the old one is closed.
+                try await target.authenticated.base.write([], to: probe(), when: .always)
+                try await target.authenticated.base.remove(probe(), when: .always)
                 try folder.close(for: url)
                 progress("closed \(source.store.url)")
             }
             if try await !isCopied() {
-                progress("copied \(Count.of(try await copy(from: folder.remains), "object")) to \(url)")
+                progress("copied \(Count.of(try await copy(from: folder), "object")) to \(url)")
             }
+            try await folder.reach(.done)
         }
         var reasons: [String: String] = [:]
         for host in try await stragglers() {
@@ -113,7 +139,10 @@ package struct StoreMove {
             )
         }
         guard let host = try await target.hosts(of: name).first(where: { $0.name == machine }) else {
-            throw CommandFailure("no machine \(machine) is enrolled in \(name)", remedy: "see kopslite get instances --name \(name)")
+            throw CommandFailure(
+                "no machine \(machine) is enrolled in \(name)",
+                remedy: "see kopslite get instances --name \(name)"
+            )
         }
         return try await script(for: host)
     }
@@ -130,6 +159,8 @@ package struct StoreMove {
         )
         return MoveScript(cluster: name, machine: host.name, url: url, credentials: grant.credentials).text
     }
+
+    private func probe() throws -> StoreKey { try StoreKey(parts: [name, "move-probe"]) }
 
     private func isCopied() async throws -> Bool { try await target.authenticated.base.read(layout.cluster()) != nil }
 
@@ -149,10 +180,16 @@ package struct StoreMove {
             throw CommandFailure("only a cluster on bare metal can move", remedy: "recover others into the new store")
         }
         try await source.currentKeyring(of: name, isPreview: true)
-        guard try await target.authenticated.base.list(layout.root()).isEmpty else {
+        guard try await target.authenticated.base.list(layout.root()).allSatisfy({ try $0 == probe() }) else {
             throw CommandFailure(
                 "\(url) has a cluster \(name) already",
                 remedy: "delete that one, or choose another store"
+            )
+        }
+        if url.hasPrefix("file:"), try await ServerRecord(in: source.store) != nil {
+            throw CommandFailure(
+                "machines reach \(source.store.url) through a server, and would not find the directory \(url)",
+                remedy: "choose a bucket, or the URL that toolbox store setup has printed"
             )
         }
         let server = try await ServerRecord(in: target.store)
@@ -188,7 +225,8 @@ package struct StoreMove {
     }
 
     /// A write that had begun before the folder was closed still ends there, so it is read until it stays the same.
-    private func copy(from remains: FileStore) async throws -> Int {
+    private func copy(from folder: ClosedFolder) async throws -> Int {
+        let remains = folder.remains
         let store = target.authenticated.base
         let last = try layout.cluster()
         var copied: [StoreKey: ObjectVersion] = [:]
@@ -212,6 +250,7 @@ package struct StoreMove {
         guard let spec = try await remains.read(last) else {
             throw CommandFailure("\(remains.url) has lost \(last)", remedy: "recover the cluster into \(url) instead")
         }
+        try await folder.reach(.committing)
         try await store.write(spec.bytes, to: last, when: .absent)
         return copied.count + 1
     }

@@ -22,7 +22,9 @@ package struct RecoveryCopy {
     package func renew(unlessOf generation: Int? = nil, now: Date) async -> String? {
         do {
             let former = try await RecoveryCopyName.all(of: layout, in: store)
-            if let generation, former.last?.generation == generation, try await flaw(of: former.last) == nil { return nil }
+            if let generation, former.last?.generation == generation, try await flaw(of: former.last) == nil {
+                return nil
+            }
             guard try await repository.generations(of: layout.clusterName).head() != nil else { return nil }
             // The name has to grow even if this clock is behind that of the last operator.
             let times = [try await receipt()?.name.time, try await newest()?.time].compactMap(\.self)
@@ -95,7 +97,8 @@ package struct RecoveryCopy {
         try await store.readUnlessOversized(layout.recoveryCopy("\(name)"))?.bytes
     }
 
-    private func open(_ bytes: [UInt8], named name: RecoveryCopyName) async throws -> Result<SavedState, CommandFailure> {
+    private func open(_ bytes: [UInt8], named name: RecoveryCopyName) async throws -> Result<SavedState, CommandFailure>
+    {
         let key = try layout.recoveryCopy("\(name)")
         let file = try await file(named: "\(key)")
         guard let state = try? await file.read(bytes) else {

@@ -135,7 +135,8 @@ private struct NodeReading {
                 guard let name = try name(key) else {
                     throw Refusal(line: key.mark?.line ?? line, reason: "a key must be text, not a list or a map")
                 }
-                guard own.insert(name).inserted else {
+                // For helm, the keys `on` and `y` are the same, and the last one counts.
+                guard own.insert(name).inserted || isInValues else {
                     throw Refusal(line: key.mark?.line ?? line, reason: "\"\(name)\" is given twice; keep one")
                 }
                 members[name] = try below(name).value(member)

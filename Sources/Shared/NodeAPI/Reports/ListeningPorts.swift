@@ -8,8 +8,10 @@ package enum ListeningPorts {
     /// The kernel's tables of sockets, each of which begins with the name of its protocol.
     package static let tables = ["tcp", "tcp6", "udp", "udp6"]
 
-    /// Where the ports of UDP's clients begin, which come and go.
-    private static let firstEphemeral = 32768
+    /// Whether a port may be that of a client of UDP, which comes and goes.
+    package static func mayBeEphemeral(_ port: String) -> Bool {
+        port.hasPrefix("udp/") && Int(port.dropFirst("udp/".count)) ?? 0 >= 32768
+    }
 
     /// Those in one of the ``tables``.
     ///
@@ -24,7 +26,7 @@ package enum ListeningPorts {
             let address = fields[1].dropLast(5)
             let isIPv4 = address.count == 8 || address.hasPrefix("0000000000000000FFFF0000")
             let isLoopback = isIPv4 ? address.hasSuffix("7F") : address == "00000000000000000000000001000000"
-            if !isLoopback, isTCP || port < firstEphemeral { ports.insert("\(table.prefix(3))/\(port)") }
+            if !isLoopback { ports.insert("\(table.prefix(3))/\(port)") }
         }
         return ports
     }

@@ -61,6 +61,12 @@ import Testing
         while true {
             await bench.store.failAfter(writes: writes)
             guard await bench.run(move, "--yes").code != 0 else { break }
+            guard writes > 0 else {
+                // A target that takes no write leaves the old store open.
+                try await bench.succeed("get cluster demo.example.com")
+                writes += 1
+                continue
+            }
             await #expect(throws: StoreError.self) {
                 try await self.source.write([1], to: StoreKey("demo.example.com/etcd/main/lease"), when: .always)
             }
@@ -90,6 +96,19 @@ import Testing
         bench.shell = Machines(target: bench.store)
         let again = try await bench.succeed("\(move) --state file:///target --yes")
         #expect(again.contains("pointed second") && !again.contains("pointed first"))
+    }
+
+    @Test func aMoveCanBeGivenUpOnlyBeforeTheNewStoreHasTheCluster() async throws {
+        let back = "toolbox move-store demo.example.com --to \(source.url) --yes"
+        await bench.store.failAfter(writes: 5)
+        #expect(await bench.run(move, "--yes").output.contains("closed"))
+        try await bench.succeed(back, "get cluster demo.example.com")
+        bench.store = TestStore(url: "file:///target")
+        bench.shell = Machines(target: bench.store)
+        try await bench.succeed("\(move) --yes")
+        #expect(await bench.run(back).notes.contains("has moved to file:///target"))
+        await bench.store.restore([:])
+        #expect(await bench.run(move, "--yes").notes.contains("old objects are outdated"))
     }
 
     @Test func aPlanOrAnOccupiedTargetChangesNothing() async throws {
