@@ -14,6 +14,8 @@ import Testing
         ("explain spec.kubelet.maxPo", ["spec.kubelet.maxPods"]), ("explain ig.spec.minS", ["ig.spec.minSize"]),
         ("set cluster demo.example.com spec.etcdC", ["spec.etcdClusters[0]."]),
         ("set ig nodes spec.minS", ["spec.minSize="]),
+        ("set cluster spec.traefik.enabled=t", ["spec.traefik.enabled=true"]), ("help ed", ["edit"]),
+        ("unset cluster spec.trae", ["spec.traefik", "spec.traefik."]),
         // The shell then completes files.
         ("replace -f clu", []), ("update cluster --keyring d", []), ("update cluster --state s3://other d", []),
     ])

@@ -23,7 +23,7 @@ struct Completer {
         self.context = context
         current = words.last ?? ""
         command = try JSONValue(parsing: Array(Root._dumpHelp().utf8))["command"] ?? [:]
-        for word in words.dropLast() { take(word) }
+        for word in words.dropLast().drop(while: { $0 == "help" }) { take(word) }
     }
 
     func candidates() async -> [Candidate] {

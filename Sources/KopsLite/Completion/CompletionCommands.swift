@@ -12,7 +12,8 @@ struct CompletionCommand: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "completion",
         abstract: "Print the script with which a shell completes commands, names and fields.",
-        discussion: "The package installs these scripts. Without it, load one in your shell's start-up file."
+        discussion:
+            "The package installs these scripts. Without it, put a line such as source <(kopslite completion bash) into your shell's start-up file."
     )
 
     @Argument(help: "The shell.")

@@ -62,8 +62,14 @@ struct CompletionValues: Sendable {
 
     /// The next part of a path; one that has fields of its own ends in a dot.
     private func fields(beginning typed: String, of object: String?, ending: String) -> [Completer.Candidate] {
+        if let equals = typed.firstIndex(of: "=") {
+            let path = String(typed[..<equals])
+            let field = try? SpecField.named("\(object ?? "cluster").\(path)")
+            return field?.typeName == "bool"
+                ? ["false", "true"].map { Completer.Candidate(word: "\(path)=\($0)") } : []
+        }
         let parent = String(typed.dropLast(typed.reversed().prefix { $0 != "." }.count))
-        guard !typed.contains("="), let field = try? SpecField.named((object.map { "\($0)." } ?? "") + parent) else {
+        guard let field = try? SpecField.named((object.map { "\($0)." } ?? "") + parent) else {
             return []
         }
         let kinds = object == nil && parent.isEmpty ? ["cluster.", "instancegroup."] : []
@@ -71,7 +77,11 @@ struct CompletionValues: Sendable {
             let element = object != nil && child.isListOfObjects ? "[0]" : ""
             return Completer.Candidate(word: parent + child.name + (child.children.isEmpty ? ending : "\(element)."))
         }
-        return children + kinds.map { Completer.Candidate(word: $0) }
+        // A whole object can be removed too.
+        let isRemoval = object != nil && ending.isEmpty
+        let whole = field.children.filter { isRemoval && $0.description != nil && !$0.children.isEmpty }
+        return whole.map { Completer.Candidate(word: parent + $0.name) } + children
+            + kinds.map { Completer.Candidate(word: $0) }
     }
 
     private func cluster(in repository: ClusterRepository) async throws -> String {

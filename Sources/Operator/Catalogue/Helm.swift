@@ -131,7 +131,7 @@ package struct Helm: Sendable {
     }
 
     package func program(since need: String) async throws -> String {
-        let named = environment["KOPSLITE_HELM"]
+        let named = environment["KOPSLITE_HELM"].flatMap { $0.isEmpty ? nil : $0 }
         let places = named.map { [$0] } ?? (environment["PATH"] ?? "").split(separator: ":").map { "\($0)/helm" }
         if let found = places.first(where: FileManager.default.isExecutableFile) { return URL(filePath: found).path }
         if named == nil, let fetch { return try await fetch(need) }

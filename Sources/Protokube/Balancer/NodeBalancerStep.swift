@@ -121,7 +121,7 @@ struct NodeBalancerStep: Step {
             if service.addresses.contains(where: enrolled.contains) { status["loadBalancer"] = ["ingress": []] }
         }
         guard try await patch(service, status: status) else {
-            throw Failure(.transient, code: "\(name)-failed", "the Service \(service.name) has changed meanwhile")
+            throw Failure(.transient, code: "service-changed", "the Service \(service.name) has changed meanwhile")
         }
     }
 

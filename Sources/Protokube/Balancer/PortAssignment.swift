@@ -23,7 +23,7 @@ struct PortAssignment {
     let apiPort: Int
     var nodePortRange: String?
 
-    /// By the Services' names. One that has a port keeps it, and otherwise the older one comes first.
+    /// By the Services' names; one that has a port keeps it, and otherwise the older one comes first.
     func verdicts(for services: [BalancedService]) -> [String: Verdict] {
         let ordered = services.sorted { ($0.created, $0.name) < ($1.created, $1.name) }
         var holders: [String: String] = [:]

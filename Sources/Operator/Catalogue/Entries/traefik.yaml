@@ -16,7 +16,14 @@ let:
 warnings:
 - $if: let.sharesPort
   message: serves HTTPS on the port 8443, since the API has 443 on the nodes' addresses, and a running cluster keeps its port
-  remedy: for 443, use spec.metalLB, or make a new cluster with spec.kubeAPIServer.securePort
+  remedy: for 443, set spec.kubeAPIServer.securePort to 6443 before you enroll the first machine, or use spec.metalLB
+- $if: cloud.name == metal && !cluster.hasNodeBalancer && !spec.metalLB
+  message: gets no address, since nothing serves LoadBalancers
+  remedy: set spec.nodeLoadBalancer.enabled or spec.metalLB
+refusals:
+- $if: cluster.hasNodeBalancer && cluster.apiPort == 80
+  message: needs the port 80, which the API has
+  remedy: choose another spec.kubeAPIServer.securePort, such as 6443
 values:
   global: {checkNewVersion: false}
   ports: {websecure: {exposedPort: {$if: let.sharesPort, $then: 8443}}}

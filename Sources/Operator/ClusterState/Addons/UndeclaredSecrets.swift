@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
-import NodeAPI
 
 /// Finds the Secrets that a chart's pods need and no add-on declares, as when a skipped hook would have made them.
 struct UndeclaredSecrets {

@@ -106,7 +106,7 @@ private struct NodeReading {
     }
 
     let isManifest: Bool
-    /// The keys that lead to a chart's values, level by level; lists are passed through. `nil` if none are below.
+    /// The keys that lead to a chart's values, level by level and through lists; `nil` if none are below.
     var wayToValues: ArraySlice<[String]>?
 
     private var isInValues: Bool { wayToValues?.isEmpty == true }

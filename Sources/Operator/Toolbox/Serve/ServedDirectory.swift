@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 package import ClusterState
 import Core
 import Foundation
-import NodeAPI
 import ObjectStores
 import StateStore
 import SystemPackage
