@@ -9,12 +9,14 @@ import (
 
 const (
 	bootDuration        = 300 * time.Millisecond
+	bootRequests        = 40 // ends a boot sooner, since a client's simulated minutes may pass within bootDuration
 	firstHost, lastHost = 10, 254
 )
 
 var (
 	booting  []*machine           // in the order of their power-on
 	leases   = map[*machine]int{} // the last byte of the address, which a machine keeps until it is destroyed
+	requests = map[*machine]int{} // since the power-on of a booting machine
 	nextHost = firstHost
 )
 
@@ -22,11 +24,14 @@ var (
 func bootGuests(all bool) {
 	var waiting []*machine
 	for _, vm := range booting {
+		count := requests[vm] + 1
+		delete(requests, vm)
 		switch {
 		case !running(vm) || vm.Runtime.BootTime == nil:
-		case all || time.Since(*vm.Runtime.BootTime) >= bootDuration:
+		case all || time.Since(*vm.Runtime.BootTime) >= bootDuration || count >= bootRequests:
 			reportAddresses(vm)
 		default:
+			requests[vm] = count
 			waiting = append(waiting, vm)
 		}
 	}
