@@ -20,6 +20,9 @@ LAST_RELEASE := $(file < Tests/releases/last)
 
 export KOPSLITE_COMMIT ?= $(shell git rev-parse --short=12 HEAD 2> /dev/null || echo unknown)
 
+# Package.swift then takes exactly the versions that it names; KOPSLITE_PINNED=0 and `swift package update` try newer ones.
+export KOPSLITE_PINNED ?= 1
+
 # Where the project lives, for the packages, the image and the notes of a release; they name no address without it.
 export REPOSITORY_URL ?=
 
@@ -63,7 +66,7 @@ WITH_YAML = "$$(Tests/tools/python-environment corpus-venv PyYAML==6.0.3)/bin/py
 SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 SMOKE := 010-demo 017-deep 050-offline-no-op 174-worker-replaced
 
-.PHONY: build release install deb apt-repo image dist draft-release test-image test-dist test-defaults list-areas \
+.PHONY: help build release install deb apt-repo image dist draft-release test-image test-dist test-defaults list-areas \
 	test test-packages test-scripts check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
 	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages run-soak-reproducible emulation reproducible corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
@@ -72,6 +75,24 @@ SMOKE := 010-demo 017-deep 050-offline-no-op 174-worker-replaced
 build: prerequisites
 	@packaging/compile "kopslite, nodeup and protokube" $(DEBUG)
 	@packaging/baseline/check .build/debug
+
+help:
+	@printf '%-24s%s\n' \
+		'make demo' 'starts a cluster on this host; it needs root' \
+		'make demo-down' 'removes that cluster' \
+		'make build' 'compiles the three programs into .build/debug' \
+		'make install' 'compiles them optimised, and installs them below PREFIX' \
+		'make deb' 'builds the Debian packages into .build/dist' \
+		'make fmt' 'formats the Swift code' \
+		'make check' 'runs the linters and the checks of the tree' \
+		'make test' 'runs the checks, and the tests that need no machine' \
+		'make smoke' 'runs the short tests on real machines; it needs root' \
+		'make e2e AREA=NAME' 'runs the long tests of an area in Tests/areas' \
+		'make e2e-changed' 'runs those of the areas that your changes touch' \
+		'make soak' 'runs all tests, for hours; make soak-status shows how far it is' \
+		'make bench' 'runs the benchmarks' \
+		'make dist' 'builds a whole release; make test-dist tests it' \
+		'make clean' 'deletes .build'
 
 release: prerequisites
 	@$(COMPILE_OPTIMISED)
@@ -292,6 +313,7 @@ bench: host test-tools release all-assets test-build
 	@bench/boot
 	@bench/scale
 	@bench/rolling
+	@bench/changes
 
 fmt:
 	swift format --in-place --recursive Sources Tests Package.swift

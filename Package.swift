@@ -16,6 +16,16 @@ let testingSearchPath: [SwiftSetting] =
 let commit =
     Context.environment["KOPSLITE_COMMIT"] ?? Context.gitInformation?.currentCommit.prefix(12).description ?? "unknown"
 
+// `make` takes exactly the versions below, so that a release has those that were tested. Users of the libraries get ranges.
+func dependency(
+    _ url: String,
+    from version: Version,
+    traits: Set<Package.Dependency.Trait> = [.defaults]
+) -> Package.Dependency {
+    Context.environment["KOPSLITE_PINNED"] == "1"
+        ? .package(url: url, exact: version, traits: traits) : .package(url: url, from: version, traits: traits)
+}
+
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let asn1: Target.Dependency = .product(name: "SwiftASN1", package: "swift-asn1")
 let collections: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
@@ -421,16 +431,16 @@ let package = Package(
         .library(name: "Operations", targets: ["Operations", "EtcdManager", "Monitoring", "NodeOS"]),
     ],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
-        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
+        dependency("https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        dependency("https://github.com/apple/swift-asn1", from: "1.7.4"),
+        dependency("https://github.com/apple/swift-certificates", from: "1.21.1"),
+        dependency("https://github.com/apple/swift-collections", from: "1.6.0"),
+        dependency("https://github.com/apple/swift-crypto", from: "4.5.2"),
+        dependency("https://github.com/apple/swift-log", from: "1.16.2"),
+        dependency("https://github.com/apple/swift-system", from: "1.8.1"),
+        dependency("https://github.com/jpsim/Yams", from: "6.2.2"),
         // Its default trait adds Foundation, which the nodes' programs do not link.
-        .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
+        dependency("https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
     targets: [
         headerTargets, sharedTargets, machineTargets, operatorTargets, cloudTargets, libraryTargets, testTargets,
