@@ -19,7 +19,7 @@ struct MachinePreflight {
         found.append(await controlGroups(facts.cgroupVersion))
         // In a container, these are its host's business.
         if !facts.isContainer { found += try await [swap(), kernelModules(), clock()] }
-        found += try await [ports(), oldKubernetes(), runtime(), rivalPackages(), firewall()]
+        found += try await [ports(), peerPort(), oldKubernetes(), runtime(), rivalPackages(), firewall()]
         return found.compactMap(\.self)
     }
 
@@ -122,11 +122,26 @@ struct MachinePreflight {
     /// The TCP ports that other machines connect to.
     private var publicPorts: [Int] { role == .controlPlane ? [apiPort, 2379, 2380, 2382, 2383, 10250] : [10250] }
 
+    private func listeningPorts() async -> [Int] {
+        // proc_net(5): the local address is in hex, and the state 0A is LISTEN.
+        await (node.table("/proc/net/tcp") + node.table("/proc/net/tcp6"))
+            .filter { $0.count > 3 && $0[3] == "0A" }.compactMap { Int($0[1].suffix(4), radix: 16) }
+    }
+
+    /// An only control plane does without it.
+    private func peerPort() async -> Finding? {
+        guard role == .controlPlane, await listeningPorts().contains(ControlPlaneConfig.peerPort) else { return nil }
+        return Finding(
+            .warning,
+            code: "peer-port-in-use",
+            "TCP port \(ControlPlaneConfig.peerPort) is in use, on which several control planes ask each other",
+            hint: "stop what ss -tlnp shows for it"
+        )
+    }
+
     private func ports() async -> Finding? {
         let needed = publicPorts + [10248, 10249, 10256] + (role == .controlPlane ? [10257, 10259] : [])
-        // proc_net(5): the local address is in hex, and the state 0A is LISTEN.
-        let taken = await (node.table("/proc/net/tcp") + node.table("/proc/net/tcp6"))
-            .filter { $0.count > 3 && $0[3] == "0A" }.compactMap { Int($0[1].suffix(4), radix: 16) }
+        let taken = await listeningPorts()
         return needed.filter(taken.contains).map(String.init).finding(
             code: "ports-in-use",
             "TCP ports are in use",

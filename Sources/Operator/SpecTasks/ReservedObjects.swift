@@ -38,7 +38,7 @@ struct ReservedObjects {
         ["kubelet.", "containerd.", "docker.", "protokube.", "nodeup.", "nodeup-", "kubeadm-"]
         + EtcdClusterConfig.names.map { "etcd-\($0)." }
     private static let packages =
-        ["containerd", "docker.io", "docker-cli", "e2fsprogs", "kopslite-nodeup", "serf", "bind9-dnsutils"]
+        ["containerd", "docker.io", "docker-cli", "e2fsprogs", "nodeup", "serf", "bind9-dnsutils"]
         + PackagesBuilder.everywhere
 
     private let files, mirrors: [FilePath]

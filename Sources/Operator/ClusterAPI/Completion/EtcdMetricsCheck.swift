@@ -7,6 +7,20 @@ enum EtcdMetricsCheck {
         2379, 2380, 2382, 2383, 3999, 4000, 9100, 10248, 10249, 10250, 10256, 10257, 10258, 10259, 21362,
     ]
 
+    /// Released clusters have protokube's port, and work with it as long as the store does.
+    static func warnings(of spec: ClusterSpec) -> [SpecProblem] {
+        spec.etcdClusters.enumerated().compactMap { number, etcd in
+            let urls = EtcdVariables(of: etcd).metricsURLs ?? etcd.manager?.listenMetricsURLs ?? []
+            guard urls.contains(where: { EtcdURL($0)?.port == ControlPlaneConfig.peerPort }) else { return nil }
+            return SpecProblem(
+                SpecPath("spec", "etcdClusters").index(number).key("manager"),
+                "gives etcd's metrics the port \(ControlPlaneConfig.peerPort), without which several control planes"
+                    + " need the state store to start etcd after a power cut",
+                remedy: "use 2381 for main and 2384 for events"
+            )
+        }
+    }
+
     static func problems(of spec: ClusterSpec, at path: SpecPath) -> [SpecProblem] {
         var taken = reserved
         let proxy = spec.kubeProxy["metricsBindAddress"]?.argument.split(separator: ":").last

@@ -14,7 +14,7 @@ enum NodeupAge {
     case fixed
 
     static let packageAdvice =
-        "its nodeup is older; where a package owns it, run apt-get install --only-upgrade kopslite-nodeup"
+        "its nodeup is older; where a package owns it, run apt-get install --only-upgrade nodeup"
         + " && systemctl restart nodeup nodeup-monitor"
 
     init(of report: AgentStatus?, for config: NodeConfig?, in generation: Int) {

@@ -9,7 +9,7 @@ import StateStore
 struct EtcdVersionCheck {
     let cluster: ResolvedCluster
     let store: any StateStore
-    /// By etcd cluster.
+    /// Those that could be read, by etcd cluster.
     let records: [String: ClusterRecord]
 
     /// Checks the releases that have written the data, which may be older than the published one.
@@ -22,8 +22,7 @@ struct EtcdVersionCheck {
         var warnings: [String] = []
         for etcd in cluster.etcdClusters {
             guard let new = EtcdVersion(etcd.version) else { continue }
-            var releases = await releases(of: etcd.name)
-            if releases.isEmpty, let old = published.etcd(etcd.name)?.version { releases = [old] }
+            let releases = try await releases(of: etcd.name, before: new, published: published.etcd(etcd.name)?.version)
             let refusals = releases.compactMap { EtcdVersion($0).flatMap { new.refusal(after: $0) } }
             guard let refusal = refusals.first else {
                 guard let old = releases.compactMap({ EtcdVersion($0) }).min(), let stop = new.advisedStop(after: old)
@@ -44,15 +43,35 @@ struct EtcdVersionCheck {
         return warnings
     }
 
-    /// The oldest release in use, and the newest that has opened each member's data; empty if unknown.
-    private func releases(of etcdCluster: String) async -> [String] {
+    /// The oldest release in use, and the newest that has opened each member's data; the published one if there is no data yet.
+    private func releases(of etcdCluster: String, before new: EtcdVersion, published: String?) async throws -> [String]
+    {
         let place = EtcdPlace(cluster.name, etcdCluster, in: store)
-        var releases = [records[etcdCluster]?.release].compactMap(\.self)
-        for name in (try? await place.reporting()) ?? [] {
-            guard let report = try? await place.registers.read(.report(of: name))?.value else { continue }
-            releases += [report.releases?.newest].compactMap(\.self)
+        let old = published.flatMap { EtcdVersion($0) }
+        // An update that stays at the published minor release may be the very mend, so it goes by what can be read.
+        let changesMinor = old.map { ($0.major, $0.minor) != (new.major, new.minor) } ?? false
+        var releases = [records[etcdCluster]?.release]
+        do {
+            if changesMinor, records[etcdCluster] == nil {
+                releases.append(try await place.registers.read(.record)?.value.release)
+            }
+            for name in try await place.reporting() {
+                releases.append(try await place.registers.read(.report(of: name))?.value.releases?.newest)
+            }
+        } catch {
+            if changesMinor, let old {
+                throw Failure(
+                    .transient,
+                    code: "etcd-version-refused",
+                    "the version of etcd \(etcdCluster) of \(cluster.name) cannot be changed, since it is not known"
+                        + " which release has written its data",
+                    hint: "keep \(old) until this names no fault of etcd: kopslite validate cluster \(cluster.name)",
+                    cause: error
+                )
+            }
         }
-        return releases
+        let known = releases.compactMap(\.self)
+        return known.isEmpty ? [published].compactMap(\.self) : known
     }
 }
 

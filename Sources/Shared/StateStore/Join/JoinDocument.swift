@@ -84,6 +84,7 @@ public struct JoinDocument: Codable, Sendable, Equatable, CustomStringConvertibl
             code: "join-document-\(code)",
             "the join document \(reason)",
             hint: "get a new one with `kopslite export join NAME --instance-group GROUP --host ADDRESS`"
+                + " on bare metal; on a cloud, delete the instance and then update the cluster"
         )
     }
 }

@@ -71,6 +71,14 @@ struct MonitoringTests {
         await scene.refused(set + both + "http://0.0.0.0:8081", saying: "already in use")
     }
 
+    @Test func thePortOfProtokubeGetsAWarning() async throws {
+        let scene = try await UpgradeScene("1.34.3")
+        let field = "spec.etcdClusters[0].manager.listenMetricsURLs"
+        let result = await scene.bench.run("set cluster \(UpgradeScene.cluster) \(field)=http://0.0.0.0:3996")
+        #expect(result.code == 0)
+        #expect(result.notes.contains("need the state store to start etcd after a power cut"), "\(result.notes)")
+    }
+
     @Test func anOlderNodeupWouldDropEtcdsAddresses() async throws {
         let scene = try await UpgradeScene("1.34.3")
         try await scene.bench.succeed(

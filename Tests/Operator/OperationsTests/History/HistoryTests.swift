@@ -88,6 +88,19 @@ import Testing
         #expect(await bench.store.count == writes)
     }
 
+    @Test("while etcd's record cannot be read, only another minor release is refused")
+    func etcdVersionWithoutRecord() async throws {
+        var bench = try await Bench.withGeneration()
+        let record = try StoreKey("demo.example.com/etcd/main/identity.json")
+        _ = try await bench.store.write(Array("junk".utf8), to: record, when: .always)
+        let mend = await bench.run("update cluster demo.example.com")
+        #expect(mend.code != 1, "\(mend.text)")
+        try await bench.edit("all", "      name: a\n", "      name: a\n    version: 3.5.16\n")
+        let result = await bench.run("update cluster demo.example.com")
+        #expect(result.code == 1)
+        #expect(result.notes.contains("it is not known which release has written its data"), "\(result.notes)")
+    }
+
     @Test("revert restores the specs, but not the keys")
     func keysStay() async throws {
         let bench = try await Bench.withGeneration()
