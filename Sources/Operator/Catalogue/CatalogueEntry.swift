@@ -58,7 +58,7 @@ struct CatalogueEntry: Sendable {
             guard defaults[setting] != nil else {
                 let means = document["chart"] == .bool(true) ? "values or patches" : "patches"
                 return [
-                    SpecProblem(
+                    SpecProblem.unsupported(
                         path.key(key),
                         "is not supported",
                         remedy: "remove it, and give the add-on \(name) \(means) in spec.addonOverrides"

@@ -50,7 +50,7 @@ extension Catalogue: AddonRules {
             guard let stated = subject.spec.member(at: field) else { return [] }
             guard let entry = entries.first(where: { $0.suits(cloud: subject.rules.name) }) else {
                 // The cloud itself refuses what it does not know of its own settings.
-                let problem = SpecProblem(
+                let problem = SpecProblem.unsupported(
                     entries[0].path,
                     "is not supported on \(subject.rules.title)",
                     remedy: "remove it"

@@ -57,7 +57,7 @@ package struct DigitalOceanProvider: TicketProvider {
         }
         for number in spec.subnets.indices where spec.subnets[number].id != nil {
             problems.append(
-                SpecProblem(
+                SpecProblem.unsupported(
                     top.key("subnets").index(number).key("id"),
                     "is not supported, since a VPC has no subnets",
                     remedy: "remove it"

@@ -48,35 +48,64 @@ extension GCEProvider {
         let type = group.machineType ?? ""
         let isSpot = group.cloudSettings.text("gcpProvisioningModel") == "SPOT"
         let unset = "remove it, or the cluster's spec.cloudConfig.gceUseStartupScript"
-        let rules: [(field: String, isBroken: Bool, message: String, remedy: String)] = [
+        let at = { (field: String) in Self.spec.key(field) }
+        let rules: [(isBroken: Bool, problem: SpecProblem)] = [
             (
-                "image", Image.path(of: image, in: "p") == nil, "\"\(image)\" is not an image",
-                "use PROJECT/NAME, PROJECT/family/FAMILY, or the name of one of your own"
+                Image.path(of: image, in: "p") == nil,
+                SpecProblem(
+                    at("image"),
+                    value: image,
+                    isNot: "an image",
+                    remedy: "use PROJECT/NAME, PROJECT/family/FAMILY, or the name of one of your own"
+                )
             ),
             (
-                "image", maker == "debian-cloud" && !isScript, "has no cloud-init",
-                "set the cluster's spec.cloudConfig.gceUseStartupScript"
+                maker == "debian-cloud" && !isScript,
+                SpecProblem(
+                    at("image"),
+                    "has no cloud-init",
+                    remedy: "set the cluster's spec.cloudConfig.gceUseStartupScript"
+                )
             ),
             (
-                "image", Self.otherMakers.contains(maker), "is neither Debian nor Ubuntu, which nodeup needs",
-                "use an image of Ubuntu, which has cloud-init too"
+                Self.otherMakers.contains(maker),
+                SpecProblem(
+                    at("image"),
+                    "is neither Debian nor Ubuntu, which nodeup needs",
+                    remedy: "use an image of Ubuntu, which has cloud-init too"
+                )
             ),
             (
-                "machineType", !Self.isName(type, upTo: 63), "\"\(type)\" is not a machine type",
-                "use one such as e2-medium"
+                !Self.isName(type, upTo: 63),
+                SpecProblem(
+                    at("machineType"),
+                    value: type,
+                    isNot: "a machine type",
+                    remedy: "use one such as e2-medium"
+                )
             ),
             (
-                "rootVolumeSize", !(10...65_536).contains(group.rootVolumeSize ?? 10),
-                "must be between 10 and 65536 GiB", "choose such a size"
+                !(10...65_536).contains(group.rootVolumeSize ?? 10),
+                SpecProblem(at("rootVolumeSize"), mustBe: "between 10 and 65536 GiB", remedy: "choose such a size")
             ),
             (
-                "gcpProvisioningModel", isSpot && group.role.role == .controlPlane,
-                "lets GCE stop control planes without regard to etcd's quorum", "use STANDARD"
+                isSpot && group.role.role == .controlPlane,
+                SpecProblem(
+                    at("gcpProvisioningModel"),
+                    "lets GCE stop control planes without regard to etcd's quorum",
+                    remedy: "use STANDARD"
+                )
             ),
-            ("additionalUserData", isScript && !group.additionalUserData.isEmpty, "needs cloud-init", unset),
-            ("compressUserData", isScript && group.compressUserData == true, "needs cloud-init", unset),
+            (
+                isScript && !group.additionalUserData.isEmpty,
+                SpecProblem(at("additionalUserData"), "needs cloud-init", remedy: unset)
+            ),
+            (
+                isScript && group.compressUserData == true,
+                SpecProblem(at("compressUserData"), "needs cloud-init", remedy: unset)
+            ),
         ]
-        return rules.filter(\.isBroken).map { SpecProblem(Self.spec.key($0.field), $0.message, remedy: $0.remedy) }
+        return rules.filter(\.isBroken).map(\.problem)
     }
 
     /// A control plane that cannot attach etcd's disks would only show after its predecessor is gone.

@@ -30,11 +30,11 @@ extension GCEProvider {
         }
         for (source, path) in check.accessSources where IPv4CIDR(source) == nil && !IPv6Network.isCanonical(source) {
             let remedy = "use one such as 192.0.2.0/24, or 2001:db8::/32 in its shortest form"
-            problems.append(SpecProblem(path, "\"\(source)\" is not a network", remedy: remedy))
+            problems.append(SpecProblem(path, value: source, isNot: "a network", remedy: remedy))
         }
         if full.topology?.dns?.type == .private {
             problems.append(
-                SpecProblem(
+                SpecProblem.unsupported(
                     Self.spec.key("topology").key("dns").key("type"),
                     "is not supported",
                     remedy: support.remedy
@@ -45,7 +45,8 @@ extension GCEProvider {
             problems.append(
                 SpecProblem(
                     Self.spec.key("dnsZone"),
-                    "\"\(zone)\" is not a zone",
+                    value: zone,
+                    isNot: "a zone",
                     remedy: "use its DNS name without the last dot, or the name of the managed zone"
                 )
             )
@@ -54,7 +55,8 @@ extension GCEProvider {
             problems.append(
                 SpecProblem(
                     Self.spec.key("networkID"),
-                    "\"\(id)\" is not a network",
+                    value: id,
+                    isNot: "a network",
                     remedy: "use NAME, or PROJECT/NAME for a shared VPC"
                 )
             )
@@ -81,7 +83,11 @@ extension GCEProvider {
         }
         if full.api?.loadBalancer?.subnets.contains(where: { $0.name != full.subnets.first?.name }) == true {
             warnings.append(
-                SpecProblem(path.key("subnets"), "the cluster's only subnet is used instead", remedy: "remove it")
+                SpecProblem.unsupported(
+                    path.key("subnets"),
+                    "the cluster's only subnet is used instead",
+                    remedy: "remove it"
+                )
             )
         }
         return warnings + claimWarnings(in: check)
@@ -90,33 +96,51 @@ extension GCEProvider {
     private func subnetProblems(of spec: ClusterSpec) -> [SpecProblem] {
         guard let subnet = spec.subnets.first else { return [] }
         let path = Self.spec.key("subnets").index(0)
-        let rules: [(path: SpecPath, isBroken: Bool, message: String, remedy: String)] = [
+        let region = subnet.region ?? ""
+        let rules: [(isBroken: Bool, problem: SpecProblem)] = [
             (
-                Self.spec.key("subnets").index(1), spec.subnets.count > 1,
-                "a cluster on GCE has one subnet, in one region", "list the zones in the groups"
+                spec.subnets.count > 1,
+                SpecProblem(
+                    Self.spec.key("subnets").index(1),
+                    "a cluster on GCE has one subnet, in one region",
+                    remedy: "list the zones in the groups"
+                )
             ),
             (
-                path.key("region"), !hasZone("\(subnet.region ?? "")-a"), "\"\(subnet.region ?? "")\" is not a region",
-                "use one such as us-central1"
+                !hasZone("\(region)-a"),
+                SpecProblem(path.key("region"), value: region, isNot: "a region", remedy: "use one such as us-central1")
             ),
             (
-                path.key("name"), !Self.isName(subnet.name, upTo: 52), "cannot be the name of a subnet on GCE",
-                "use up to 52 small letters, digits and dashes"
+                !Self.isName(subnet.name, upTo: 52),
+                SpecProblem(
+                    path.key("name"),
+                    "cannot be the name of a subnet on GCE",
+                    remedy: "use up to 52 small letters, digits and dashes"
+                )
             ),
             (
-                path.key("id"), !Self.isName(subnet.id ?? "a", upTo: GCENames.limit), "is not the name of a subnet",
-                "leave out its project and its region"
+                !Self.isName(subnet.id ?? "a", upTo: GCENames.limit),
+                SpecProblem(
+                    path.key("id"),
+                    "is not the name of a subnet",
+                    remedy: "leave out its project and its region"
+                )
             ),
             (
-                path.key("type"), subnet.type == .utility, "must be Public or Private, found Utility",
-                "NAT needs no subnet of its own"
+                subnet.type == .utility,
+                SpecProblem(
+                    path.key("type"),
+                    mustBe: "Public or Private",
+                    found: "Utility",
+                    remedy: "NAT needs no subnet of its own"
+                )
             ),
             (
-                path.key("cidr"), !(8...29).contains(subnet.cidr?.prefix ?? 20), "cannot be a subnet",
-                "use a prefix length from 8 to 29"
+                !(8...29).contains(subnet.cidr?.prefix ?? 20),
+                SpecProblem(path.key("cidr"), "cannot be a subnet", remedy: "use a prefix length from 8 to 29")
             ),
         ]
-        return rules.filter(\.isBroken).map { SpecProblem($0.path, $0.message, remedy: $0.remedy) }
+        return rules.filter(\.isBroken).map(\.problem)
     }
 
     private func balancerProblems(of spec: ClusterSpec) -> [SpecProblem] {
@@ -137,7 +161,7 @@ extension GCEProvider {
                 (place.key("privateIPv4Address"), subnet.privateIPv4Address != nil),
             ]
         }
-        return stated.filter(\.1).map { SpecProblem($0.0, "is not supported", remedy: support.remedy) }
+        return stated.filter(\.1).map { SpecProblem.unsupported($0.0, "is not supported", remedy: support.remedy) }
     }
 
     private func etcdProblems(of spec: ClusterSpec) -> [SpecProblem] {
@@ -156,7 +180,7 @@ extension GCEProvider {
                 )
             }
             guard let size = member.volumeSize, size < 10 else { return nil }
-            return SpecProblem(path.key("volumeSize"), "must be at least 10 GiB, found \(size)")
+            return SpecProblem(path.key("volumeSize"), mustBe: "at least 10 GiB", found: "\(size)")
         }
     }
 

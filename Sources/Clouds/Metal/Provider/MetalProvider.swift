@@ -40,7 +40,9 @@ package struct MetalProvider: CloudProvider {
         for (member, path) in spec.membersWithPaths
         where member.volumeSize ?? defaults.etcdVolumeSize != defaults.etcdVolumeSize {
             let remedy = "remove it, and choose a disk or a directory with --etcd-volume when you enroll the machine"
-            problems.append(SpecProblem(path.key("volumeSize"), "has no effect on bare metal", remedy: remedy))
+            problems.append(
+                SpecProblem.unsupported(path.key("volumeSize"), "has no effect on bare metal", remedy: remedy)
+            )
         }
         return problems
     }
@@ -54,7 +56,11 @@ package struct MetalProvider: CloudProvider {
         ]
         return problems(ofLabels: spec.cloudLabels, andSurge: spec.rollingUpdate)
             + stated.filter(\.1).map {
-                SpecProblem(SpecPath("spec", $0.0), "bare-metal machines are not launched", remedy: "remove it")
+                SpecProblem.unsupported(
+                    SpecPath("spec", $0.0),
+                    "bare-metal machines are not launched",
+                    remedy: "remove it"
+                )
             }
     }
 
@@ -66,7 +72,7 @@ package struct MetalProvider: CloudProvider {
         var problems: [SpecProblem] = []
         if !labels.isEmpty {
             problems.append(
-                SpecProblem(
+                SpecProblem.unsupported(
                     SpecPath("spec", "cloudLabels"),
                     "bare metal has nothing to label",
                     remedy: "use nodeLabels"
@@ -75,7 +81,7 @@ package struct MetalProvider: CloudProvider {
         }
         if let surge = update?.maxSurge, surge.value > 0 {
             let path = SpecPath("spec", "rollingUpdate", "maxSurge")
-            problems.append(SpecProblem(path, "has no effect on bare metal", remedy: "use maxUnavailable"))
+            problems.append(SpecProblem.unsupported(path, "has no effect on bare metal", remedy: "use maxUnavailable"))
         }
         return problems
     }

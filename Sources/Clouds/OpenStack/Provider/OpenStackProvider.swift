@@ -143,7 +143,7 @@ package struct OpenStackProvider: TicketProvider {
         for (key, value) in annotations.sorted(by: <) where key.hasPrefix("openstack.kops.io/") {
             guard key == ServerGroup.annotation else {
                 problems.append(
-                    SpecProblem(
+                    SpecProblem.unsupported(
                         path.key(key),
                         "is not supported",
                         remedy: key.contains("osVolume") ? "set spec.rootVolumeSize to boot from a volume" : "remove it"

@@ -24,7 +24,8 @@ extension TicketProvider {
             .map {
                 SpecProblem(
                     $0.path,
-                    "\"\($0.source)\" is not a network",
+                    value: $0.source,
+                    isNot: "a network",
                     remedy: "use one such as 192.0.2.0/24, or 2001:db8::/32 in its shortest form"
                 )
             }
@@ -61,13 +62,20 @@ extension TicketProvider {
             (path.key("sslPolicy"), balancer?.sslPolicy != nil),
             (path.key("subnets"), balancer?.subnets.isEmpty == false),
         ]
-        return problems + stated.filter(\.1).map { SpecProblem($0.0, "is not supported", remedy: support.remedy) }
+        return problems
+            + stated.filter(\.1).map { SpecProblem.unsupported($0.0, "is not supported", remedy: support.remedy) }
     }
 
     /// The problem of labels, for a cloud that has none.
     package func refusal(ofLabels labels: [String: String]) -> [SpecProblem] {
         labels.isEmpty
             ? []
-            : [SpecProblem(SpecPath("spec", "cloudLabels"), "is not supported", remedy: "remove it, or use nodeLabels")]
+            : [
+                SpecProblem.unsupported(
+                    SpecPath("spec", "cloudLabels"),
+                    "is not supported",
+                    remedy: "remove it, or use nodeLabels"
+                )
+            ]
     }
 }

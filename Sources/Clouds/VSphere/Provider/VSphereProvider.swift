@@ -129,7 +129,8 @@ package struct VSphereProvider: TicketProvider {
             problems.append(
                 SpecProblem(
                     SpecPath("spec", "machineType"),
-                    "\"\(type)\" is not a size",
+                    value: type,
+                    isNot: "a size",
                     remedy: "use one such as \(MachineSize.standard)"
                 )
             )

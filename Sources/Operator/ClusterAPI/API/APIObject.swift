@@ -30,7 +30,7 @@ public enum APIObject: Sendable, Equatable {
         guard case .object = document else {
             throw SpecError(
                 subject: "document",
-                problems: [SpecProblem(SpecPath(), "must be a map with apiVersion, kind, metadata and spec")]
+                problems: [SpecProblem(SpecPath(), mustBe: "a map with apiVersion, kind, metadata and spec")]
             )
         }
         let kind = document["kind"]?.scalarText ?? ""
@@ -71,7 +71,7 @@ public enum APIObject: Sendable, Equatable {
             _ = try APIObject(document: document)
             return []
         } catch {
-            return error.problems.filter { $0.message == SpecProblem.unknownMessage }
+            return error.problems.filter { $0.kind == .unknownField }
         }
     }
 

@@ -66,10 +66,10 @@ extension AddonSpec {
         }
         let stated: [String: JSONValue] = document.object ?? [:]
         let strays = stated.keys.sorted().filter { $0 != "manifest" }.map {
-            SpecProblem(path.key($0), "is only for a chart", remedy: "remove it")
+            SpecProblem.unsupported(path.key($0), "is only for a chart", remedy: "remove it")
         }
         guard ManifestURL(manifest) == nil else { return strays }
         let remedy = "use https://host/path, s3://bucket/key, gs://bucket/key or file:///path, without a password"
-        return strays + [SpecProblem(path.key("manifest"), "must be the URL of a file", remedy: remedy)]
+        return strays + [SpecProblem(path.key("manifest"), mustBe: "the URL of a file", remedy: remedy)]
     }
 }

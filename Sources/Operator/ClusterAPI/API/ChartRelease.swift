@@ -59,37 +59,40 @@ package struct ChartRelease: Sendable {
         func require(_ isRight: Bool, _ field: String, _ message: String, _ remedy: String) {
             if !isRight { problems.append(SpecProblem(path.key(field), message, remedy: remedy)) }
         }
+        func require(_ isRight: Bool, _ field: String, mustBe expected: String, _ remedy: String) {
+            if !isRight { problems.append(SpecProblem(path.key(field), mustBe: expected, remedy: remedy)) }
+        }
         require(spec.manifest.isEmpty, "manifest", "cannot stand beside a chart", "make two entries of them")
         require(
             isWellFormed,
             "chart",
-            "must be a name in the repository, an oci:// reference or a path",
+            mustBe: "a name in the repository, an oci:// reference or a path",
             "write nginx with a repository, oci://host/path/nginx without a password, or ./nginx"
         )
         require(
             spec.repository.map(Self.isRepository) ?? true,
             "repository",
-            "must be the URL of a repository",
+            mustBe: "the URL of a repository",
             "use https://, http:// or oci://, and give a password to helm repo add or helm registry login instead"
         )
         guard problems.isEmpty else { return problems }
         require(
             version.map(Self.isExact) ?? isLocal,
             "version",
-            "must be one version of the chart",
+            mustBe: "one version of the chart",
             "write it in full, such as 1.2.3; a range cannot be locked"
         )
         require(tag == nil || tag == version, "version", "differs from the tag of the chart", "remove one of them")
         require(
             DNSName.isLabel(name) && name.count <= 53,
             "name",
-            "must be at most 53 lower-case letters, digits and dashes",
+            mustBe: "at most 53 lower-case letters, digits and dashes",
             "give the release such a name"
         )
         require(
             DNSName.isLabel(namespace),
             "namespace",
-            "must be at most 63 lower-case letters, digits and dashes",
+            mustBe: "at most 63 lower-case letters, digits and dashes",
             "correct it"
         )
         return problems

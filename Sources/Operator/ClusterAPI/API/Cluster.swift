@@ -20,7 +20,7 @@ public struct Cluster: Sendable, Equatable {
     /// - Throws: ``SpecError`` with every problem.
     public init(document: JSONValue) throws(SpecError) {
         guard case .cluster(let cluster) = try APIObject(document: document) else {
-            throw SpecError(subject: "document", problems: [SpecProblem(SpecPath("kind"), "must be \(Self.kind)")])
+            throw SpecError(subject: "document", problems: [SpecProblem(SpecPath("kind"), mustBe: "\(Self.kind)")])
         }
         self = cluster
     }

@@ -32,7 +32,7 @@ package struct DrainSpec: Sendable, Equatable {
             guard let text, !(0...Self.limit).contains(CloudSettings.seconds(in: text) ?? -1) else { return nil }
             return SpecProblem(
                 SpecPath("spec", "drain", name),
-                "must be a time with its unit, in whole seconds, and at most ten minutes",
+                mustBe: "a time with its unit, in whole seconds, and at most ten minutes",
                 remedy: "use a time such as 90s or 3m"
             )
         }

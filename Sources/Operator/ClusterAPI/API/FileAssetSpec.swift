@@ -34,7 +34,7 @@ public struct FileAssetSpec: Sendable, Equatable {
     func problems(at path: SpecPath) -> [SpecProblem] {
         var problems: [SpecProblem] = []
         if !place.hasPrefix("/") || place.hasSuffix("/") || place.contains("/../") {
-            problems.append(SpecProblem(path.key("path"), "\"\(place)\" is not the absolute path of a file"))
+            problems.append(SpecProblem(path.key("path"), value: place, isNot: "the absolute path of a file"))
         }
         if roles == [.bastion] {
             problems.append(
@@ -46,7 +46,8 @@ public struct FileAssetSpec: Sendable, Equatable {
             problems.append(
                 SpecProblem(
                     path.key("mode"),
-                    "\"\(mode ?? "")\" is not a file mode",
+                    value: mode ?? "",
+                    isNot: "a file mode",
                     remedy: "use \"0440\""
                 )
             )

@@ -26,7 +26,7 @@ public struct InstanceGroup: Sendable, Equatable {
     /// - Throws: ``SpecError`` with every problem.
     public init(document: JSONValue) throws(SpecError) {
         guard case .instanceGroup(let group) = try APIObject(document: document) else {
-            throw SpecError(subject: "document", problems: [SpecProblem(SpecPath("kind"), "must be \(Self.kind)")])
+            throw SpecError(subject: "document", problems: [SpecProblem(SpecPath("kind"), mustBe: "\(Self.kind)")])
         }
         self = group
     }

@@ -54,7 +54,8 @@ package struct RebootSpec: Sendable, Equatable {
         var problems = dayNames.enumerated().filter { Self.number(ofDay: $1) == nil }.map {
             SpecProblem(
                 path.key("days").index($0),
-                "\"\($1)\" is not a day of the week",
+                value: $1,
+                isNot: "a day of the week",
                 remedy: "use Mon, Tue, Wed, Thu, Fri, Sat or Sun"
             )
         }
@@ -81,7 +82,8 @@ package struct RebootSpec: Sendable, Equatable {
             problems.append(
                 SpecProblem(
                     path.key("hours"),
-                    "\"\(hours)\" is not a range of hours",
+                    value: hours,
+                    isNot: "a range of hours",
                     remedy: "write it as 22:00-04:00"
                 )
             )
@@ -91,7 +93,8 @@ package struct RebootSpec: Sendable, Equatable {
             problems.append(
                 SpecProblem(
                     path.key("timeZone"),
-                    "\"\(timeZone)\" is not a known time zone",
+                    value: timeZone,
+                    isNot: "a known time zone",
                     remedy: "use UTC, or a name such as Europe/Berlin"
                 )
             )

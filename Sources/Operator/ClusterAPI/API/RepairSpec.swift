@@ -14,7 +14,7 @@ package struct RepairSpec: Sendable, Equatable {
     func problems(of group: InstanceGroupSpec) -> [SpecProblem] {
         let path = SpecPath("spec", "repair")
         if group.role != SpecRole(.node) {
-            return [SpecProblem(path, "only workers are repaired", remedy: "remove it")]
+            return [SpecProblem.unsupported(path, "only workers are repaired", remedy: "remove it")]
         }
         if group.cloudSettings.texts("suspendProcesses").contains("Launch") {
             return [
@@ -29,7 +29,7 @@ package struct RepairSpec: Sendable, Equatable {
         return [
             SpecProblem(
                 path.key("after"),
-                "must be whole seconds, and at least a minute",
+                mustBe: "whole seconds, and at least a minute",
                 remedy: "use a time such as 10m"
             )
         ]

@@ -28,7 +28,13 @@ public struct RollingUpdateSpec: Sendable, Equatable {
         }
         guard let group, let maxSurge, maxSurge.value > 0 else { return [] }
         if group.role.role == .controlPlane {
-            return [SpecProblem(path.key("maxSurge"), "control planes are updated one at a time", remedy: "remove it")]
+            return [
+                SpecProblem.unsupported(
+                    path.key("maxSurge"),
+                    "control planes are updated one at a time",
+                    remedy: "remove it"
+                )
+            ]
         }
         guard let size = group.maxSize ?? group.minSize, size > 0, !maxSurge.isPercentage, maxSurge.value > size else {
             return []

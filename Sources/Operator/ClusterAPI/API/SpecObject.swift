@@ -30,7 +30,7 @@ extension [SpecProblem] {
             "zones",
         ]
         return contains { problem in
-            if problem.message == SpecProblem.unknownMessage || problem.message == "is not supported" { return false }
+            if problem.kind == .unknownField || problem.kind == .unsupported { return false }
             return problem.path.parts.count < 2 || foundations.contains { problem.path.parts[1] == .key($0) }
         }
     }

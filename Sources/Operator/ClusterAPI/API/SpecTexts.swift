@@ -39,14 +39,11 @@ extension SpecRole: SpecText {
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard let text = String.decoded(from: value, at: path, into: &problems) else { return nil }
         if let role = Self(text) { return role }
-        let isKnown = text == "APIServer"
-        problems.append(
-            SpecProblem(
-                path,
-                isKnown ? "the role \(text) is not supported" : "\"\(text)\" is not \(shape)",
-                remedy: isKnown ? "use ControlPlane or Node" : nil
-            )
-        )
+        if text == "APIServer" {
+            problems.append(SpecProblem(path, "the role \(text) is not supported", remedy: "use ControlPlane or Node"))
+        } else {
+            problems.append(SpecProblem(path, value: text, isNot: shape))
+        }
         return nil
     }
 }
@@ -120,7 +117,7 @@ extension IPv4CIDR: SpecText {
         if let network = Self(loose: text) {
             problems.append(SpecProblem(path, "\(text) has host bits set", remedy: "use \(network)"))
         } else {
-            problems.append(SpecProblem(path, "\"\(text)\" is not \(shape)"))
+            problems.append(SpecProblem(path, value: text, isNot: shape))
         }
         return nil
     }

@@ -41,7 +41,7 @@ extension TopLevelObject {
         fields.required("metadata", &object.metadata)
         fields.required("spec", &spec)
         fields.rejectUnknownFields(isForeign: Schema.isOfKops)
-        let strays = spec == .null ? [] : fields.problems.filter { $0.message == SpecProblem.unknownMessage }
+        let strays = spec == .null ? [] : fields.problems.filter { $0.kind == .unknownField }
         problems += fields.problems.filter { !strays.contains($0) }
         guard spec != .null else { return object }
         let path = SpecPath("spec")

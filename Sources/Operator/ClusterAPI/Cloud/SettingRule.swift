@@ -18,19 +18,19 @@ package indirect enum SettingRule: Sendable {
         let text = value.scalarText ?? ""
         switch self {
         case .number(let range) where Int(text).map(range.contains) != true:
-            return [SpecProblem(path, "must be between \(range.lowerBound) and \(range.upperBound), found \(text)")]
+            return [SpecProblem(path, mustBe: "between \(range.lowerBound) and \(range.upperBound)", found: text)]
         case .oneOf(let words) where !words.contains(text):
-            return [SpecProblem(path, "must be \(words.joined(separator: " or ")), found \(value.shape)")]
+            return [SpecProblem(path, mustBe: "\(words.joined(separator: " or "))", found: value.shape)]
         case .form(let noun, let example, let isValid) where !isValid(text):
-            return [SpecProblem(path, "must be \(noun), found \(value.shape)", remedy: "use one such as \(example)")]
+            return [SpecProblem(path, mustBe: noun, found: value.shape, remedy: "use one such as \(example)")]
         case .each(let rule):
             return (value.array ?? []).enumerated().flatMap { rule.problems(of: $1, at: path.index($0)) }
         case .fields(let rules):
             return CloudSettings(value.object ?? [:]).values.sorted { $0.key < $1.key }.flatMap { name, member in
                 rules[name]?.problems(of: member, at: path.key(name))
-                    ?? [SpecProblem(path.key(name), "is not supported", remedy: "remove it")]
+                    ?? [SpecProblem.unsupported(path.key(name), "is not supported", remedy: "remove it")]
             }
-        case .refused(let remedy): return [SpecProblem(path, "is not supported", remedy: remedy)]
+        case .refused(let remedy): return [SpecProblem.unsupported(path, "is not supported", remedy: remedy)]
         default: return []
         }
     }

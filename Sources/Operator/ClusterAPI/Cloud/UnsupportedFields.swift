@@ -30,7 +30,8 @@ struct UnsupportedFields {
 
     private func decoding(_ written: Written) -> [SpecProblem] {
         written.problems.map {
-            $0.remedy == Self.pendingRemedy ? SpecProblem($0.path, $0.message, remedy: rules.support.remedy) : $0
+            $0.remedy == Self.pendingRemedy
+                ? SpecProblem($0.kind, at: $0.path, $0.message, remedy: rules.support.remedy) : $0
         }
     }
 
@@ -43,7 +44,7 @@ struct UnsupportedFields {
     }
 
     private func refusal(at path: SpecPath) -> SpecProblem {
-        SpecProblem(path, "is not supported", remedy: rules.support.remedy)
+        SpecProblem.unsupported(path, "is not supported", remedy: rules.support.remedy)
     }
 
     /// A subnet has either a zone or a region, as its cloud has it.
@@ -89,7 +90,11 @@ struct UnsupportedFields {
             ]
         }
         return stated.filter { $0.isSet && !rules.has($0.needs) }.map {
-            SpecProblem($0.path, "is only supported on \(clouds.titles(with: $0.needs))", remedy: "remove it")
+            SpecProblem.unsupported(
+                $0.path,
+                "is only supported on \(clouds.titles(with: $0.needs))",
+                remedy: "remove it"
+            )
         }
     }
 }

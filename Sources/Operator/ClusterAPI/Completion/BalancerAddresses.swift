@@ -56,7 +56,8 @@ package struct BalancerAddresses {
             guard let range = Self.range(text) else {
                 return SpecProblem(
                     path,
-                    "\"\(text)\" is not a range of IPv4 addresses",
+                    value: text,
+                    isNot: "a range of IPv4 addresses",
                     remedy: "write it as 192.168.1.200-192.168.1.220 or 192.168.1.192/28, and one address with /32"
                 )
             }

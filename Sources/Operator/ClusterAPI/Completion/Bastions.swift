@@ -46,7 +46,7 @@ extension GroupCheck {
             ("updatePolicy", spec.updatePolicy == nil),
         ]
         return unused.filter { !$0.1 }.map {
-            SpecProblem(SpecPath("spec", $0.0), "a bastion is not a node", remedy: "remove it")
+            SpecProblem.unsupported(SpecPath("spec", $0.0), "a bastion is not a node", remedy: "remove it")
         }
     }
 }

@@ -15,7 +15,7 @@ extension Cluster {
             let reason =
                 cloud.facts.launching == .byEnrollment
                 ? "bare-metal machines keep their own SSH keys" : "machines of \(cloud.title) do not run SSH"
-            return SpecProblem(SpecPath("kind"), reason, remedy: "remove it")
+            return SpecProblem.unsupported(SpecPath("kind"), reason, remedy: "remove it")
         }
         // The value is not shown, since it may be a private key.
         guard credential.keyBytes != nil else {

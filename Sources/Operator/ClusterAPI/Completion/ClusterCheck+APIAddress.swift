@@ -16,10 +16,12 @@ extension ClusterCheck {
         guard let text = cluster.metadata.annotations[Cluster.apiAddressAnnotation] else { return [] }
         guard isDeclared else {
             let titles = clouds.all.filter { $0.facts.apiAddress == .declared }.map(\.title)
-            return [SpecProblem(path, "is only for \(titles.joined(separator: " and "))", remedy: "remove it")]
+            return [
+                SpecProblem.unsupported(path, "is only for \(titles.joined(separator: " and "))", remedy: "remove it")
+            ]
         }
         guard let network = full.networkCIDR else { return [] }
         if let address = IPv4Address(text), network.base < address, address < network.last { return [] }
-        return [SpecProblem(path, "\"\(text)\" is not a host address in \(network)", remedy: remedy)]
+        return [SpecProblem(path, value: text, isNot: "a host address in \(network)", remedy: remedy)]
     }
 }

@@ -7,7 +7,7 @@ extension ClusterCheck {
         guard !rules.has(.firewall) else { return [] }
         let owner = rules.facts.launching == .byEnrollment ? "your own" : "this host's"
         return accessSources.filter { !["0.0.0.0/0", "::/0"].contains($0.source) }.map { source, path in
-            SpecProblem(
+            SpecProblem.unsupported(
                 path,
                 "the \(full.cloudProvider) cloud cannot restrict access to \(source)",
                 remedy: "remove it, and use \(owner) firewall instead"

@@ -14,7 +14,7 @@ extension ClusterCheck {
             if !DNSName.isSubdomain(name.replacing("_", with: "a")) {
                 problems.append(SpecProblem(path, "is not a domain", remedy: "use one such as corp.example.com"))
             } else if name == full.clusterDNSDomain {
-                problems.append(SpecProblem(path, "is the cluster's own domain", remedy: "remove it"))
+                problems.append(SpecProblem.unsupported(path, "is the cluster's own domain", remedy: "remove it"))
             } else if dns.stubDomains.keys.contains(where: { $0 < domain && KubeDNSSpec.zone(of: $0) == name }) {
                 problems.append(SpecProblem(path, "is given twice", remedy: "keep one"))
             } else if servers.isEmpty {
@@ -46,7 +46,7 @@ extension ClusterCheck {
             ("upstreamNameservers", hasCorefile && !dns.upstreamNameservers.isEmpty, "beside externalCoreFile"),
         ]
         var warnings = unused.filter(\.1).map {
-            SpecProblem(dnsPath.key($0.0), "has no effect \($0.2)", remedy: "remove it")
+            SpecProblem.unsupported(dnsPath.key($0.0), "has no effect \($0.2)", remedy: "remove it")
         }
         if hasCorefile, !Corefile(dns.externalCoreFile ?? "").mayHave("kubernetes") {
             let message = "lacks the plugin kubernetes, so the names of Services will not resolve"
@@ -59,7 +59,8 @@ extension ClusterCheck {
         servers.enumerated().filter { !isNameserver($0.element) }.map { number, server in
             SpecProblem(
                 path.index(number),
-                "\"\(server)\" is not the address of a name server",
+                value: server,
+                isNot: "the address of a name server",
                 remedy: "use an address such as 10.0.0.1 or 10.0.0.1:53"
             )
         }

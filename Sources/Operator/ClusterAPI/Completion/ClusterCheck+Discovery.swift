@@ -33,7 +33,11 @@ extension ClusterCheck {
     func zoneWarnings() -> [SpecProblem] {
         guard cluster.hasIdleZone else { return [] }
         return [
-            SpecProblem(SpecPath("spec", "dnsZone"), "has no effect for a name below k8s.local", remedy: "remove it")
+            SpecProblem.unsupported(
+                SpecPath("spec", "dnsZone"),
+                "has no effect for a name below k8s.local",
+                remedy: "remove it"
+            )
         ]
     }
 
@@ -41,7 +45,7 @@ extension ClusterCheck {
         let (annotations, zone) = (SpecPath("metadata", "annotations"), SpecPath("spec", "dnsZone"))
         var problems = [Cluster.gossipAnnotation, Cluster.dnsAdoptAnnotation].compactMap { name -> SpecProblem? in
             guard let value = cluster.metadata.annotations[name], !["true", "false"].contains(value) else { return nil }
-            return SpecProblem(annotations.key(name), "must be true or false, found \"\(value)\"")
+            return SpecProblem(annotations.key(name), mustBe: "true or false", found: "\"\(value)\"")
         }
         if full.dnsZone != nil, full.topology?.dns?.type == .unpublished {
             problems.append(
@@ -63,7 +67,8 @@ extension ClusterCheck {
             problems.append(
                 SpecProblem(
                     annotations.key(Cluster.dnsServerAnnotation),
-                    "\"\(server)\" is not a name server",
+                    value: server,
+                    isNot: "a name server",
                     remedy: remedy
                 )
             )

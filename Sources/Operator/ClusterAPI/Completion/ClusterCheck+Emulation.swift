@@ -17,7 +17,13 @@ extension ClusterCheck {
         let path = SpecPath("metadata", "annotations").key(Cluster.emulatedVersionAnnotation)
         let version = full.kubernetesVersion
         guard VersionPolicy.of(minor: version.minor).canEmulate else {
-            return [SpecProblem(path, "Kubernetes \(version) cannot emulate another release", remedy: "remove it")]
+            return [
+                SpecProblem.unsupported(
+                    path,
+                    "Kubernetes \(version) cannot emulate another release",
+                    remedy: "remove it"
+                )
+            ]
         }
         let before = version.minor - 1
         if let emulated = cluster.emulatedVersion, emulated.isSupported, emulated.minor == before { return [] }

@@ -28,7 +28,7 @@ extension ClusterCheck {
         if isRepeated { return [SpecProblem(path, "\"\(etcd.name)\" is used twice")] }
         guard !EtcdClusterConfig.names.contains(etcd.name) else { return [] }
         let remedy = "use \(EtcdClusterConfig.names.joined(separator: " or "))"
-        return [SpecProblem(path, "\"\(etcd.name)\" is not an etcd cluster", remedy: remedy)]
+        return [SpecProblem(path, value: etcd.name, isNot: "an etcd cluster", remedy: remedy)]
     }
 
     private func memberProblems(of etcd: EtcdClusterSpec, at path: SpecPath) -> [SpecProblem] {
@@ -41,12 +41,14 @@ extension ClusterCheck {
         for (number, member) in members.enumerated() {
             let here = path.index(number)
             if !DNSName.isLabel(member.name) {
-                problems.append(SpecProblem(here.key("name"), "\"\(member.name)\" is not a DNS label"))
+                problems.append(SpecProblem(here.key("name"), value: member.name, isNot: "a DNS label"))
             } else if members[..<number].contains(where: { $0.name == member.name }) {
                 problems.append(SpecProblem(here.key("name"), "\"\(member.name)\" is used twice"))
             }
             if let size = member.volumeSize, !(1...16_384).contains(size) {
-                problems.append(SpecProblem(here.key("volumeSize"), "must be between 1 and 16384 GiB, found \(size)"))
+                problems.append(
+                    SpecProblem(here.key("volumeSize"), mustBe: "between 1 and 16384 GiB", found: "\(size)")
+                )
             }
             guard let other = members[..<number].first(where: { $0.instanceGroup == member.instanceGroup }) else {
                 continue

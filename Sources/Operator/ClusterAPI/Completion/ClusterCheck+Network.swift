@@ -124,7 +124,7 @@ extension ClusterCheck {
             }
             if !rules.has(.ownNetwork), let machines = full.networkCIDR, machines.contains(cidr), machines != cidr {
                 problems.append(
-                    SpecProblem(
+                    SpecProblem.unsupported(
                         here.key("cidr"),
                         "all subnets of the \(full.cloudProvider) cloud share the network \(machines)",
                         remedy: "remove it"

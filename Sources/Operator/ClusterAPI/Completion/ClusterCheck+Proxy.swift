@@ -13,7 +13,7 @@ extension ClusterCheck {
             problems.append(problem)
         }
         if let port, !(1...65535).contains(port) {
-            problems.append(SpecProblem(path.key("httpProxy").key("port"), "must be from 1 to 65535, found \(port)"))
+            problems.append(SpecProblem(path.key("httpProxy").key("port"), mustBe: "from 1 to 65535", found: "\(port)"))
         }
         for entry in excludes where !Self.isProxyExclude(entry) {
             problems.append(

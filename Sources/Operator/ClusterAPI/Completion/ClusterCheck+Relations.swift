@@ -31,7 +31,8 @@ extension ClusterCheck {
         return [
             SpecProblem(
                 SpecPath("spec", "kubeControllerManager", "nodeCIDRMaskSize"),
-                "must be between \(least) and \(most) for podCIDR \(pods), found \(size)"
+                mustBe: "between \(least) and \(most) for podCIDR \(pods)",
+                found: "\(size)"
             )
         ]
     }

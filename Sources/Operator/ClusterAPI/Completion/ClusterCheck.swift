@@ -96,7 +96,12 @@ public struct ClusterCheck: Sendable {
     private var cloudProblem: SpecProblem? {
         guard clouds.named(full.cloudProvider) == nil, !full.cloudProvider.isEmpty else { return nil }
         let refusal = clouds.refusal(of: full.cloudProvider)
-        return SpecProblem(spec.key("cloudProvider"), refusal.message, remedy: refusal.remedy)
+        return SpecProblem(
+            .wrongValue(expected: "a cloud"),
+            at: spec.key("cloudProvider"),
+            refusal.message,
+            remedy: refusal.remedy
+        )
     }
 
     private func identityProblems() -> [SpecProblem] {
@@ -130,7 +135,8 @@ public struct ClusterCheck: Sendable {
     public static func badName(_ name: String, at path: SpecPath) -> SpecProblem {
         SpecProblem(
             path,
-            "\"\(name)\" is not a valid cluster name",
+            value: name,
+            isNot: "a valid cluster name",
             remedy: "use a lower-case DNS name with a dot, such as demo.example.com"
         )
     }
@@ -166,7 +172,7 @@ public struct ClusterCheck: Sendable {
                 ("clusterDNSDomain", full.clusterDNSDomain),
             ]
         for case (let name, let value?) in names where !DNSName.isSubdomain(value) {
-            problems.append(SpecProblem(spec.key(name), "\"\(value)\" is not a DNS name"))
+            problems.append(SpecProblem(spec.key(name), value: value, isNot: "a DNS name"))
         }
         for (number, name) in cluster.spec.additionalSans.enumerated()
         where !DNSName.isSubdomain(name) {
@@ -178,7 +184,9 @@ public struct ClusterCheck: Sendable {
             )
         }
         if let replicas = full.kubeDNS?.replicas, replicas < 1 {
-            problems.append(SpecProblem(spec.key("kubeDNS").key("replicas"), "must be at least 1, found \(replicas)"))
+            problems.append(
+                SpecProblem(spec.key("kubeDNS").key("replicas"), mustBe: "at least 1", found: "\(replicas)")
+            )
         }
         return problems
     }
@@ -193,7 +201,8 @@ public struct ClusterCheck: Sendable {
     public static func badFileRepository(_ url: String, at path: SpecPath) -> SpecProblem {
         SpecProblem(
             path,
-            "\"\(url)\" is not a valid file repository URL",
+            value: url,
+            isNot: "a valid file repository URL",
             remedy: "use http://, https:// or file:/// with the location of the release files"
         )
     }

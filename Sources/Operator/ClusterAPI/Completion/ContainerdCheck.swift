@@ -62,8 +62,8 @@ struct ContainerdCheck {
     private func settingProblems() -> [SpecProblem] {
         var problems: [SpecProblem] = []
         if let level = own.logLevel, !Self.levels.contains(level) {
-            let message = "must be one of \(Self.levels.joined(separator: ", ")), found \"\(level)\""
-            problems.append(SpecProblem(path.key("logLevel"), message))
+            let expected = "one of \(Self.levels.joined(separator: ", "))"
+            problems.append(SpecProblem(path.key("logLevel"), mustBe: expected, found: "\"\(level)\""))
         }
         if let image = own.sandboxImage, !FlagRule.consists(image, of: "-_./:@") {
             problems.append(SpecProblem(path.key("sandboxImage"), "is not an image such as registry.k8s.io/pause:3.10"))
@@ -162,7 +162,8 @@ extension ProgramRelease {
             problems.append(
                 SpecProblem(
                     path.key("version"),
-                    "\"\(number)\" is not a release",
+                    value: number,
+                    isNot: "a release",
                     remedy: "write three numbers, such as 2.1.4"
                 )
             )
@@ -179,11 +180,11 @@ extension ProgramRelease {
         var problems: [SpecProblem] = []
         if !ClusterCheck.isFileRepository(url) || url.contains("@") || url.hasSuffix("/") {
             let remedy = "use http://, https:// or file:/// without a password"
-            problems.append(SpecProblem(place.key("url" + suffix), "must be the URL of a file", remedy: remedy))
+            problems.append(SpecProblem(place.key("url" + suffix), mustBe: "the URL of a file", remedy: remedy))
         }
         if sha256?.isSHA256 != true {
             let remedy = "use the 64 digits that sha256sum prints for the file"
-            problems.append(SpecProblem(place.key("hash" + suffix), "must be a SHA-256", remedy: remedy))
+            problems.append(SpecProblem(place.key("hash" + suffix), mustBe: "a SHA-256", remedy: remedy))
         }
         return problems
     }
@@ -202,7 +203,7 @@ extension ContainerdSpec {
             ),
         ]
         let problems: [SpecProblem] = unused.filter(\.1).map {
-            SpecProblem(SpecPath("spec", "containerd", $0.0), $0.2, remedy: "remove it")
+            SpecProblem.unsupported(SpecPath("spec", "containerd", $0.0), $0.2, remedy: "remove it")
         }
         return problems + unknownReleaseWarnings(in: cluster)
     }

@@ -17,6 +17,6 @@ extension Cluster {
             return []
         }
         let path = SpecPath("metadata", "annotations").key(Self.conventionsAnnotation)
-        return [SpecProblem(path, "\"\(text)\" is not known", remedy: "use kops or kopslite")]
+        return [SpecProblem(path, value: text, isNot: "known", remedy: "use kops or kopslite")]
     }
 }

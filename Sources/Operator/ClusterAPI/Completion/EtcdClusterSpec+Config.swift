@@ -33,7 +33,7 @@ extension EtcdClusterSpec {
         ]
         return fields.compactMap { path, stated, taken, range in
             guard let stated, taken == nil else { return nil }
-            return SpecProblem(path, "must be between \(range), found \(stated)")
+            return SpecProblem(path, mustBe: "between \(range)", found: "\(stated)")
         }
     }
 

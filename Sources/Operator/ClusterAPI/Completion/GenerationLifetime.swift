@@ -33,7 +33,8 @@ extension Cluster {
         return [
             SpecProblem(
                 SpecPath("metadata", "annotations").key(Self.generationLifetimeAnnotation),
-                "\"\(text)\" is not a number of days from 60d to 3650d",
+                value: text,
+                isNot: "a number of days from 60d to 3650d",
                 remedy: "use a value such as 180d, or remove it, so that generations do not expire"
             )
         ]

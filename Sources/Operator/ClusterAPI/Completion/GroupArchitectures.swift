@@ -31,7 +31,7 @@ extension InstanceGroup {
         }
         if cloud.launching == .onThisHost, statedArchitectures != [.current] {
             let reason = "must be \(Architecture.current), since the machines run on this host"
-            return [SpecProblem(Self.architecturesPath, reason, remedy: "remove it")]
+            return [SpecProblem.unsupported(Self.architecturesPath, reason, remedy: "remove it")]
         }
         guard statedArchitectures.count > 1, cloud.launching != .byEnrollment else { return [] }
         let reason = "names two architectures, but the group's machines have one image"

@@ -56,7 +56,8 @@ package struct GroupCheck {
             problems.append(
                 SpecProblem(
                     SpecPath("metadata", "name"),
-                    "\"\(group.metadata.name)\" is not a valid instance group name",
+                    value: group.metadata.name,
+                    isNot: "a valid instance group name",
                     remedy: "use up to 56 lower-case letters, digits and dashes"
                 )
             )
@@ -85,7 +86,7 @@ package struct GroupCheck {
         var problems: [SpecProblem] = []
         for (name, size) in [("minSize", group.spec.minSize), ("maxSize", group.spec.maxSize)] {
             guard let size, !(0...1000).contains(size) else { continue }
-            problems.append(SpecProblem(spec.key(name), "must be between 0 and 1000, found \(size)"))
+            problems.append(SpecProblem(spec.key(name), mustBe: "between 0 and 1000", found: "\(size)"))
         }
         if let least = group.spec.minSize, let most = group.spec.maxSize, least > most {
             problems.append(SpecProblem(spec.key("minSize"), "\(least) is greater than maxSize \(most)"))
@@ -138,7 +139,8 @@ package struct GroupCheck {
                 ? nil
                 : SpecProblem(
                     spec.key("taints").index(number),
-                    "\"\(taint)\" is not a taint",
+                    value: taint,
+                    isNot: "a taint",
                     remedy: "use key=value:Effect with one of the effects \(effects.joined(separator: ", "))"
                 )
         }

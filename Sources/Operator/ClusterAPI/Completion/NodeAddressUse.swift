@@ -34,14 +34,22 @@ extension ClusterCheck {
 
     func nodePortWarnings() -> [SpecProblem] {
         guard full.nodeLoadBalancer?.enabled == true, full.hasMetalLB else { return [] }
-        return [SpecProblem(balancerPath, "has no effect, since MetalLB serves LoadBalancers", remedy: "remove it")]
+        return [
+            SpecProblem.unsupported(
+                balancerPath,
+                "has no effect, since MetalLB serves LoadBalancers",
+                remedy: "remove it"
+            )
+        ]
     }
 
     private var apiPortProblem: SpecProblem? {
         let port = full.apiPort
         guard port != ClusterSpec.standardAPIPort else { return nil }
         let path = SpecPath("spec", "kubeAPIServer", "securePort")
-        guard isEnrolled else { return SpecProblem(path, "is only supported on bare metal", remedy: "remove it") }
+        guard isEnrolled else {
+            return SpecProblem.unsupported(path, "is only supported on bare metal", remedy: "remove it")
+        }
         let remedy = "choose another one, such as 6443"
         guard (1...65535).contains(port) else { return SpecProblem(path, "is not a port", remedy: remedy) }
         let range = full.kubeAPIServer["serviceNodePortRange"]?.argument
@@ -53,7 +61,7 @@ extension ClusterCheck {
     private var balancerProblem: SpecProblem? {
         guard full.hasNodeBalancer else { return nil }
         guard isEnrolled else {
-            return SpecProblem(balancerPath, "is only supported on bare metal", remedy: "remove it")
+            return SpecProblem.unsupported(balancerPath, "is only supported on bare metal", remedy: "remove it")
         }
         guard full.kubeProxy["proxyMode"]?.argument == "ipvs" else { return nil }
         return SpecProblem(

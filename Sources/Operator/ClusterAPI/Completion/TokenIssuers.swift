@@ -53,7 +53,7 @@ extension ClusterCheck {
         guard let stated = cluster.statedIssuer else { return problems }
         if let published = rules.issuer(of: cluster), published != stated {
             let message = "differs from \(published), whose keys are published"
-            problems.append(SpecProblem(path.key("serviceAccountIssuer"), message, remedy: "remove it"))
+            problems.append(SpecProblem.unsupported(path.key("serviceAccountIssuer"), message, remedy: "remove it"))
         } else if stated != "https://kubernetes.default.svc.\(full.clusterDNSDomain ?? "")" {
             problems += secondIssuerProblems(at: path.key("serviceAccountIssuer"))
         }
@@ -63,7 +63,13 @@ extension ClusterCheck {
     /// What keeps API servers from accepting the issuer in a field besides their own.
     package func secondIssuerProblems(at path: SpecPath) -> [SpecProblem] {
         if cluster.spec.bootstrapper == .kubeadm {
-            return [SpecProblem(path, "is not supported with bootstrapper kubeadm", remedy: "use bootstrapper nodeup")]
+            return [
+                SpecProblem.unsupported(
+                    path,
+                    "is not supported with bootstrapper kubeadm",
+                    remedy: "use bootstrapper nodeup"
+                )
+            ]
         }
         guard full.kubernetesVersion.minor < Self.firstMinorWithIssuers else { return [] }
         let message = "is not supported with Kubernetes \(full.kubernetesVersion), which accepts only one issuer"

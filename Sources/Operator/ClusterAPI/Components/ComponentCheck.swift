@@ -27,7 +27,11 @@ struct ComponentCheck {
     var warnings: [SpecProblem] {
         let idle = options.stated.compactMap { each -> SpecProblem? in
             guard let setting = each.setting, setting.isIdle else { return nil }
-            return SpecProblem(path(of: each), "has no effect, since \(setting.remark)", remedy: "remove it")
+            return SpecProblem.unsupported(
+                path(of: each),
+                "has no effect, since \(setting.remark)",
+                remedy: "remove it"
+            )
         }
         let keys = options.fields["extraConfig"]?.encoded.object?.keys.sorted() ?? []
         return idle
@@ -96,7 +100,7 @@ struct ComponentCheck {
         ]
         guard !(setting.ours ?? []).contains(where: { known[$0, default: $0] == value }) else { return nil }
         let remedy = setting.remark.isEmpty ? "remove it, the cluster relies on its value" : setting.remark
-        return SpecProblem(path, "is not supported", remedy: remedy)
+        return SpecProblem.unsupported(path, "is not supported", remedy: remedy)
     }
 
     private var configurationProblems: [SpecProblem] {
@@ -121,7 +125,7 @@ struct ComponentCheck {
                 let path = key.split(separator: ".").reduce(section.key("extraConfig")) { $0.key(String($1)) }
                 if setting.ours != nil { return refusal(of: value.scalarText ?? value.shape, for: setting, at: path) }
                 guard release.minor < setting.minors.lowerBound else { return nil }
-                return SpecProblem(
+                return SpecProblem.unsupported(
                     path,
                     "needs Kubernetes 1.\(setting.minors.lowerBound) or later",
                     remedy: "remove it"

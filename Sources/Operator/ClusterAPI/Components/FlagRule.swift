@@ -68,7 +68,7 @@ package struct FlagRule: Sendable {
     }
 
     func problems(of text: String, at path: SpecPath) -> [SpecProblem] {
-        accepts(text) ? [] : [SpecProblem(path, "must be \(wanted), found \"\(text)\"")]
+        accepts(text) ? [] : [SpecProblem(path, mustBe: wanted, found: "\"\(text)\"")]
     }
 
     private static func standard(for kind: Schema.Kind?) -> FlagRule? {

@@ -90,7 +90,7 @@ public struct FlagTable: Sendable {
         into problems: inout [SpecProblem]
     ) -> [String: FlagValue] {
         guard case .object(let members) = value else {
-            problems.append(SpecProblem(path, "must be a map, found \(value.shape)"))
+            problems.append(SpecProblem(path, mustBe: "a map", found: value.shape))
             return [:]
         }
         let table = of(component)

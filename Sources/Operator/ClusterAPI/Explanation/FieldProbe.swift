@@ -73,7 +73,7 @@ package struct FieldProbe {
         var rules: [(rule: String, clouds: [String])] = []
         for cloud in clouds.all {
             var found = try problems(of: field, with: Self.samples(of: field), in: cloud)
-            if let refusal = found.first(where: { $0.isRefusal }) {
+            if let refusal = found.first(where: { $0.kind == .unsupported }) {
                 refusals.append(refusal)
                 continue
             }
@@ -98,11 +98,7 @@ package struct FieldProbe {
     /// What the checks demand of a wrong value.
     private static func rule(of field: SpecField, among problems: [SpecProblem]) -> String? {
         for problem in problems where problem.path.parts.count >= field.steps.count {
-            for start in ["must be ", "\"x\" is not "] where problem.message.hasPrefix(start) {
-                let rest = String(problem.message.dropFirst(start.count))
-                guard let end = rest.firstRange(of: ", found") else { return rest }
-                return String(rest[..<end.lowerBound])
-            }
+            if case .wrongValue(let expected) = problem.kind { return expected }
         }
         return nil
     }
@@ -206,11 +202,4 @@ extension SpecProblem {
 
     /// Whether it is about a field, its elements, or an object around it.
     func covers(_ field: [String]) -> Bool { steps.count > 1 && (field + ["[]"]).starts(with: steps) }
-
-    /// Whether it is the field that is refused, and not just this value.
-    fileprivate var isRefusal: Bool {
-        let starts = ["is not supported", "has no effect on", "bare metal has"]
-        if starts.contains(where: { message.hasPrefix($0) }) { return true }
-        return remedy == "remove it" || remedy?.hasPrefix("remove it, and") == true
-    }
 }

@@ -20,7 +20,7 @@ extension FieldObject {
     /// Returns whatever could be decoded, even if there are problems; `nil` only if the value is not a map.
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard case .object(let members) = value else {
-            problems.append(SpecProblem(path, "must be a map, found \(value.shape)"))
+            problems.append(SpecProblem(path, mustBe: "a map", found: value.shape))
             return nil
         }
         var fields = FieldWalker(reading: members, at: path)
@@ -110,13 +110,13 @@ package struct FieldWalker {
     package mutating func refuse(_ names: String..., remedy: String) {
         guard isReading else { return }
         for name in names where members.removeValue(forKey: name) != nil {
-            problems.append(SpecProblem(path.key(name), "is not supported", remedy: remedy))
+            problems.append(SpecProblem.unsupported(path.key(name), "is not supported", remedy: remedy))
         }
     }
 
     /// Refuses a field that has been visited, for its value.
     package mutating func reject(_ name: String, remedy: String) {
-        problems.append(SpecProblem(path.key(name), "is not supported", remedy: remedy))
+        problems.append(SpecProblem.unsupported(path.key(name), "is not supported", remedy: remedy))
     }
 
     /// Reports every field that was not visited.
@@ -125,7 +125,7 @@ package struct FieldWalker {
             let path = path.key(name)
             problems.append(
                 isForeign(name, path)
-                    ? SpecProblem(path, "is not supported", remedy: remedy)
+                    ? SpecProblem.unsupported(path, "is not supported", remedy: remedy)
                     : SpecProblem.unknown(name, among: known, at: path)
             )
         }
@@ -159,7 +159,7 @@ package struct FieldWalker {
         known.append(name)
         guard let found = members.removeValue(forKey: name), !values.contains(found) else { return }
         let wanted = values.map(\.text).joined(separator: " or ")
-        problems.append(SpecProblem(path.key(name), "must be \(wanted), found \(found.shape)"))
+        problems.append(SpecProblem(path.key(name), mustBe: wanted, found: found.shape))
     }
 
     private mutating func claim<Value: SpecValue>(_ name: String) -> Value? {

@@ -9,7 +9,7 @@ extension SpecChoice {
 
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         if let choice = value.string.flatMap(Self.init(rawValue:)) { return choice }
-        problems.append(SpecProblem(path, "must be \(shape), found \(value.shape)"))
+        problems.append(SpecProblem(path, mustBe: shape, found: value.shape))
         return nil
     }
 

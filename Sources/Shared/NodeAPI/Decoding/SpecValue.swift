@@ -20,7 +20,7 @@ extension SpecText {
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard let text = String.decoded(from: value, at: path, into: &problems) else { return nil }
         guard let result = Self(text) else {
-            problems.append(SpecProblem(path, "\"\(text)\" is not \(shape)"))
+            problems.append(SpecProblem(path, value: text, isNot: shape))
             return nil
         }
         return result
@@ -35,7 +35,7 @@ extension String: SpecValue {
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         // Any scalar is accepted as text, like in kops.
         if let text = value.scalarText { return text }
-        problems.append(SpecProblem(path, "must be text, found \(value.shape)"))
+        problems.append(SpecProblem(path, mustBe: "text", found: value.shape))
         return nil
     }
 
@@ -47,7 +47,7 @@ extension Int: SpecValue {
 
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard case .int(let number) = value else {
-            problems.append(SpecProblem(path, "must be a whole number, found \(value.shape)"))
+            problems.append(SpecProblem(path, mustBe: "a whole number", found: value.shape))
             return nil
         }
         return number
@@ -61,7 +61,7 @@ extension Bool: SpecValue {
 
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard case .bool(let flag) = value else {
-            problems.append(SpecProblem(path, "must be true or false, found \(value.shape)"))
+            problems.append(SpecProblem(path, mustBe: "true or false", found: value.shape))
             return nil
         }
         return flag
@@ -75,7 +75,7 @@ extension Array: SpecValue where Element: SpecValue {
 
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard case .array(let elements) = value else {
-            problems.append(SpecProblem(path, "must be a list, found \(value.shape)"))
+            problems.append(SpecProblem(path, mustBe: "a list", found: value.shape))
             return nil
         }
         return elements.enumerated().compactMap { number, element in
@@ -91,7 +91,7 @@ extension Dictionary: SpecValue where Key == String, Value: SpecValue {
 
     package static func decoded(from value: JSONValue, at path: SpecPath, into problems: inout [SpecProblem]) -> Self? {
         guard case .object(let members) = value else {
-            problems.append(SpecProblem(path, "must be a map, found \(value.shape)"))
+            problems.append(SpecProblem(path, mustBe: "a map", found: value.shape))
             return nil
         }
         var result: Self = [:]

@@ -106,7 +106,7 @@ extension ClusterCheck {
             ("nodeIPFamilies", config.texts("nodeIPFamilies").contains("ipv6"), "gives no Node an IPv6 address"),
         ]
         return rules.filter { $0.applies && config.values[$0.field] != nil }.map {
-            SpecProblem(SpecPath("spec", "cloudConfig", $0.field), $0.message, remedy: "remove it")
+            SpecProblem.unsupported(SpecPath("spec", "cloudConfig", $0.field), $0.message, remedy: "remove it")
         }
     }
 

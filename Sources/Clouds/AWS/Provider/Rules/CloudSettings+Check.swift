@@ -26,7 +26,7 @@ extension ClusterCheck {
         for field in ["additionalPolicies", "externalPolicies"]
         where settings.part(field)?.values["bastion"] != nil && groups.contains(where: \.spec.role.isBastion) {
             let remedy = "remove it, bastions have no role in IAM unless their group names one with iam.profile"
-            problems.append(SpecProblem(path.key(field).key("bastion"), "is not supported", remedy: remedy))
+            problems.append(SpecProblem.unsupported(path.key(field).key("bastion"), "is not supported", remedy: remedy))
         }
         for role in InstanceRole.allCases where !role.needsIAMRole(among: groups) {
             for field in ["additionalPolicies", "externalPolicies"] {
@@ -49,7 +49,7 @@ extension ClusterCheck {
         if full.cloudSettings.part("nodeTerminationHandler")?.flag("enableSQSTerminationDraining") == false {
             let path = SpecPath("spec", "nodeTerminationHandler", "enableSQSTerminationDraining")
             let message = "notices come through a queue nevertheless, not from the metadata service"
-            warnings.append(SpecProblem(path, message, remedy: "remove it"))
+            warnings.append(SpecProblem.unsupported(path, message, remedy: "remove it"))
         }
         if full.topology?.bastion?.bastionPublicName != nil, full.dnsZone == nil, !cluster.wantsHostedZone {
             let path = SpecPath("spec", "topology", "bastion", "bastionPublicName")
@@ -86,7 +86,11 @@ extension GroupCheck {
             (SpecPath("spec", "capacityRebalance"), settings.flag("capacityRebalance") == true),
         ]
         return risks.filter(\.1).map {
-            SpecProblem($0.0, "lets AWS replace control planes without regard to etcd's quorum", remedy: "remove it")
+            SpecProblem.unsupported(
+                $0.0,
+                "lets AWS replace control planes without regard to etcd's quorum",
+                remedy: "remove it"
+            )
         }
     }
 
@@ -121,7 +125,11 @@ extension GroupCheck {
             mix.number("spotInstancePools") != nil
         {
             problems.append(
-                SpecProblem(path.key("spotInstancePools"), "has no effect with \(strategy)", remedy: "remove it")
+                SpecProblem.unsupported(
+                    path.key("spotInstancePools"),
+                    "has no effect with \(strategy)",
+                    remedy: "remove it"
+                )
             )
         }
         return problems

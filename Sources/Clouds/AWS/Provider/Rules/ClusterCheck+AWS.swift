@@ -35,7 +35,7 @@ extension ClusterCheck {
             return nil
         }
         let remedy = "use one such as 192.0.2.0/24, 2001:db8::/32 in its shortest form, or pl-0123456789abcdef0"
-        return SpecProblem(path, "\"\(source)\" is not a network or a prefix list", remedy: remedy)
+        return SpecProblem(path, value: source, isNot: "a network or a prefix list", remedy: remedy)
     }
 }
 
@@ -44,7 +44,7 @@ extension GroupCheck {
         var problems = TagRules.problems(of: group.spec, in: cluster.spec, named: cluster.metadata.name)
         if let image = group.spec.image, ImageReference(image) == nil {
             let remedy = "use an ID such as ami-0123456789abcdef0, NAME, OWNER/NAME or ssm:PARAMETER"
-            problems.append(SpecProblem(SpecPath("spec", "image"), "\"\(image)\" is not an image", remedy: remedy))
+            problems.append(SpecProblem(SpecPath("spec", "image"), value: image, isNot: "an image", remedy: remedy))
         }
         // EC2 takes 128 characters, but Terraform only 125.
         let template = AWSNames(cluster.metadata.name).group(group.metadata.name, role: group.spec.role.role)
@@ -56,7 +56,7 @@ extension GroupCheck {
         }
         if let size = group.spec.rootVolumeSize, !(8...16_384).contains(size) {
             problems.append(
-                SpecProblem(SpecPath("spec", "rootVolumeSize"), "must be between 8 and 16384 GiB, found \(size)")
+                SpecProblem(SpecPath("spec", "rootVolumeSize"), mustBe: "between 8 and 16384 GiB", found: "\(size)")
             )
         }
         return problems

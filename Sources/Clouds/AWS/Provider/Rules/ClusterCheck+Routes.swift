@@ -37,7 +37,7 @@ extension ClusterCheck {
         }
         guard let network = IPv4CIDR(route.cidr) else {
             let remedy = "use one such as 192.0.2.0/24, or 2001:db8::/32 in its shortest form"
-            return SpecProblem(path, "\"\(route.cidr)\" is not a network", remedy: remedy)
+            return SpecProblem(path, value: route.cidr, isNot: "a network", remedy: remedy)
         }
         let own: [IPv4CIDR] = [full.networkCIDR].compactMap { $0 } + full.additionalNetworks
         guard let around = own.first(where: { $0.contains(network) }) else { return nil }
@@ -48,7 +48,7 @@ extension ClusterCheck {
         guard let kind = RouteSpec.Kind(ofID: route.target) else {
             let starts = RouteSpec.Kind.allCases.map { "\($0.rawValue)-" }.joined(separator: ", ")
             let remedy = "use an ID that starts with one of \(starts)"
-            return SpecProblem(path, "\"\(route.target)\" is not the target of a route", remedy: remedy)
+            return SpecProblem(path, value: route.target, isNot: "the target of a route", remedy: remedy)
         }
         if kind == .egressOnly, IPv4CIDR(route.cidr) != nil {
             return SpecProblem(path, "\(route.target) only carries IPv6", remedy: "use another target")

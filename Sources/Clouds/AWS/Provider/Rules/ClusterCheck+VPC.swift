@@ -44,7 +44,7 @@ extension ClusterCheck {
             let kinds = ["nat", "tgw", "eipalloc", "i"]
             guard kinds.contains(where: { AWSNames.isID(egress, of: $0) }) else {
                 let remedy = "use External, or an ID that starts with \(kinds.joined(separator: "-, "))-"
-                return SpecProblem(path, "\"\(egress)\" is not a way out of this subnet", remedy: remedy)
+                return SpecProblem(path, value: egress, isNot: "a way out of this subnet", remedy: remedy)
             }
         }
         guard subnet.type == .private, subnet.id == nil else { return nil }
@@ -64,7 +64,7 @@ extension ClusterCheck {
             let path = SpecPath("spec", "subnets").index(number).key("egress")
             guard let egress = subnet.egress, egress != SubnetSpec.externalEgress else { return nil }
             if subnet.id != nil, !egress.hasPrefix("nat-") {
-                return SpecProblem(
+                return SpecProblem.unsupported(
                     path,
                     "has no effect, since an existing subnet keeps its routes",
                     remedy: "remove it"
@@ -117,6 +117,6 @@ extension ClusterCheck {
 
     static func problems(ofID id: String?, _ kind: String, at path: SpecPath) -> [SpecProblem] {
         guard let id, !AWSNames.isID(id, of: kind) else { return [] }
-        return [SpecProblem(path, "\"\(id)\" is not an ID such as \(kind)-0123456789abcdef0")]
+        return [SpecProblem(path, value: id, isNot: "an ID such as \(kind)-0123456789abcdef0")]
     }
 }

@@ -71,10 +71,11 @@ struct EBSSettings: Sendable, Equatable {
         var problems: [SpecProblem] = []
         func check(_ field: String, within range: ClosedRange<Int>?, for limit: String) {
             guard let number = settings.number(field), range?.contains(number) != true else { return }
-            let message = range.map {
-                "must be between \($0.lowerBound) and \($0.upperBound) for \(limit), found \(number)"
+            guard let range else {
+                return problems.append(SpecProblem(path.key(field), "cannot be chosen for \(volume.type)"))
             }
-            problems.append(SpecProblem(path.key(field), message ?? "cannot be chosen for \(volume.type)"))
+            let expected = "between \(range.lowerBound) and \(range.upperBound) for \(limit)"
+            problems.append(SpecProblem(path.key(field), mustBe: expected, found: "\(number)"))
         }
         let allowed = provisioned[volume.type].map { range, perGiB in
             range.lowerBound...max(range.lowerBound, min(range.upperBound, max(0, min(size, 16_384)) * perGiB))

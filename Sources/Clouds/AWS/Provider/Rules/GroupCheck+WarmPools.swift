@@ -6,7 +6,7 @@ extension GroupCheck {
         let (spec, path) = (group.spec, SpecPath("spec", "warmPool"))
         guard let pool = WarmPool(of: spec, in: cluster.spec) else { return [] }
         guard spec.role.role == .node, !spec.role.isBastion else {
-            return [SpecProblem(path, "is only for groups with the role Node", remedy: "remove it")]
+            return [SpecProblem.unsupported(path, "is only for groups with the role Node", remedy: "remove it")]
         }
         var problems: [SpecProblem] = []
         for field in ["maxPrice", "mixedInstancesPolicy"] where spec.cloudSettings.values[field] != nil {

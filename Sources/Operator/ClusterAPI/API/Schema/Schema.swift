@@ -74,7 +74,7 @@ package struct Schema: Sendable {
 
     /// The deviations of a value from a type.
     func problems(of value: JSONValue, as type: String, at path: SpecPath) -> [SpecProblem] {
-        guard let members = value.object else { return [SpecProblem(path, "must be a map, found \(value.shape)")] }
+        guard let members = value.object else { return [SpecProblem(path, mustBe: "a map", found: value.shape)] }
         let fields = types[type] ?? [:]
         return members.sorted { $0.key < $1.key }.filter { $0.value != .null }.flatMap { name, member in
             let path = path.key(name)
@@ -91,7 +91,7 @@ package struct Schema: Sendable {
         else {
             return SpecProblem.unknown(name, among: fields.keys.sorted(), at: path)
         }
-        return SpecProblem(path, SpecProblem.unknownMessage, remedy: "did you mean \(parent).\(name)?")
+        return SpecProblem.unknown(at: path, meaning: "\(parent).\(name)")
     }
 
     private func problems(of value: JSONValue, in field: Field, at path: SpecPath) -> [SpecProblem] {
@@ -116,7 +116,7 @@ package struct Schema: Sendable {
         at path: SpecPath,
         _ check: (JSONValue, SpecPath) -> [SpecProblem]
     ) -> [SpecProblem] {
-        guard let elements = value.array else { return [SpecProblem(path, "must be a list, found \(value.shape)")] }
+        guard let elements = value.array else { return [SpecProblem(path, mustBe: "a list", found: value.shape)] }
         return elements.enumerated().flatMap { check($1, path.index($0)) }
     }
 
@@ -125,7 +125,7 @@ package struct Schema: Sendable {
         at path: SpecPath,
         _ check: (JSONValue, SpecPath) -> [SpecProblem]
     ) -> [SpecProblem] {
-        guard let members = value.object else { return [SpecProblem(path, "must be a map, found \(value.shape)")] }
+        guard let members = value.object else { return [SpecProblem(path, mustBe: "a map", found: value.shape)] }
         return members.sorted { $0.key < $1.key }.flatMap { check($1, path.key($0)) }
     }
 
@@ -140,7 +140,7 @@ package struct Schema: Sendable {
         _ wanted: String,
         _ path: SpecPath
     ) -> [SpecProblem] {
-        isRight ? [] : [SpecProblem(path, "must be \(wanted), found \(value.shape)")]
+        isRight ? [] : [SpecProblem(path, mustBe: wanted, found: value.shape)]
     }
 }
 
