@@ -52,8 +52,11 @@ package final class Informer: Sendable {
     /// Reads the collection from the server, without touching the copy.
     package func list() async throws -> Snapshot {
         var snapshot = Snapshot()
+        let known = last?.objects ?? [:]
         snapshot.version = try await client().list(path, fields: fields) { object in
-            if keeps(object), let key = key(of: object) { snapshot.objects[key] = object }
+            guard keeps(object), let key = key(of: object) else { return }
+            // After a restart of the server several lists run at once, and unchanged objects then share their memory.
+            snapshot.objects[key] = known[key].flatMap { $0 == object ? $0 : nil } ?? object
         }
         return snapshot
     }
