@@ -18,6 +18,8 @@ struct FollowRun: Sendable {
         /// The digest of a generation's manifest, or the error code if the head could not be used.
         var found: String
         var began: Date
+        /// The number of that generation.
+        var generation: Int?
     }
 
     /// When the store was last read, and when it last had something else.
@@ -44,12 +46,15 @@ struct FollowRun: Sendable {
     /// - Throws: ``Failure`` `nothing-sealed`, `store-unreadable` and the like, but no failure of the run, which
     ///   reports its own.
     func run() async throws -> String? {
+        let isRung = try await node.status(of: DoorbellRun.marker) != nil
+        if isRung { try await node.remove(DoorbellRun.marker) }
         guard try !lock().isHeld else { return nil }
         let inputs = try await SealedInputs.required(on: node, by: "follow", for: "there is no cluster to follow")
         let lookup = try await look(inputs)
         await FollowNote.keep(nil, on: node)
         if inputs.config.hasSeveralControlPlanes { await noteLook(finding: lookup.found) }
-        let last = try? JSONDecoder().decode(Attempt.self, from: Data(try await node.read(Self.memory)))
+        let last = await Self.lastAttempt(on: node)
+        if isRung, lookup.isFollowed || last?.found == lookup.found { return nil }
         var status = try? AgentStatus(parsing: try await node.read(StatusReporter.journal))
         // Another run would only repeat this warning, until the machine's name servers change.
         if status?.failure?.code == PodResolver.code,
@@ -64,11 +69,15 @@ struct FollowRun: Sendable {
         else {
             return nil
         }
-        try await note(Attempt(found: lookup.found, began: now()))
+        try await note(Attempt(found: lookup.found, began: now(), generation: lookup.generation))
         do {
             try await node.changeUnit(Self.service, .restart)
         } catch let failure as Failure where ["unit-failed", "unit-timeout"].contains(failure.code) {}
         return lookup.text
+    }
+
+    static func lastAttempt(on node: any NodeReader) async -> Attempt? {
+        try? await JSONDecoder().decode(Attempt.self, from: Data(node.read(memory)))
     }
 
     /// When a control plane has last found another generation than that of a manifest; `nil` if not in this boot.
@@ -114,6 +123,7 @@ struct FollowRun: Sendable {
         /// Whether it is the generation that the machine already follows.
         var isFollowed = false
         var text: String
+        var generation: Int?
     }
 
     private func look(_ inputs: NodeInputs) async throws -> Lookup {
@@ -129,7 +139,8 @@ struct FollowRun: Sendable {
             return Lookup(
                 found: head.manifest,
                 isFollowed: isFollowed,
-                text: "generation \(head.generation) is current"
+                text: "generation \(head.generation) is current",
+                generation: head.generation
             )
         } catch let error as GenerationError {
             // An unusable head has to be reported, which is the job of the run.

@@ -4,6 +4,7 @@ import HTTP
 import NodeAPI
 import NodeBuilders
 import Peers
+import StateStore
 import Turns
 
 extension Run {
@@ -21,6 +22,15 @@ extension Run {
         turn.survey = { try await ControlPlaneProbe(of: nodeState.inputs().config, on: node, http: http).survey() }
         turn.hasReleasedAgents = { try await nodeState.inputs().config.hasSuccessor }
         return turn
+    }
+
+    func doorbellStep(_ watches: ClusterWatches) -> DoorbellStep {
+        let nodeState = NodeState(node: node)
+        return DoorbellStep(
+            api: controlPlaneTurn().api,
+            generation: { try await nodeState.inputs().followed.number },
+            machines: { try await watches.nodes.all().count }
+        )
     }
 
     func turnStep(_ places: [EtcdPlace], _ watches: ClusterWatches, _ reporter: Reporter) -> TurnStep {

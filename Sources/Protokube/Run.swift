@@ -157,7 +157,7 @@ struct Run: Sendable {
                 )
                 steps.append(balancer)
             }
-            return steps + [maintenanceStep(members, witness, watches, decides)]
+            return steps + [doorbellStep(watches), maintenanceStep(members, witness, watches, decides)]
         }
     }
 

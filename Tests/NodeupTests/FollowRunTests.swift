@@ -7,6 +7,7 @@ import NodeTesting
 import StateStore
 import SystemPackage
 import Testing
+import Turns
 
 @testable import Nodeup
 
@@ -90,6 +91,25 @@ import Testing
         for minute in 0..<60 { #expect(try await !scene.runs(after: Double(minute) * 60)) }
         #expect(await scene.node.effects.isEmpty)
         #expect(await scene.store.requests == [String](repeating: "read demo.example.com/head", count: 60))
+    }
+
+    @Test func aFalseRingCostsAWaitingMachineOneReadAndNoRun() async throws {
+        let scene = try await Scene()
+        try await scene.publish()
+        #expect(try await scene.runs())
+        #expect(await FollowRun.lastAttempt(on: scene.node)?.generation == 2)
+        try await scene.report(.converged, TrialCode.waiting)
+        await scene.node.change { $0.put("", at: DoorbellRun.marker) }
+        let before = await scene.store.requests.count
+        let run = FollowRun(
+            node: scene.node,
+            open: { _ in scene.store },
+            lock: { RunLock.Snapshot(isHeld: false, owner: "", began: 0) },
+            now: { Fixture.now }
+        )
+        #expect(try await run.run() == nil)
+        #expect(await scene.store.requests.count == before + 1)
+        #expect(try await scene.runs(), "the timer's look still asks for the turn")
     }
 
     @Test func aNewGenerationIsFollowedAtOnceAndOnce() async throws {

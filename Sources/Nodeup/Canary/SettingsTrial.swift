@@ -191,7 +191,7 @@ struct SettingsTrial {
             .waiting,
             code: TrialCode.waiting,
             message,
-            hint: "it looks again every minute; to go ahead regardless: "
+            hint: "it goes on by itself when it is its turn; to go ahead regardless: "
                 + advice.running("nodeup apply", on: inputs.boot.instance)
         )
     }

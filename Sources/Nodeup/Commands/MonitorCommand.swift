@@ -2,6 +2,7 @@
 import ArgumentParser
 import FoundationEssentials
 import HTTP
+import NodeAPI
 import NodeBuilders
 import NodeOS
 import SystemPackage
@@ -11,13 +12,17 @@ struct MonitorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "monitor",
         abstract: "Check whether this machine works, and keep its metrics and conditions up to date, until stopped.",
-        discussion: "nodeup-monitor.service runs this. The metrics are in /run/kopslite/metrics/nodeup.prom."
+        discussion: """
+            nodeup-monitor.service runs this. The metrics are in /run/kopslite/metrics/nodeup.prom. It also starts \
+            nodeup-follow.service when the API server tells of a new generation or of this machine's turn.
+            """
     )
 
     func run() async throws {
         try Nodeup.requireRoot()
         let (node, http, clock) = (LiveNode(), CurlClient(), ContinuousClock())
-        _ = try await SealedInputs.required(on: node, by: "monitor", for: "there is nothing to report")
+        let inputs = try await SealedInputs.required(on: node, by: "monitor", for: "there is nothing to report")
+        async let _ = Self.answerDoorbell(of: inputs, on: node)
         var monitor = MachineMonitor(
             node: node,
             log: { Console.error("nodeup: \($0)") },
@@ -43,5 +48,25 @@ struct MonitorCommand: AsyncParsableCommand {
             }
             try await clock.sleep(for: watch.awaitsFirstPass ? Duration.seconds(2) : MachineMonitor.interval)
         }
+    }
+
+    private static func answerDoorbell(of inputs: NodeInputs, on node: LiveNode) async {
+        let clock = ContinuousClock()
+        // A machine that joins has no time to spare for attempts that cannot work yet.
+        while (try? await inputs.nodeIdentity(on: node)) == nil {
+            guard (try? await clock.sleep(for: .seconds(2))) != nil else { return }
+        }
+        // Each connection has a client of its own, as in `nodeup network`, and the authorities of the day.
+        let watch = DoorbellWatch(of: inputs.boot.instance) {
+            try await (SealedInputs.read(from: node) ?? inputs).apiClient(on: node, http: CurlClient())
+        }
+        await DoorbellRun(
+            node: node,
+            watch: watch,
+            role: inputs.config.role,
+            clock: clock,
+            lock: { try RunLock.look(below: "/") },
+            log: { Console.error("nodeup: \($0)") }
+        ).run()
     }
 }

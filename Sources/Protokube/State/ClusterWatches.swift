@@ -17,11 +17,14 @@ struct ClusterWatches: Sendable {
     let hostPortPods: WatchedObjects
     let routes: RoutePublisher
 
+    /// Among more Nodes than this some always change, and the turns keep to their cadence.
+    private static let smallCluster = 100
     private static let conditions: FieldMask = ["type": .all, "status": .all]
     private static let annotations = FieldMask(
         members: Dictionary(
             uniqueKeysWithValues: ([NodeMarking.annotation, InstancesStep.idAnnotation, NodeAnnotation.reboot]
-                + [DrainRecord.annotation, ListeningPorts.annotation] + TrialNode.annotations).map { ($0, .all) }
+                + [DrainRecord.annotation, ListeningPorts.annotation, TurnCall.annotation] + TrialNode.annotations)
+                .map { ($0, .all) }
         )
     )
     private static let nodeFields: FieldMask = [
@@ -72,10 +75,15 @@ struct ClusterWatches: Sendable {
         routes = RoutePublisher(nodes: nodes, client: client)
     }
 
+    private func nodesChanged(waking pipeline: WakeSignal) {
+        routes.wake()
+        if nodes.informer.last?.objects.count ?? 0 <= Self.smallCluster { pipeline.wake(TurnStep.name) }
+    }
+
     /// Runs until the task is cancelled, and wakes whoever waits for a change.
     func run(on clock: any Clock<Duration>, waking pipeline: WakeSignal) async {
         await withDiscardingTaskGroup { group in
-            group.addTask { await nodes.run(on: clock) { routes.wake() } }
+            group.addTask { await nodes.run(on: clock) { nodesChanged(waking: pipeline) } }
             group.addTask { await requests.run(on: clock) { pipeline.wake(ServingCertificatesStep.name) } }
             group.addTask { await dnsPods.run(on: clock) }
             group.addTask { await services.run(on: clock) { pipeline.wake(NodeBalancerStep.name) } }

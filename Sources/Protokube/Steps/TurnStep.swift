@@ -3,7 +3,7 @@ import Core
 import NodeAPI
 import Turns
 
-/// Gives workers their places in the waves, ends expired turns, and reports who has the turn.
+/// Gives workers their places in the waves, ends expired turns, calls the next machines, and reports who has the turn.
 struct TurnStep: Step {
     let turn: ControlPlaneTurn
     let waves: WaveKeeper
@@ -13,7 +13,8 @@ struct TurnStep: Step {
     let hasRecovered: @Sendable () async -> Bool
     let reports: @Sendable (TurnReport?) async -> Void
 
-    let name = "turns"
+    static let name = "turns"
+    var name: String { Self.name }
     let activity = "giving machines their turns"
     let patience: Duration = .seconds(300)
     let cadence: Duration = .seconds(3)
@@ -22,10 +23,15 @@ struct TurnStep: Step {
     func poll(after failure: Failure) -> Duration? { cadence }
 
     func converge(_ observer: any StepObserver) async throws {
-        let state = try await waves.pass(among: nodes)
+        var objects: [JSONValue] = []
+        let state = try await waves.pass {
+            objects = try await nodes()
+            return objects
+        }
         await reports(state.report)
         if state.turn(for: .etcd, of: identity) != nil, await hasRecovered() {
             try await turn.giveBack(.etcd, on: identity)
         }
+        try await TurnCall.make(in: state, among: objects, by: turn)
     }
 }

@@ -107,6 +107,7 @@ package struct TrialAdmission: Sendable {
         let trial = request.entering(phase, at: turn.now())
         let mark = other ?? ReleasedMark(trial)
         var annotations = [Trial.annotation: try trial.encoded, ReleasedMark.annotation: mark?.encoded ?? .null]
+        annotations[TurnCall.annotation] = .some(.null)
         if liftingHold { annotations[TrialNode.holdAnnotation] = .some(.null) }
         return try await turn.api.annotate(machine, with: annotations, labels: mark?.labels ?? [:], ifAt: version)
     }

@@ -4,7 +4,7 @@ import NodeAPI
 
 /// Decides which machines may try a change: one in the cluster, then one of each group, then as many as the groups allow.
 struct Waves {
-    /// How long a worker has for beginning its trial, in seconds; it looks every minute.
+    /// How long a worker has for beginning its trial, in seconds; one that misses its call looks every minute.
     private static let grantTimeout: TimeInterval = 180
     /// More would not fit into the Lease.
     private static let mostGrants = 500

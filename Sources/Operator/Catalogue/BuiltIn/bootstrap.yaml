@@ -18,7 +18,7 @@ metadata: {name: "kopslite:approve-renewal-csrs"}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:certificates.k8s.io:certificatesigningrequests:selfnodeclient"}
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes"}]
 ---
-# Lets a machine see whether another has tried new kubelet settings, and whether it has a place in a wave.
+# Lets a machine see whether another has tried new kubelet settings, whether it has a place in a wave, and whether there is a new generation.
 # From 1.32 on it only sees its own Node.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -26,6 +26,7 @@ metadata: {name: "kopslite:list-nodes"}
 rules:
 - {apiGroups: [""], resources: [nodes], verbs: [list]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [kopslite-turn], verbs: [get]}
+- {apiGroups: [""], resources: [configmaps], resourceNames: [kopslite-generation], verbs: [list, watch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

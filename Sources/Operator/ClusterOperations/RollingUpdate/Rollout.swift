@@ -5,6 +5,7 @@ import ClusterAPI
 import ClusterState
 import Core
 import NodeBuilders
+import Turns
 
 /// One run of a rolling update.
 ///
@@ -94,6 +95,10 @@ final class Rollout {
                 let settings = isHeld(machine) ? try config?.digest(for: machine.nodeupLevel) : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
             }
+            // Machines that do not hear it have their timers.
+            try? await Doorbell(generation: watch.generation, machines: nodes.count).ring(
+                in: OperatorAPI(api: drain.api)
+            )
             return nil
         }
     }

@@ -22,6 +22,8 @@ public struct ClusterUpdate: Sendable {
     let now: Date
     /// The add-ons of the next generation, once they have been read.
     private(set) var addons = ResolvedAddons()
+    /// Whether machines are told of a new generation at once.
+    var ringsDoorbell = true
 
     /// Prepares an update without reading anything; throws if the cluster's cloud is not supported.
     public init(_ request: UpdateRequest, in world: any World) throws {
@@ -123,6 +125,7 @@ public struct ClusterUpdate: Sendable {
         await holdReleasedWorkers(for: desired.objects, plan, progress: progress)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
+        let ring = ringsDoorbell ? DoorbellRing(for: published, beside: plan.board, through: kubeAPI) : nil
         if published != nil { try await request.held.renewDrafts(in: store) }
         if let zone { progress(await zone.clear() ?? "delete dns-records/\(zone.names.zone)") }
         if request.acceptsRollback {
@@ -134,6 +137,7 @@ public struct ClusterUpdate: Sendable {
         // If publishing fails, the specs must not change either.
         try await request.past?.declare(cluster.name, over: replaced, in: repository)
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.notes.joined())") }
+        await ring?.end()
         let head = published ?? plan.standing.place.number
         if request.leavesMachines { return head }
         var cloud = desired.cloud

@@ -54,6 +54,9 @@ public struct Reconciliation {
         let (name, repository, world) = (update.cluster.name, update.repository, update.world)
         try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
         try rollout.volumeLoss.refuse()
+        var update = update
+        // The rolling update rings once it has held back the machines that it takes in its own order.
+        update.ringsDoorbell = rollout.isEmpty
         if !changes.isEmpty { try await update.apply(changes, progress: progress) }
         // Nothing could be drained or validated.
         guard !update.cluster.isParked else { return .completed }

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import KubeAPI
+import Turns
+
+/// Rings the `Doorbell` for each generation that this machine follows, since the CLI may not reach the API.
+struct DoorbellStep: Step {
+    let api: any TurnAPI
+    let generation: @Sendable () async throws -> Int
+    let machines: @Sendable () async throws -> Int
+    private let rung = SharedValue<Int>()
+
+    let name = "doorbell"
+    let activity = "telling machines of the generation"
+    let patience: Duration = .seconds(300)
+    let cadence: Duration = .seconds(10)
+    let isEssential = false
+
+    func converge(_ observer: any StepObserver) async throws {
+        let generation = try await generation()
+        guard generation != rung.value else { return }
+        // The machines have their timers, so a ring that a policy refuses is no fault of this one.
+        rung.value = generation
+        try? await Doorbell(generation: generation, machines: machines()).ring(in: api)
+    }
+}
