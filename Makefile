@@ -314,6 +314,7 @@ bench: host test-tools release all-assets test-build
 	@bench/scale
 	@bench/rolling
 	@bench/changes
+	@bench/minor
 
 fmt:
 	swift format --in-place --recursive Sources Tests Package.swift

@@ -141,7 +141,7 @@ struct Run: Sendable {
                 RecoveryCopyStep(nodeState: nodeState, clusterState: clusterState, job: BackgroundJob(on: keeping)),
             ]
             // Workers wait for the turns, so nothing but the API server comes before them.
-            steps += [server.apiServer, turnStep(places, watches, reporter)]
+            steps += [server.handover, server.apiServer, turnStep(places, watches, reporter)]
             steps +=
                 server.later + cloud.machines
                 + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)

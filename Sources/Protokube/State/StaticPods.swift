@@ -30,12 +30,16 @@ struct StaticPods: Sendable {
     var uptime: @Sendable () -> Duration = { .sinceBoot }
 
     var log: @Sendable (String) -> Void = { _ in }
+    /// When this process has last handed over any pod.
+    let lastHandover = SharedValue<Date>()
 
     static let kubelet = "kubelet.service"
     /// How long kubelet may take to adopt the pods that ran before it started.
     private static let adoption: Duration = .seconds(10)
     /// The annotation that makes each handover a new pod.
     private static let mark = "kopslite.io/handed-over"
+    /// The annotation that comes and goes, so that kubelet sees an update of the same pod.
+    private static let nudge = "kopslite.io/nudged"
 
     /// The file names of the declared pods other than the API server.
     func dependents() async throws -> [String] {
@@ -83,6 +87,7 @@ struct StaticPods: Sendable {
         let uid = metadata.removeValue(forKey: "uid")?.string
         if var annotations = metadata["annotations"]?.object {
             annotations[Self.mark] = nil
+            annotations[Self.nudge] = nil
             metadata["annotations"] = .object(annotations)
         }
         handed["metadata"] = .object(metadata)
@@ -137,12 +142,30 @@ struct StaticPods: Sendable {
         var manifest = manifest
         manifest["metadata"]?["annotations"]?[Self.mark] = .string(now().formatted(.iso8601))
         manifest["metadata"]?["uid"] = .string(UUID().uuidString.lowercased().replacing("-", with: ""))
+        try await write(manifest, as: name)
+        lastHandover.value = now()
+        log("handed \(name) to kubelet")
+    }
+
+    /// Makes kubelet look at a pod again if it is `due`, and otherwise removes what is left of that.
+    func nudge(_ name: String, ifDue isDue: Bool) async throws {
+        guard var manifest = try await manifest(target.appending(name)),
+            var annotations = manifest["metadata"]?["annotations"]?.object
+        else { return }
+        if case .none = annotations.removeValue(forKey: Self.nudge) {
+            guard isDue else { return }
+            annotations[Self.nudge] = "true"
+        }
+        manifest["metadata"]?["annotations"] = .object(annotations)
+        try await write(manifest, as: name)
+    }
+
+    private func write(_ manifest: JSONValue, as name: String) async throws {
         try await node.write(
             try manifest.encoded(),
             to: target.appending(name),
             attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0)
         )
-        log("handed \(name) to kubelet")
     }
 
     /// Withdraws a pod from kubelet if nodeup declares it.

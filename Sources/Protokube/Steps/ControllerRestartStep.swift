@@ -79,10 +79,19 @@ struct ControllerRestartStep: Step {
         }
         if let rollback = try await recovery.rollback(of: name) { throw rollback }
         try await recovery.noteReady(name, generation: nil)
+        try await requireUpgradedAPIServer()
         let isUrgent = try await pods.isUrgent()
         try await turn.take(for: change, isUrgent: isUrgent)
         restarted.value = isUrgent ? .urgent : .alone
         try await pods.hand(name)
+    }
+
+    /// Controllers must not be of a later minor release than their API server.
+    private func requireUpgradedAPIServer() async throws {
+        guard let running = try await pods.handed(NodePaths.apiServerManifest)?.manifest.servedMinor,
+            let declared = try await pods.declared(NodePaths.apiServerManifest)?.servedMinor, running < declared
+        else { return }
+        throw Failure(.waiting, code: "api-server-restarts", "the API server takes the new minor release first")
     }
 
     /// Judges a pod that runs as declared.
@@ -97,6 +106,10 @@ struct ControllerRestartStep: Step {
         }
         let handedOver = try await pods.handoverTime(of: name) ?? .distantPast
         let standing = mustLead ? try await leadership.standing(of: manifest, handedOver: handedOver) : .proven
+        // kubelet starts a static pod only after its predecessor has ended, unless it has just started itself.
+        if standing == .standby, try await recovery.hasStarted(name), (try? await pods.requireSettledKubelet()) != nil {
+            try await leadership.release(for: manifest, handedOver: handedOver)
+        }
         let pod = try await handedPod(name)
         let fault = try await recovery.mend(
             name,

@@ -13,6 +13,7 @@ import Turns
 struct StaticPodSteps {
     /// Withdraws them, and runs before anything that waits for etcd.
     let idle: any Step
+    let handover: any Step
     let early: any Step
     /// Starts the API server once etcd serves.
     let apiServer: any Step
@@ -82,6 +83,7 @@ struct StaticPodSteps {
             now: elapsed,
             sees: { try await outage.note(isReady: $0) }
         )
+        handover = HandoverStep(pods: pods, logs: logs)
         early = EarlyAPIServerStep(nodeState: nodeState, pods: pods)
         apiServer = APIServerStep(
             api: api,
