@@ -111,7 +111,8 @@ struct Run: Sendable {
                 etcd: places,
                 recess: recess,
                 outage: outage,
-                discovery: discovery
+                discovery: discovery,
+                waking: reported.wakeSignal
             )
             let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
             let publishing: [any Step] =

@@ -46,21 +46,14 @@ struct DoorbellFilterTests {
 
     @Test mutating func aFalseRingDelaysNoCall() {
         filter.noteFalse(.generation(9), at: .zero)
-        filter.hear(DoorbellWatch.Call(stamp: "a"))
+        filter.hear(call: "a")
         #expect(filter.take(at: .seconds(1)) == .turn)
-        filter.hear(DoorbellWatch.Call(stamp: "a"))
+        filter.hear(call: "a")
         #expect(filter.take(at: .seconds(2)) == nil)
         filter.noteFalse(.turn, at: .seconds(2))
-        filter.hear(DoorbellWatch.Call(stamp: "b"))
+        filter.hear(call: "b")
         #expect(filter.take(at: .seconds(61)) == nil)
         #expect(filter.take(at: .seconds(62)) == .turn)
-    }
-
-    @Test mutating func theEndOfAHoldIsACall() {
-        filter.hear(DoorbellWatch.Call(isHeld: true))
-        #expect(filter.take(at: .zero) == nil)
-        filter.hear(DoorbellWatch.Call())
-        #expect(filter.take(at: .zero) == .turn)
     }
 
     @Test func fiveThousandWorkersSpreadTheirReads() throws {

@@ -16,7 +16,7 @@ struct DoorbellFilter {
     private var lastRing: Int?
     private var ringDue: Duration?
     private var ringsQuietUntil = Duration.zero
-    private var lastCall = DoorbellWatch.Call()
+    private var lastCall: String?
     private var isCalled = false
     private var callsQuietUntil = Duration.zero
 
@@ -37,15 +37,10 @@ struct DoorbellFilter {
         }
     }
 
-    /// `nil` says that the machine does not wait.
-    mutating func hear(_ call: DoorbellWatch.Call?) {
-        defer { lastCall = call ?? DoorbellWatch.Call() }
-        guard let call else {
-            isCalled = false
-            return
-        }
-        if call.stamp != nil, call.stamp != lastCall.stamp { isCalled = true }
-        if lastCall.isHeld, !call.isHeld { isCalled = true }
+    /// `nil` says that there is no call, or that the machine does not wait.
+    mutating func hear(call: String?) {
+        if call != lastCall { isCalled = call != nil }
+        lastCall = call
     }
 
     /// Why the store should be read now; `nil` if it should not.

@@ -42,12 +42,12 @@ struct DoorbellRun: Sendable {
             let isIdle = await isIdle()
             if isIdle, await waits() {
                 nodeWatch = nodeWatch ?? Task { await watch.watchNode(on: clock) { change.yield() } }
-                if let call = watch.call { filter.hear(call) }
+                filter.hear(call: watch.call)
             } else if isIdle {
                 nodeWatch?.cancel()
                 await nodeWatch?.value
                 nodeWatch = nil
-                filter.hear(nil)
+                filter.hear(call: nil)
             }
             if isIdle, let reason = filter.take(at: elapsed()) {
                 if await follow(for: reason) == false { filter.noteFalse(reason, at: elapsed()) }

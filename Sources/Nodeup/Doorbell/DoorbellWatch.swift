@@ -5,13 +5,6 @@ import Turns
 
 /// Watches the cluster's `Doorbell`, and the machine's own Node while the machine waits for its turn.
 final class DoorbellWatch: Sendable {
-    /// What a Node says about its machine's turn.
-    struct Call: Equatable {
-        var stamp: String?
-        /// Whether a rolling update holds the machine back.
-        var isHeld = false
-    }
-
     /// Machines come back to a restarted API server over this time.
     private static let backoff = Backoff(first: .seconds(1), longest: .seconds(15))
 
@@ -20,7 +13,7 @@ final class DoorbellWatch: Sendable {
     private let machine: String
 
     init(of machine: String, client: @escaping @Sendable () async throws -> KubeClient) {
-        let annotations = FieldMask(members: [TurnCall.annotation: .all, TrialNode.holdAnnotation: .all])
+        let annotations = FieldMask(members: [TurnCall.annotation: .all])
         bell = Informer(Doorbell.watchPath, fields: ["data": .all], client: client)
         node = Informer(
             "/api/v1/nodes?fieldSelector=metadata.name%3D\(machine)",
@@ -32,12 +25,8 @@ final class DoorbellWatch: Sendable {
 
     var ring: Doorbell? { bell.last?.objects[Doorbell.name].flatMap(Doorbell.init) }
 
-    /// `nil` while the Node is not watched.
-    var call: Call? {
-        node.last?.objects[machine].map {
-            Call(stamp: $0.annotation(TurnCall.annotation), isHeld: $0.annotation(TrialNode.holdAnnotation) != nil)
-        }
-    }
+    /// `nil` if there is none, or the Node is not watched.
+    var call: String? { node.last?.objects[machine]?.annotation(TurnCall.annotation) }
 
     /// Runs until the task is cancelled.
     func watchBell(on clock: any Clock<Duration>, changed: @escaping @Sendable () -> Void) async {

@@ -30,6 +30,7 @@ struct StaticPods: Sendable {
     var uptime: @Sendable () -> Duration = { .sinceBoot }
 
     var log: @Sendable (String) -> Void = { _ in }
+    var didHandOver: @Sendable () -> Void = {}
     /// When this process has last handed over any pod.
     let lastHandover = SharedValue<Date>()
 
@@ -144,6 +145,7 @@ struct StaticPods: Sendable {
         manifest["metadata"]?["uid"] = .string(UUID().uuidString.lowercased().replacing("-", with: ""))
         try await write(manifest, as: name)
         lastHandover.value = now()
+        didHandOver()
         log("handed \(name) to kubelet")
     }
 

@@ -19,8 +19,11 @@ struct DoorbellStep: Step {
     func converge(_ observer: any StepObserver) async throws {
         let generation = try await generation()
         guard generation != rung.value else { return }
-        // The machines have their timers, so a ring that a policy refuses is no fault of this one.
-        rung.value = generation
-        try? await Doorbell(generation: generation, machines: machines()).ring(in: api)
+        do {
+            try await Doorbell(generation: generation, machines: machines()).ringUnlessOvertaken(in: api)
+            rung.value = generation
+        } catch {
+            // The next pass tries again, and the machines have their timers, so this is no fault of the control plane.
+        }
     }
 }

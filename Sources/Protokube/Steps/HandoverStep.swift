@@ -12,10 +12,12 @@ struct HandoverStep: Step {
     let pods: StaticPods
     let logs: PodLogs
 
-    let name = "handover"
+    static let name = "handover"
+    var name: String { Self.name }
     let activity = "asking kubelet to start static pods"
     let patience: Duration = .seconds(60)
-    let cadence: Duration = .seconds(1)
+    /// A handover wakes it.
+    var cadence: Duration { .seconds(pods.lastHandover.value == nil ? 60 : 1) }
     let isEssential = false
 
     /// For how many seconds after a handover it nudges, which is longer than an API server may take to end.

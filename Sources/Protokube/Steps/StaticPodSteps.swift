@@ -29,12 +29,14 @@ struct StaticPodSteps {
         etcd: [EtcdPlace],
         recess: AddressSuspension,
         outage: OutageRecord,
-        discovery: DiscoveryStep
+        discovery: DiscoveryStep,
+        waking pipeline: WakeSignal
     ) {
         let nodeState = NodeState(node: run.node)
         let api = LocalAPIServer(nodeState: nodeState, http: run.http, timeouts: Self.timeouts)
         var pods = StaticPods(node: run.node, now: { Date() })
         pods.log = { run.log.info("\($0)") }
+        pods.didHandOver = { pipeline.wake(HandoverStep.name) }
         let elapsed = Stopwatch(run.clock).elapsed
         let restart = APIServerRestart(now: elapsed)
         func turn(_ subject: RestartTurn.Subject) -> RestartTurn {

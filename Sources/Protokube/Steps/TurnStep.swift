@@ -32,6 +32,6 @@ struct TurnStep: Step {
         if state.turn(for: .etcd, of: identity) != nil, await hasRecovered() {
             try await turn.giveBack(.etcd, on: identity)
         }
-        try await TurnCall.make(in: state, among: objects, by: turn)
+        await TurnCall.make(in: state, among: objects, by: turn)
     }
 }

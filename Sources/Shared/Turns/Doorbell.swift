@@ -38,6 +38,12 @@ package struct Doorbell: Sendable, Equatable {
         .seconds(min(max(machines / Self.readRate, Self.spreadSeconds.lowerBound), Self.spreadSeconds.upperBound))
     }
 
+    /// For a control plane, which may follow an earlier generation than the one that has been rung.
+    package func ringUnlessOvertaken(in api: any TurnAPI) async throws {
+        let rung = try await api.object(at: "\(Self.collection)/\(Self.name)").flatMap { Doorbell($0) }
+        if rung?.generation ?? 0 < generation { try await ring(in: api) }
+    }
+
     package func ring(in api: any TurnAPI) async throws {
         let data: JSONValue = ["generation": .string("\(generation)"), "machines": .string("\(machines)")]
         do {

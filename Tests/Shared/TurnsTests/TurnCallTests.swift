@@ -24,7 +24,7 @@ struct TurnCallTests {
     /// The machines that are called after a control plane's pass.
     private func called() async throws -> [String] {
         let state = try await WaveKeeper(turn: turn) { Set($0) }.pass { api.allNodes }
-        try await TurnCall.make(in: state, among: api.allNodes, by: turn)
+        await TurnCall.make(in: state, among: api.allNodes, by: turn)
         return Self.machines.filter { api.stored($0)?.annotation(TurnCall.annotation) != nil }
     }
 
@@ -53,10 +53,11 @@ struct TurnCallTests {
         #expect(try await called() == [])
     }
 
-    @Test func theDoorbellIsMadeByItsFirstRing() async throws {
+    @Test func aControlPlaneNeverRingsBackwards() async throws {
         for generation in [7, 8] {
             let bell = Doorbell(generation: generation, machines: 6)
-            try await bell.ring(in: api)
+            try await bell.ringUnlessOvertaken(in: api)
+            try await Doorbell(generation: 6, machines: 6).ringUnlessOvertaken(in: api)
             let stored = try api.object(at: "/api/v1/namespaces/kube-system/configmaps/kopslite-generation")
             #expect(stored.flatMap { Doorbell($0) } == bell)
         }

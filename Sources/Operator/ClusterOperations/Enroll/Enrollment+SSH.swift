@@ -83,7 +83,10 @@ extension Enrollment {
         }
         let remedy = "install the package nodeup \(Release.version) on it, which brings the libraries that nodeup needs"
         let version = try await run(["nodeup", "--version"], remedy: remedy)
-        guard version == Release.version else {
+        guard version != Release.version else { return }
+        // A cluster keeps the agents of an earlier release until its next update.
+        let digest = try await run(["sh", "-c", #"sha256sum < "$(command -v nodeup)""#]).prefix(64)
+        guard try await nodeups(of: generation).contains(where: { $0.sha256 == digest }) else {
             throw CommandFailure("\(login.address) has nodeup \(version)", remedy: remedy)
         }
     }

@@ -57,6 +57,7 @@ struct NodeDrain {
     func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
         guard let node else { return }
         var marks = [TrialNode.holdAnnotation: settings.map(JSONValue.string) ?? .null]
+        marks[TurnCall.annotation] = settings == nil ? .some("released") : .some(.null)
         if ReleasedHold.isOn(TrialNode(node)) {
             // The rolling update takes the machine out of the waves, or leaves it to them.
             guard settings != nil else { return }

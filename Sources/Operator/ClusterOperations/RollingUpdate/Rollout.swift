@@ -71,6 +71,14 @@ final class Rollout {
         try await hold(machines) {
             $0.updateCost == .restart || $0.updateCost > .restart && $0.generation != watch.generation
         }
+        guard !update.options.isCloudOnly, machines.contains(where: { $0.generation != watch.generation }) else {
+            return
+        }
+        let doorbell = DoorbellRing {
+            [world = update.world, cluster = update.cluster, repository = update.repository] in
+            try await world.kubeAPI(of: cluster, in: repository)
+        }
+        await doorbell.ring(Doorbell(generation: watch.generation, machines: machines.count))
     }
 
     /// Leaves in the record only what concerns groups outside of the plan.
@@ -95,10 +103,6 @@ final class Rollout {
                 let settings = isHeld(machine) ? try config?.digest(for: machine.nodeupLevel) : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
             }
-            // Machines that do not hear it have their timers.
-            try? await Doorbell(generation: watch.generation, machines: nodes.count).ring(
-                in: OperatorAPI(api: drain.api)
-            )
             return nil
         }
     }

@@ -39,6 +39,8 @@ public struct RolloutPlan: Sendable {
         var isProven = true
         /// Whether it is replaced only because somebody has asked for it.
         var isForced = false
+        /// Whether it is a worker that takes an urgent generation without waiting for others.
+        var skipsWaves = false
         /// Whether its cost is only that of new agents.
         package internal(set) var isOfAgents = false
         /// What its nodeup understands, which decides on the digest by which it knows a change.
@@ -120,7 +122,9 @@ extension RolloutPlan.Group {
         let kinds = Dictionary(grouping: outdated) { "\($0.cost) \($0.reboots) \($0.reason)" }.values
         for machines in kinds.sorted(by: { ($0[0].cost, $1[0].reason) > ($1[0].cost, $0[0].reason) }) {
             let (first, count) = (machines[0], Count.of(machines.count, "machine"))
-            let pace = first.cost < .restart || machines.count == 1 ? "" : ", \(min(width, machines.count)) at a time"
+            let isAtOnce = first.cost == .restart && machines.allSatisfy(\.skipsWaves)
+            let rate = isAtOnce ? "all at once" : "\(min(width, machines.count)) at a time"
+            let pace = first.cost < .restart || machines.count == 1 ? "" : ", \(rate)"
             let extra = first.updateCost < .drain || surge == 0 ? "" : ", with \(Count.of(surge, "extra machine"))"
             let action =
                 switch first.cost {

@@ -245,6 +245,7 @@ package struct RolloutPlanner {
             || report?.failure?.code == TrialCode.waiting
             || report?.faults.first != nil
             || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
+        machine.skipsWaves = target.isUrgent && machine.role == .node && report?.understands(.urgency) == true
         return machine
     }
 

@@ -9,6 +9,7 @@ import Foundation
 import HTTP
 import NodeBuilders
 import StateStore
+import Turns
 
 /// Updates a cluster to match its specs: keys, a generation for its nodes, and machines.
 ///
@@ -125,7 +126,10 @@ public struct ClusterUpdate: Sendable {
         await holdReleasedWorkers(for: desired.objects, plan, progress: progress)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
-        let ring = ringsDoorbell ? DoorbellRing(for: published, beside: plan.board, through: kubeAPI) : nil
+        let machineCount = Set(plan.board.reports.map(\.instance)).count
+        // With Terraform, the cloud changes later.
+        let isNews = published != nil && machineCount > 0 && request.cloudTarget == nil
+        let doorbell = ringsDoorbell && isNews ? DoorbellRing(through: kubeAPI) : nil
         if published != nil { try await request.held.renewDrafts(in: store) }
         if let zone { progress(await zone.clear() ?? "delete dns-records/\(zone.names.zone)") }
         if request.acceptsRollback {
@@ -137,9 +141,12 @@ public struct ClusterUpdate: Sendable {
         // If publishing fails, the specs must not change either.
         try await request.past?.declare(cluster.name, over: replaced, in: repository)
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.notes.joined())") }
-        await ring?.end()
         let head = published ?? plan.standing.place.number
-        if request.leavesMachines { return head }
+        let bell = Doorbell(generation: head, machines: machineCount)
+        if request.leavesMachines {
+            await doorbell?.ring(bell)
+            return head
+        }
         var cloud = desired.cloud
         var renderer = machines(plan.lock, keyring)
         renderer.generation = published ?? plan.standing.generation?.number
@@ -148,6 +155,8 @@ public struct ClusterUpdate: Sendable {
         cloud.machines = try cluster.launcher.machines(cluster.machines, from: renderer)
         cloud.launch = try await cluster.launcher.launch(of: cloud.machines, from: renderer, in: context)
         try await applyCloud(cloud, from: renderer, plan, published, progress: progress)
+        // Only now, since the generation may need a new port or permission.
+        await doorbell?.ring(bell)
         if cluster.isParked, request.cloudTarget == nil { progress(cluster.parkingNote) }
         return head
     }

@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
-import NodeAPI
 import Turns
 
-/// Rings a cluster's `Doorbell` beside the rest of an update.
+/// Rings a cluster's `Doorbell` from the CLI.
 ///
 /// Machines that do not hear it have their timers, so an API that is slow or absent is no fault, and costs only a moment.
 struct DoorbellRing {
     private static let timeout = Duration.seconds(2)
 
-    private let task: Task<Void, Never>
+    private let api: Task<any KubernetesAPI, any Error>
 
-    /// Begins to ring; `nil` if nothing was published, or no machine has reported yet.
-    init?(
-        for generation: Int?,
-        beside board: StatusBoard,
-        through api: @escaping @Sendable () async throws -> any KubernetesAPI
-    ) {
-        guard let generation, !board.reports.isEmpty else { return nil }
-        let bell = Doorbell(generation: generation, machines: Set(board.reports.map(\.instance)).count)
-        task = Task {
-            await withTaskGroup(of: Void.self) { group in
-                group.addTask { try? await bell.ring(in: OperatorAPI(api: api())) }
-                group.addTask { try? await Task.sleep(for: Self.timeout) }
-                await group.next()
-                group.cancelAll()
-            }
-        }
+    /// Begins to make the client, which takes several requests to the store and the cloud.
+    init(through api: @escaping @Sendable () async throws -> any KubernetesAPI) {
+        self.api = Task { try await api() }
     }
 
-    /// Returns once it has rung or given up.
-    func end() async { await task.value }
+    /// Does not wait for its request to be cancelled, since a resolver may not let go.
+    func ring(_ bell: Doorbell) async {
+        let (ends, end) = AsyncStream.makeStream(of: Void.self)
+        let request = Task { [api] in
+            try? await bell.ring(in: OperatorAPI(api: api.value))
+            end.finish()
+        }
+        let timer = Task {
+            try? await Task.sleep(for: Self.timeout)
+            end.finish()
+        }
+        for await _ in ends {}
+        api.cancel()
+        request.cancel()
+        timer.cancel()
+    }
 }

@@ -51,24 +51,29 @@ struct EtcdVersionCheck {
         // An update that stays at the published minor release may be the very mend, so it goes by what can be read.
         let changesMinor = old.map { ($0.major, $0.minor) != (new.major, new.minor) } ?? false
         var releases = [records[etcdCluster]?.release]
-        do {
-            if changesMinor, records[etcdCluster] == nil {
-                releases.append(try await place.registers.read(.record)?.value.release)
-            }
-            for name in try await place.reporting() {
-                releases.append(try await place.registers.read(.report(of: name))?.value.releases?.newest)
-            }
-        } catch {
-            if changesMinor, let old {
+        func reading<Value>(_ what: String, _ read: () async throws -> Value?) async throws -> Value? {
+            do {
+                return try await read()
+            } catch {
+                guard changesMinor, let old else { return nil }
                 throw Failure(
                     .transient,
                     code: "etcd-version-refused",
                     "the version of etcd \(etcdCluster) of \(cluster.name) cannot be changed, since it is not known"
-                        + " which release has written its data",
+                        + " which release has written its data: \(what) cannot be read",
                     hint: "keep \(old) until this names no fault of etcd: kopslite validate cluster \(cluster.name)",
                     cause: error
                 )
             }
+        }
+        if changesMinor, records[etcdCluster] == nil {
+            releases.append(try await reading("its record") { try await place.registers.read(.record)?.value.release })
+        }
+        for name in try await reading("its members' reports", { try await place.reporting() }) ?? [] {
+            let newest = try await reading("the report of member \(name)") {
+                try await place.registers.read(.report(of: name))?.value.releases?.newest
+            }
+            releases.append(newest)
         }
         let known = releases.compactMap(\.self)
         return known.isEmpty ? [published].compactMap(\.self) : known

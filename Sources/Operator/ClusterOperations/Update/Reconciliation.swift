@@ -56,7 +56,7 @@ public struct Reconciliation {
         try rollout.volumeLoss.refuse()
         var update = update
         // The rolling update rings once it has held back the machines that it takes in its own order.
-        update.ringsDoorbell = rollout.isEmpty
+        update.ringsDoorbell = rollout.isEmpty || options.isCloudOnly
         if !changes.isEmpty { try await update.apply(changes, progress: progress) }
         // Nothing could be drained or validated.
         guard !update.cluster.isParked else { return .completed }

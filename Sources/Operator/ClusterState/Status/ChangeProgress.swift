@@ -6,7 +6,7 @@ import NodeBuilders
 
 /// How far a generation has come on its way to the machines, and who has the control planes' turn.
 package struct ChangeProgress: Sendable, Equatable {
-    /// The longest pause between two machines' trials, in seconds: each looks for its turn once a minute.
+    /// The longest pause between two machines' trials, in seconds: one that misses its call looks once a minute.
     private static let longestPause: TimeInterval = 180
 
     /// After so many seconds without a move, `validate` names the way past the obstacle.
