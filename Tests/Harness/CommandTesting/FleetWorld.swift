@@ -6,6 +6,7 @@ import HTTP
 import Operations
 import StateStore
 import Testing
+import Turns
 
 @testable import ClusterState
 @testable import KopsLite
@@ -85,10 +86,11 @@ struct FleetWorld: World {
         #expect(names.count == EtcdScene.controlPlanes.count + workers, "\(comment)")
         #expect(await Set(fleet.machines.keys) == Set(names), "\(comment)")
         #expect(await Set(fleet.nodes.keys) == Set(names), "\(comment)")
-        #expect(
-            await fleet.nodes.values.allSatisfy { !$0.isCordoned && $0.annotations.isEmpty && $0.labels.isEmpty },
-            "\(comment)"
-        )
+        for node in await fleet.nodes.values {
+            #expect(!node.isCordoned && node.labels.isEmpty, "\(comment)")
+            // A real machine removes its call itself.
+            #expect(node.annotations.keys.allSatisfy { $0 == TurnCall.annotation }, "\(comment)")
+        }
         #expect(try await bench.repository.rollout(of: Fleet.cluster)?.record == nil, "\(comment)")
     }
 

@@ -282,6 +282,7 @@ import Turns
         let held = await world.fleet.nodes.filter { $1.annotations.keys.contains(TrialNode.holdAnnotation) }
         #expect(held.keys.sorted() == ["nodes-2", "nodes-3"])
         try await world.succeed("\(Self.roll) --abort --yes")
+        for name in held.keys { #expect(await world.fleet.nodes[name]?.annotations[TurnCall.annotation] == "released") }
         try await world.expectTidy(workers: 3)
     }
 
