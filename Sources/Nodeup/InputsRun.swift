@@ -81,6 +81,7 @@ struct InputsRun {
         if request.expected == nil, try await NodeStage(on: node) == .new {
             tasks = FirstImages.ordering(tasks, of: config, baked: baked)
         }
+        if isFirstBoot { tasks = try FirstImages.addingHeadStart(to: tasks, of: config, clock: options.clock) }
         let downloads = isFirstBoot ? DownloadTask.all(of: assets, usedBy: tasks, fetch: fetch) : []
         var undo = try await UndoRecord.read(on: node)
         try await undo.note(config.operatorTasks(among: tasks), on: node)

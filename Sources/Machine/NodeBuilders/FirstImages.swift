@@ -4,14 +4,14 @@ import Core
 package import NodeAPI
 package import NodeTasks
 
-/// Keeps a new worker from registering before it has the images of kube-proxy's pod.
+/// Keeps a new worker from running pods before it has the images of kube-proxy's pod.
 ///
 /// That pod tolerates a Node that is not ready, so it arrives at once. Without its images, kubelet would try a registry,
 /// and after a failure wait for at least 10 s. A control plane imports them while its API server starts.
 package enum FirstImages {
     /// The tasks, where kubelet comes after the imports; `baked` has the digests of the image's files, by name.
     ///
-    /// What only later pods need comes after them too. It then runs in the second that kubelet is idle after its start.
+    /// What only later pods need comes after them too.
     package static func ordering(
         _ tasks: [any NodeTask],
         of config: NodeConfig,
@@ -33,5 +33,28 @@ package enum FirstImages {
             waiting.after += imports
             return waiting
         }
+    }
+
+    /// The ordered tasks of a first boot, with a ``KubeletHeadStart`` if kubelet waits for an import.
+    package static func addingHeadStart(
+        to tasks: [any NodeTask],
+        of config: NodeConfig,
+        clock: any Clock<Duration>
+    ) throws -> [any NodeTask] {
+        guard config.role == .node, config.containerRuntime == .containerd, config.bootstrapper != .kubeadm,
+            try KubernetesRelease(config.kubernetesVersion).idlesBeforePods
+        else { return tasks }
+        let kubelet = TaskID.service(KubeletBuilder.service)
+        let needs = try NodeTaskGraph(tasks).dependencies(of: kubelet)
+        let first: [TaskID] = [.image("pause"), .image("kube-proxy")]
+        let images = tasks.compactMap { $0 as? ImageTask }.filter { first.contains($0.id) && needs.contains($0.id) }
+        guard !images.isEmpty else { return tasks }
+        let start = KubeletHeadStart(beside: images, after: needs.filter { !first.contains($0) }, clock: clock)
+        return [start]
+            + tasks.map { task -> any NodeTask in
+                guard task.id == kubelet, var service = task as? ServiceTask else { return task }
+                service.after.append(start.id)
+                return service
+            }
     }
 }

@@ -123,6 +123,9 @@ public struct ImageTask: DeclaredTask {
         try await find(on: node)?.identifiers ?? []
     }
 
+    /// Whether an import has ended; the runtime is not asked.
+    package func isRecorded(on node: any NodeReader) async throws -> Bool { try await node.status(of: note) != nil }
+
     /// Whether the runtime no longer has an image that was imported.
     package func isLost(on node: any NodeReader) async throws -> Bool {
         try await find(on: node)?.missing.isEmpty == false

@@ -11,6 +11,8 @@ public struct KubernetesRelease: Sendable, Equatable {
     public let version: KubernetesVersion
     /// The minor version, such as 20.
     public var minor: Int { version.minor }
+    /// Whether kubelet waits a second before it asks for its pods: `WaitForAPIServerSyncPeriod` in its source.
+    var idlesBeforePods: Bool { minor >= 21 }
 
     /// Images that belong to a minor version but have versions of their own.
     private struct Companions: Equatable {
