@@ -123,7 +123,8 @@ struct Run: Sendable {
             let volumes: [any Step] = cloud.volumes + main.dropLast()
             let serving: [any Step] = [server.early] + main.suffix(1)
             let otherMembers = etcd.dropFirst().flatMap(\.member)
-            var stages: [[any Step]] = [[inputs], publishing, volumes, serving, otherMembers]
+            let between: [any Step] = otherMembers.isEmpty ? [] : [server.early.again]
+            var stages: [[any Step]] = [[inputs], publishing, volumes, serving, between, otherMembers]
             if blueprint.awaitsSnapshot, await !StandbyStep.hasEnded(on: node) {
                 let registers = StoreRegisters(layout: layout, etcdCluster: EtcdClusterConfig.names[0]) {
                     AuthenticatedStore(try open(boot.store), keys: nodeState, witness: witness)

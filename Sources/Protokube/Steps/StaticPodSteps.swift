@@ -14,7 +14,7 @@ struct StaticPodSteps {
     /// Withdraws them, and runs before anything that waits for etcd.
     let idle: any Step
     let handover: any Step
-    let early: any Step
+    let early: EarlyAPIServerStep
     /// Starts the API server once etcd serves.
     let apiServer: any Step
     /// Start the other pods, and restart all.
