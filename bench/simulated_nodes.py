@@ -15,6 +15,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 ROUTES = '/api/v1/namespaces/kopslite-routes/configmaps?labelSelector=kopslite.io/routes'
+DOORBELL = '/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3Dkopslite-generation'
 # kubelet's nodeStatusReportFrequency, in seconds.
 REPORT_INTERVAL = 300
 
@@ -104,14 +105,16 @@ class Nodes:
 
 
 class Watches:
-    """Watches of the published routes, each on a connection of its own, which count what they receive."""
+    """Watches of the published routes and of the newest generation, each on a connection of its own, which count what they receive."""
 
     def __init__(self, server: Server, count: int) -> None:
         self.received, self.is_open = 0, True
         self.selector = selectors.DefaultSelector()
-        version = server.get(ROUTES)['metadata']['resourceVersion']
-        request = f'GET {ROUTES}&watch=1&allowWatchBookmarks=true&resourceVersion={version} HTTP/1.1\r\nHost: api\r\n\r\n'
-        for _ in range(count):
+        requests = []
+        for path in (ROUTES, DOORBELL):
+            version = server.get(path)['metadata']['resourceVersion']
+            requests.append(f'GET {path}&watch=1&allowWatchBookmarks=true&resourceVersion={version} HTTP/1.1\r\nHost: api\r\n\r\n')
+        for request in requests * count:
             stream = server.context.wrap_socket(socket.create_connection((server.host, server.port)), server_hostname=server.host)
             stream.sendall(request.encode())
             if not (answer := stream.recv(4096)).startswith(b'HTTP/1.1 200'):
