@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import FoundationEssentials
 import NodeBuilders
+import NodeTesting
 import SystemPackage
 import Testing
 
