@@ -102,6 +102,13 @@ import Testing
             )
             machine.put(issued.certificate + issued.privateKey, at: KubeletCertificateTask.servingPath)
             #expect(try await task(isRequested: false).find(on: FakeNode(machine)) == expected)
+
+            machine.files[KubeletCertificateTask.path] = nil
+            let own = task(isRequested: false)
+            let node = FakeNode(machine)
+            for step in own.plan(from: try await own.find(on: node)) { try await own.apply(step, on: node) }
+            let isKept = try await node.status(of: KubeletCertificateTask.servingPath) != nil
+            #expect(isKept == (expected == .current), "on a control plane whose kubelet has never renewed its identity")
         }
     }
 

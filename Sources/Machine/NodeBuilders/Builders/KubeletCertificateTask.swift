@@ -53,13 +53,14 @@ struct KubeletCertificateTask: NodeTask {
     /// There is nothing to do before kubelet has its first certificate, which the current authority will sign.
     func find(on node: any NodeReader) async throws -> Found? {
         if try await DamagedCertificateTask().find(on: node) != nil { return isRequested ? .awaited : nil }
+        // Another machine may have signed the serving certificate, so any trusted authority will do for that one.
+        let isDistrusted = Self.isForeign(try await node.text(at: Self.servingPath) ?? "", to: trusted)
         guard let pem = try await node.text(at: Self.path) else {
-            guard isRequested else { return nil }
+            // A control plane's kubelet uses the certificate from nodeup until it first renews that.
+            guard isRequested else { return isDistrusted ? .former : nil }
             return try await node.hasKubeletCertificate() ? .awaited : nil
         }
-        // Another machine may have signed the serving certificate, so any trusted authority will do for that one.
-        let serving = try await node.text(at: Self.servingPath) ?? ""
-        return Self.isForeign(pem, to: authority) || Self.isForeign(serving, to: trusted) ? .former : .current
+        return isDistrusted || Self.isForeign(pem, to: authority) ? .former : .current
     }
 
     private static func isForeign(_ pem: String, to authorities: String) -> Bool {
