@@ -44,7 +44,7 @@ struct MonitorCommand: AsyncParsableCommand {
             let elapsed = start.duration(to: clock.now)
             if elapsed >= nextMetrics {
                 nextMetrics = elapsed + MachineMonitor.interval
-                await monitor.pass(at: Date(), elapsed: elapsed)
+                await monitor.pass(at: Date(), elapsed: elapsed, kubeletStart: watch.kubeletStart)
             }
             try await clock.sleep(for: watch.awaitsFirstPass ? Duration.seconds(2) : MachineMonitor.interval)
         }

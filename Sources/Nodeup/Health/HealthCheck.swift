@@ -20,7 +20,7 @@ struct HealthCheck {
     /// Is told of each look after which a run goes on waiting.
     var onWait: (Diagnosis) async -> Void = { _ in }
     private var services = ServiceProbe()
-    private var lastUnits: [RunningUnit] = []
+    private(set) var lastUnits: [RunningUnit] = []
     /// When each present symptom was first seen, by its subject.
     private var onsets: [String: Duration] = [:]
 

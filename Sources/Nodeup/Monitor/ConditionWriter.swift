@@ -12,9 +12,17 @@ struct ConditionWriter: Sendable {
     private let name: String
     private var wanted: [NodeCondition] = []
     private var due = Duration.zero
+    private var kubeletStart: Duration?
     private(set) var failures = 0
 
     init(of name: String) { self.name = name }
+
+    /// A kubelet that starts registers its Node anew if that has been deleted, and the new Node has none of these conditions.
+    mutating func note(kubeletStart start: Duration?, elapsed: Duration) {
+        guard start != kubeletStart else { return }
+        kubeletStart = start
+        due = min(due, elapsed)
+    }
 
     /// Makes no request unless the conditions have changed or another attempt is due.
     mutating func keep(

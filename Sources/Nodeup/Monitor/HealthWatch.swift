@@ -37,6 +37,9 @@ struct HealthWatch {
         makeContext = context
     }
 
+    /// When kubelet had last been started, at the last look.
+    var kubeletStart: Duration? { check?.lastUnits.first { $0.name == KubeletBuilder.service }?.started }
+
     mutating func pass(elapsed: Duration) async throws {
         if elapsed > .seconds(120) { awaitsFirstPass = false }
         let before = try lock()

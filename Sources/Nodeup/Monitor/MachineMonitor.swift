@@ -35,7 +35,7 @@ struct MachineMonitor {
     }
 
     /// Looks at the machine once; `elapsed` is a monotonic time.
-    mutating func pass(at now: Date, elapsed: Duration) async {
+    mutating func pass(at now: Date, elapsed: Duration, kubeletStart: Duration? = nil) async {
         let before = health.lastRun?.started
         let status = await StatusReporter.newest(on: node)
         if let status { health.note(status, at: now) }
@@ -64,6 +64,7 @@ struct MachineMonitor {
         // Nothing is known yet that would be better than what the Node says.
         guard health.lastRun != nil || health.problem != nil else { return }
         var writer = writer ?? ConditionWriter(of: inputs.boot.instance)
+        writer.note(kubeletStart: kubeletStart, elapsed: elapsed)
         do {
             let conditions = NodeCondition.all(for: health, of: inputs, at: now)
             try await writer.keep(conditions, at: now, elapsed: elapsed) { try await client(inputs) }

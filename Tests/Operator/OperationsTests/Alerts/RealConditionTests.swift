@@ -49,6 +49,12 @@ struct RealConditionTests {
             try await client.delete(Self.path)
             try await client.create(Self.node, in: "/api/v1/nodes")
             #expect(try await keep(nil, at: 1230) == ["Bad=False", "Ready=True"])
+
+            try await client.delete(Self.path)
+            writer.note(kubeletStart: .seconds(1235), elapsed: .seconds(1240))
+            await #expect(throws: KubeError.self) { try await keep(nil, at: 1240) }
+            try await client.create(Self.node, in: "/api/v1/nodes")
+            #expect(try await keep(nil, at: 1250) == ["Bad=False", "Ready=True"])
         }
     }
 }
