@@ -71,7 +71,9 @@ struct Waves {
             let isFirst =
                 (witnesses.isEmpty || request.isReleased == true) && rules.contains(.firstInCluster)
                 || node.sharesGroup(with: other) && rules.contains(.firstInGroup)
-            return isFirst && (isBusy(other) || other.isLost(with: request, at: now) && other.isBrieflyDown(at: now))
+            // That machine may be waiting for this control plane.
+            let hasPlace = isBusy(other) || !node.isControlPlane && other.isAboutToBegin(request)
+            return isFirst && (hasPlace || other.isLost(with: request, at: now) && other.isBrieflyDown(at: now))
         }
         return canary.map { .canary($0.name) }
     }
@@ -84,7 +86,7 @@ struct Waves {
         let others = group.filter { $0.name != node.name }
         let failed = others.filter { $0.hasFailed(request) && rules.contains(.failuresCount) }
         let dead = others.filter { $0.isLost(with: request, at: now) }
-        let busy = others.filter(isBusy)
+        let busy = others.filter { isBusy($0) || $0.isAboutToBegin(request) }
         let down = others.filter { $0.isOutOfService && rules.contains(.failuresCount) }
         let unavailable = Set((failed + busy + down).map(\.name))
         if failed.count >= limit, let first = failed.first { return .failed(on: first.name) }

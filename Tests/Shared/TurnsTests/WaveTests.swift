@@ -66,6 +66,21 @@ struct WaveTests {
         #expect(try await ask("w2", request("y", of: 3)) == nil)
     }
 
+    /// It will begin without asking, so workers that were let go one by one would begin together.
+    @Test func aReleasedWorkerKeepsItsPlaceWhileItSaysThatItWaits() async throws {
+        let hold = try ReleasedHold.annotations(holding: "kx", of: 2, maxUnavailable: nil, at: start)
+        for name in ["w1", "w2"] { try await api.annotate(name, with: hold) }
+        try await pass()
+        try await api.annotate("w1", with: ["kopslite.io/kubelet-settings": "working former"])
+        for seconds in [300.0, 3000] { try await pass(after: seconds) }
+        #expect(api.trial(of: "w2")?.phase == .waiting)
+        #expect(try await ask("w3", request("y", of: 3), after: 3000) == nil, "a correction does not wait")
+        try await admission("w3").finish(request("y", of: 3).entering(.passed, at: start + 3000))
+        try await api.annotate("w1", with: ["kopslite.io/kubelet-settings": "working kx"])
+        try await pass(after: 3010)
+        #expect(api.trial(of: "w2")?.phase == .trying)
+    }
+
     @Test func aWorkerThatNeverBeginsLosesItsPlace() async throws {
         _ = try await admission("w1").ask(for: request())
         try await pass()

@@ -71,4 +71,10 @@ extension TrialNode {
         guard let trial else { return false }
         return mark == .trying(trial.kubeletSettings) || abs(now.timeIntervalSince(trial.since)) < 240
     }
+
+    /// Whether a released nodeup has been let go for a generation and says that it still waits; it will begin unannounced.
+    func isAboutToBegin(_ request: Trial) -> Bool {
+        guard let trial, trial.isReleased == true, trial.hasBegun, isReady, case .working? = mark else { return false }
+        return trial.generation == request.generation
+    }
 }
