@@ -33,6 +33,7 @@ struct SurfaceExamples {
         names.formUnion(["kubelet.podManifestPath", "masterKubelet.podManifestPath"])
         // These steer commands that need servers, so the tests of those commands have to show their effect.
         names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
+        names.formUnion(["deletionProtection"] + (cloud.name == "aws" ? ["DisableSubnetTags"] : []))
         names.formUnion(AddonExamples.invisible)
         names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable", "rollingUpdate.drainAndTerminate"])
         // They only get a warning if the subnets say otherwise.

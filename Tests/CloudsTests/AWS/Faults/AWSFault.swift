@@ -16,7 +16,9 @@ struct AWSCall: Comparable {
     /// Both are skipped when they are denied.
     var mayBeOptional: Bool {
         ["GetCallerIdentity", "SimulatePrincipalPolicy", "ListHostedZonesByName"].contains(action)
-            || ["DescribeVpcs", "DescribeAddresses"].contains(action) && number == 2
+            || ["GetServiceQuota", "ListUserPolicies"].contains(action)
+            || ["DescribeVpcs", "DescribeAddresses", "DescribeInstances", "DescribeInstanceTypes"].contains(action)
+                && number == 2
     }
 
     static func < (left: Self, right: Self) -> Bool {
