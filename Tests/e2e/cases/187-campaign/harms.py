@@ -57,8 +57,9 @@ HARMS = [
     Harm('address changed', '. /etc/kopslite/local.env; ip address delete $ADDRESS dev host0; ip address add ${ADDRESS%.*}.201/24 dev host0;'
          ' ip route replace default via $GATEWAY', ends_pods=True),
     Harm('protokube stopped', 'systemctl stop protokube', is_for_control_plane=True),
-    Harm('manifest shadowed', f'sed s/--profiling=false/--profiling=true/ {MANIFEST} > {MANIFEST}.bak; ! cmp {MANIFEST}*',
-         undo='rm /root/*.bak', is_for_control_plane=True),
+    # An earlier manifest has another UID. With the same one, kubelet would run the copy only when the container next ends.
+    Harm('manifest shadowed', f'sed -e s/--profiling=false/--profiling=true/ -e "/\\"uid\\"/y/0123456789/1234567890/" {MANIFEST} > {MANIFEST}.bak',
+         undo=f'rm -f /root/*.bak {MANIFEST}.bak', is_for_control_plane=True),
     Harm('issued key emptied', ': > /etc/kubernetes/pki/kubelet/client.key', 'test -s /etc/kubernetes/pki/kubelet/client.key',
          is_for_control_plane=True),
 ]
