@@ -67,7 +67,7 @@ SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages 
 SMOKE := 010-demo 017-deep 050-offline-no-op 174-worker-replaced
 
 .PHONY: help build release install deb apt-repo image dist draft-release test-image test-dist test-defaults list-areas \
-	test test-packages test-scripts check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
+	test test-packages test-scripts test-releases check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
 	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages run-soak-reproducible emulation reproducible corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
 	all-assets check check-pins fuzz sim bench fmt demo demo-down assets prerequisites clean
@@ -155,7 +155,7 @@ test: prerequisites
 	@Tests/corpus
 	@mkdir -p .build && : > $(NOT_RUN_LOG)
 	@$(MAKE) test-tools
-	@Tests/tools/timed "build, checks and tests" $(MAKE) --jobs 2 swift-tests check-and-scripts
+	@Tests/tools/timed "build, checks and tests" $(MAKE) --jobs 2 test-releases check-and-scripts
 	@sort -u $(NOT_RUN_LOG)
 
 # One after the other, so that they never take both jobs from the Swift tests.
@@ -188,6 +188,9 @@ test-scripts: test-build test-servers
 	@Tests/fuzz/command-lines .build/debug
 	@Tests/fuzz/store-life .build/debug
 	@"$$(Tests/tools/python-environment schema-venv jsonschema==4.26.0 PyYAML==6.0.3)/bin/python" Tests/docs/json-schema .build/debug/kopslite
+
+# These take the job that the Swift tests have freed, while the other scripts still run.
+test-releases: swift-tests
 	@Tests/releases/commands .build/debug
 	@for release in $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))); do \
 		Tests/releases/open-fixture $$release .build/debug || exit; done
