@@ -201,7 +201,7 @@ test-tools:
 
 # In the long tests, the product runs these, and it looks in the system's folders alone.
 system-tools:
-	@packaging/prerequisites e2fsprogs xfsprogs bind9-dnsutils
+	@packaging/prerequisites e2fsprogs xfsprogs bind9-dnsutils kmod
 
 test-servers: test-tools
 	@Tests/tools/test-servers > /dev/null
