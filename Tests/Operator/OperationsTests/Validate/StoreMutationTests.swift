@@ -227,8 +227,10 @@ import Testing
             }
         }
         try await Bench.withOwnKeyring { bench in
-            let older = try await live(&bench, address: "10.64.0.1")
+            let earlier = try await live(&bench, address: "10.64.0.1")
             let whole = await bench.store.objects
+            let older = try renamingRecoveryCopy(in: earlier, as: whole)
+            if mutation == .swap { others = try renamingRecoveryCopy(in: others, as: whole) }
             let before = await lines(of: bench)
             var machines: [(nodeup: InputLoader, sealed: NodeInputs)] = []
             for nodeup in try await [controlPlane(in: bench), worker(in: bench)] {
@@ -269,6 +271,16 @@ import Testing
             // A generation's files are skipped where both clusters have the same bytes.
             #expect(mutation != .swap || Set(others.keys) == Set(whole.keys))
         }
+    }
+
+    /// Each recovery copy has a name of its own, so another one takes its place only under that name.
+    private func renamingRecoveryCopy(in objects: Objects, as current: Objects) throws -> Objects {
+        let folder = try ClusterLayout(clusterName: name).recoveryCopies()
+        let source = try #require(objects.keys.first { $0.parts.starts(with: folder.parts) })
+        let target = try #require(current.keys.first { $0.parts.starts(with: folder.parts) })
+        var renamed = objects
+        renamed[target] = renamed.removeValue(forKey: source)
+        return renamed
     }
 
     /// A bare-metal cluster with its agents in the store and a machine that has joined, and its objects from before that.
