@@ -265,7 +265,7 @@ run-soak-packages: export TEST_THOROUGH = 1
 
 # The contract of clouds on the real services of OpenStack, and the laws of stores on Ceph.
 run-soak-servers: host test-build test-servers
-	@REAL_OPENSTACK=1 Tests/servers/openstack-real Tests/swift-test --filter RealOpenStackTests
+	@REAL_OPENSTACK=1 TEST_TIERS=integration Tests/servers/openstack-real Tests/swift-test --filter RealOpenStackTests
 	@REAL_CEPH=1 Tests/servers/radosgw Tests/swift-test --filter RealCephTests
 
 run-soak-rules: rules

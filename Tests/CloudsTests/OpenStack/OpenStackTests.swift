@@ -340,7 +340,8 @@ struct OpenStackTests {
 /// The same contract on the real services, with what openstacksdk reads back; `make soak` starts them.
 @Suite(
     .serialized,
-    .enabled(if: ProcessInfo.processInfo.environment["REAL_OPENSTACK"] != nil, "on request: make soak-servers")
+    .enabled(if: ProcessInfo.processInfo.environment["REAL_OPENSTACK"] != nil, "on request: make soak-servers"),
+    .tier(.integration)
 )
 struct RealOpenStackTests {
     private func check(_ law: (CloudContract<TicketBench>) async throws -> Void) async throws {
