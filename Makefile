@@ -190,10 +190,11 @@ test-scripts: test-build test-servers
 	@"$$(Tests/tools/python-environment schema-venv jsonschema==4.26.0 PyYAML==6.0.3)/bin/python" Tests/docs/json-schema .build/debug/kopslite
 
 # These take the job that the Swift tests have freed, while the other scripts still run.
+# Each fixture is opened in namespaces of its own, and mostly waits for etcd.
 test-releases: swift-tests
 	@Tests/releases/commands .build/debug
-	@for release in $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))); do \
-		Tests/releases/open-fixture $$release .build/debug || exit; done
+	@printf '%s\n' $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))) | \
+		xargs --max-procs 6 -I RELEASE Tests/releases/open-fixture RELEASE .build/debug
 	@Tests/releases/recover-fixture a60548ff .build/debug
 
 test-tools:
