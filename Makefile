@@ -17,6 +17,8 @@ GOALS := $(or $(GOALS),$(MAKECMDGOALS)$(if $(AREA), AREA=$(AREA)))
 export GOALS
 
 LAST_RELEASE := $(file < Tests/releases/last)
+# The releases with a fixture in a folder of Tests/releases; the last one has to be among them.
+releases_in = $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/$(1)/*))))
 
 export KOPSLITE_COMMIT ?= $(shell git rev-parse --short=12 HEAD 2> /dev/null || echo unknown)
 
@@ -193,9 +195,10 @@ test-scripts: test-build test-servers
 # Each fixture is opened in namespaces of its own, and mostly waits for etcd.
 test-releases: swift-tests
 	@Tests/releases/commands .build/debug
-	@printf '%s\n' $(sort $(LAST_RELEASE) $(patsubst %.tar.xz,%,$(notdir $(wildcard Tests/releases/fixtures/*)))) | \
+	@printf '%s\n' $(call releases_in,fixtures) | \
 		xargs --max-procs 6 -I RELEASE Tests/releases/open-fixture RELEASE .build/debug
-	@Tests/releases/recover-fixture a60548ff .build/debug
+	@printf '%s\n' $(call releases_in,recovery) | xargs --max-procs 2 -I RELEASE Tests/releases/recover-fixture RELEASE .build/debug
+	@printf '%s\n' $(call releases_in,served) | xargs -I RELEASE Tests/releases/open-served-fixture RELEASE .build/debug
 
 test-tools:
 	@packaging/tools python3 curl ip jq openssl patch xz shellcheck systemd-analyze nginx bind

@@ -3,5 +3,5 @@
 /// The release of kopslite, nodeup and protokube, which are published together.
 public enum Release {
     /// As printed by `--version`.
-    public static let version = "0.5.0"
+    public static let version = "0.6.0"
 }
