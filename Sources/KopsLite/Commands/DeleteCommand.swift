@@ -76,7 +76,12 @@ struct DeleteClusterCommand: ContextCommand {
             try await AccountPin(in: repository).refuseOtherAccount(of: name) { try await cloud.account(for: name) }
         }
         let zone = unregister ? nil : await ClusterZone(of: name, in: repository, context.world)
-        guard yes else { return try await preview(name, clouds, zone, loss, objects: keys.count, context) }
+        // Before the specs go, which name the second stores.
+        let copies = keys.isEmpty ? DeletionLoss.Copies() : try await loss.copies(in: context.world)
+        guard yes else {
+            let backups = try await loss.backups(now: context.world.now) + copies.lines
+            return try await preview(name, clouds, zone, backups, objects: keys.count, context)
+        }
         var remains: [String] = []
         let deleted = Atomic(0)
         for cloud in clouds {
@@ -95,7 +100,8 @@ struct DeleteClusterCommand: ContextCommand {
         }
         // After the machines, which would write the records again.
         if let warning = await zone?.clear() { context.console.note(warning) }
-        for line in remains { context.console.line("Not deleted: \(line)") }
+        for line in remains + copies.found { context.console.line("Not deleted: \(line)") }
+        for line in copies.doubts { context.console.line(line) }
         if let region, external, deleted.load(ordering: .relaxed) == 0 {
             context.console.note(
                 "warning: \(region) has no resource of \(name); check the name, the region and the account"
@@ -177,7 +183,7 @@ struct DeleteClusterCommand: ContextCommand {
         _ name: String,
         _ clouds: [any Cloud],
         _ zone: ClusterZone?,
-        _ loss: DeletionLoss,
+        _ backups: [String],
         objects: Int,
         _ context: CommandContext
     ) async throws {
@@ -198,7 +204,7 @@ struct DeleteClusterCommand: ContextCommand {
         if !rows.isEmpty { context.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }
         for line in remains { context.console.line("Will not be deleted: \(line)") }
         context.console.line("\(objects) object\(objects == 1 ? "" : "s") of the cluster \(name) in the state store")
-        for line in try await loss.lines(now: context.world.now) { context.console.line(line) }
+        for line in backups { context.console.line(line) }
         context.console.line()
         context.console.line("Must specify --yes to delete cluster")
     }

@@ -31,21 +31,27 @@ struct ResetCommand: ContextCommand {
         }
         var name = own
         var lost: [String] = []
+        var secondStores: [String] = []
+        var copies = DeletionLoss.Copies()
         var workers: [EnrolledHost] = []
-        if try await shell.has(LocalStore.directory),
-            let stored = try await onlyCluster(in: repository, own: own, context)
-        {
+        let hasStore = try await shell.has(LocalStore.directory)
+        if hasStore, let stored = try await onlyCluster(in: repository, own: own, context) {
             name = stored
             let loss = DeletionLoss(of: stored, in: repository)
             try await loss.refuseProtected()
-            lost = try await loss.lines(now: context.world.now)
+            lost = try await loss.backups(now: context.world.now)
+            secondStores = try await loss.secondStores() ?? []
+            copies = try await loss.copies(in: context.world)
             workers = try await repository.hosts(of: stored).filter { $0.role == .node }
         }
+        let removal =
+            hasStore ? try await LocalStoreRemoval(of: LocalStore.directory, beside: secondStores, shell) : nil
         guard yes else {
             console.line(
                 "This stops all pods of \(name ?? "the cluster") on this machine, and deletes etcd's data and \(LocalStore.directory)."
             )
-            for line in lost { console.line(line) }
+            for line in lost + copies.lines { console.line(line) }
+            for line in removal?.leftovers ?? [] { console.line("Will not be deleted: \(line)") }
             return console.line("\nMust specify --yes to remove the cluster")
         }
         var left: [String] = []
@@ -54,16 +60,17 @@ struct ResetCommand: ContextCommand {
             left = said.split(separator: "\n").filter { $0.hasPrefix(" * ") }.map { String($0.dropFirst(3)) }
         }
         if try await StoreServer(in: context.world).remove() { left.append("the packages nginx and fcgiwrap") }
-        if let name, try await shell.has("\(LocalStore.directory)/\(name)") { _ = try await repository.forget(name) }
-        try await shell.run(["rm", "-rf", LocalStore.directory])
+        if let removal, let name, try await shell.has("\(LocalStore.directory)/\(name)") {
+            _ = try await repository.forget(name, sparing: removal.spares)
+        }
+        try await removal?.run()
         if let name, let directory = context.world.keyringDirectory {
             left.append("the keyrings in \(directory)/\(name), which open the cluster's backups")
         }
         let volumes = "/opt/local-path-provisioner"
         if try await shell.has(volumes) { left.append("the data of claims in \(volumes)") }
-        left += lost.filter { $0.hasPrefix("Will not be deleted: ") }.map {
-            String($0.trimmingPrefix("Will not be deleted: "))
-        }
+        left += copies.found + (removal?.leftovers ?? [])
+        for line in copies.doubts { console.line(line) }
         console.line("This machine no longer has \(name ?? "a cluster"). Left in place:")
         for line in left + workers.map(\.resetAdvice) { console.line(" * \(line)") }
     }
@@ -75,7 +82,7 @@ struct ResetCommand: ContextCommand {
                 details: [
                     "to remove this machine: kopslite delete instance MACHINE --name \(own)",
                     "to remove the whole cluster: kopslite delete cluster \(own)",
-                    "then, on each machine that is removed: nodeup reset --yes --delete-etcd-data",
+                    "then, on each machine that is removed: nodeup reset --delete-etcd-data",
                 ]
             )
         }

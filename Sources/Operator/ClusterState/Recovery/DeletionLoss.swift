@@ -31,25 +31,72 @@ package struct DeletionLoss {
         )
     }
 
-    /// The backups that go, and the copies that stay, a line each.
-    package func lines(now: Date) async throws -> [String] {
-        let layout = ClusterLayout(clusterName: name)
-        var lines: [String] = []
-        for etcd in EtcdClusterConfig.names {
-            // By their names, which need no keyring.
-            let records = try await repository.store.list(layout.backups(of: etcd)).filter {
-                $0.parts.last == "meta.json"
+    /// The backups that go, a line for each etcd cluster.
+    package func backups(now: Date) async throws -> [String] {
+        let lines = try await summaries(in: repository.store, now: now).map {
+            "\($0.count) will be deleted; \($0.newest)"
+        }
+        return lines.isEmpty ? [] : lines + ["To keep one: kopslite etcd export \(name) --out FILE"]
+    }
+
+    /// The second stores of the specs and of the current generation, sorted; `nil` if neither can be read.
+    package func secondStores() async throws -> [String]? {
+        let declared = try await ClusterResolver(in: repository).resolvedIfUsable(name)
+        let inForce = await CurrentConfiguration(of: name, in: repository)
+        guard declared != nil || inForce != nil else { return nil }
+        let published = inForce?.nodes.values.flatMap { $0.controlPlane?.etcdClusters ?? [] }.compactMap(\.backupStore)
+        return Set((published ?? []) + (declared?.secondStores(beside: repository.store.url) ?? [:]).values).sorted()
+    }
+
+    /// What has been seen in the second stores.
+    package struct Copies {
+        /// The copies that stay, a line for each store and etcd cluster.
+        package var found: [String] = []
+        /// A sentence for each store that has none, or could not be read.
+        package var doubts: [String] = []
+
+        package init() {}
+
+        /// The lines of a preview.
+        package var lines: [String] { found.map { "Will not be deleted: \($0)" } + doubts }
+    }
+
+    /// Looks into the second stores, with the operator's own credentials.
+    package func copies(in world: any World) async throws -> Copies {
+        var copies = Copies()
+        guard let urls = try await secondStores() else {
+            copies.doubts = ["The specs cannot be read, so no second store was looked at for copies of backups"]
+            return copies
+        }
+        for url in urls {
+            let place = url.prefix { $0 != "?" }
+            do {
+                let store = SecondStore(in: try world.store(at: SecondStore.url(url, beside: repository.store.url)))
+                let found = try await summaries(in: store, now: world.now)
+                copies.found += found.map { "\($0.count) in \(place); \($0.newest)" }
+                if found.isEmpty { copies.doubts.append("No copy of a backup was found in the second store \(place)") }
+            } catch let error where !(error is CancellationError) {
+                let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+                copies.doubts.append(
+                    "The second store \(place) cannot be read, so it may have no copy of a backup: \(reason)"
+                )
             }
-            let names = records.compactMap { BackupName($0.parts[4]) }
+        }
+        return copies
+    }
+
+    /// By their names, which need no keyring; a backup's record is written last.
+    private func summaries(in store: any StateStore, now: Date) async throws -> [(count: String, newest: String)] {
+        var summaries: [(String, String)] = []
+        for etcd in EtcdClusterConfig.names {
+            let keys = try await store.list(ClusterLayout(clusterName: name).backups(of: etcd))
+            let names = keys.filter { $0.parts.last == "meta.json" }.compactMap { BackupName($0.parts[4]) }
             guard let newest = names.max() else { continue }
-            lines.append(
-                "\(Count.of(names.count, "backup")) of etcd \(etcd) will be deleted; the newest, \(newest), is"
-                    + " \(Age.text(now.timeIntervalSince(newest.taken))) old"
+            let age = Age.text(now.timeIntervalSince(newest.taken))
+            summaries.append(
+                ("\(Count.of(names.count, "backup")) of etcd \(etcd)", "the newest, \(newest), is \(age) old")
             )
         }
-        if !lines.isEmpty { lines.append("To keep one: kopslite etcd export \(name) --out FILE") }
-        let cluster = try? await ClusterResolver(in: repository).resolvedToInspect(name)
-        let seconds = Set((cluster?.secondStores(beside: repository.store.url) ?? [:]).values).sorted()
-        return lines + seconds.map { "Will not be deleted: the copies of backups in \($0)" }
+        return summaries
     }
 }

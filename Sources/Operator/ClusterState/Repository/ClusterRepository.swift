@@ -176,9 +176,10 @@ public struct ClusterRepository: Sendable {
 
     /// Removes every object, the keyring and the cluster's own last, so that an interrupted deletion can be repeated.
     ///
-    /// - Returns: Where a shared keyring is kept from now on.
+    /// It leaves a second store that a link has put among them, and the objects that `isForeign` names. It returns where a shared keyring is kept from now on.
     @discardableResult
-    package func forget(_ name: String) async throws -> String? {
+    package func forget(_ name: String, sparing isForeign: (StoreKey) -> Bool = { _ in false }) async throws -> String?
+    {
         let layout = ClusterLayout(clusterName: name)
         let location = keyringPlace(of: name)
         let last = try [layout.keyring(), layout.cluster()]
@@ -187,7 +188,8 @@ public struct ClusterRepository: Sendable {
         // Without a head, running machines find nothing to follow instead of an incomplete generation.
         let first = try layout.head()
         try await store.remove(first, when: .always)
-        for key in try await store.list(layout.root()).filter({ !last.contains($0) }) + last {
+        for key in try await store.list(layout.root()).filter({ !last.contains($0) }) + last
+        where !isForeign(key) && key.parts.firstRange(of: [SecondStore.folder, name]) == nil {
             try await store.remove(key, when: .always)
         }
         try await changeSightings(of: name) { $0.deletedFrom = store.url }

@@ -326,14 +326,27 @@ import Testing
                 preview.contains("1 backup of etcd main will be deleted") && preview.contains("is 60s old"),
                 "\(preview)"
             )
-            #expect(preview.contains("Will not be deleted: the copies of backups in file:///second"))
+            #expect(preview.contains("No copy of a backup was found") && !preview.contains("not be deleted"))
+            let second = SecondStore(in: scene.bench.secondStore)
+            for (key, object) in await scene.bench.store.objects where key.parts.contains("backups") {
+                try await second.write(object.bytes, to: key, when: .always)
+            }
+            let copies = "1 backup of etcd main in file:///second"
+            #expect(try await scene.bench.succeed("delete cluster").contains("Will not be deleted: \(copies)"))
             try await scene.bench.succeed("set cluster spec.deletionProtection=true")
             for option in ["", "--unregister", "--external", "--without-keyring"] {
                 let result = await scene.bench.run("delete cluster --yes \(option)")
                 #expect(result.code == 1 && result.notes.contains("deletionProtection"), "\(result.text)")
             }
             #expect(await scene.bench.cloud.deleted == [])
-            try await scene.bench.succeed("unset cluster \(Self.name) spec.deletionProtection", "delete cluster --yes")
+            let kept = await scene.bench.secondStore.keys
+            try await scene.bench.succeed("unset cluster \(Self.name) spec.deletionProtection")
+            // Where a second store is if its path leads through a link to the state store.
+            let linked = try StoreKey("\(Self.name)/copies/\(SecondStore.folder)/\(Self.name)/etcd/main/backups/a")
+            try await scene.bench.store.write([1], to: linked, when: .always)
+            #expect(try await scene.bench.succeed("delete cluster --yes").contains("Not deleted: \(copies)"))
+            #expect(await scene.bench.secondStore.keys == kept)
+            #expect(await scene.bench.store.objects[linked] != nil)
         }
     }
 }
