@@ -52,11 +52,13 @@ import Testing
             _ config: NodeConfig,
             lock: AssetLock? = nil,
             signers: [SigningKey]? = nil,
-            urgency: Urgency? = nil
+            urgency: Urgency? = nil,
+            groups: [String] = ["nodes"]
         ) async throws {
             var config = config
             config.secrets = ["login"]
-            var objects = ["nodes/nodes.json": try [UInt8](JSONEncoder().encode(config))]
+            var objects: [String: [UInt8]] = [:]
+            for group in groups { objects["nodes/\(group).json"] = try [UInt8](JSONEncoder().encode(config)) }
             if let lock { objects[AssetLock.objectName] = try [UInt8](JSONEncoder().encode(lock)) }
             let reader = GenerationReader(store: store, layout: layout, trust: HeadTrust(keyring.trust))
             var writer = GenerationWriter(

@@ -39,4 +39,23 @@ import Testing
         #expect(held.nodeLabels["team"] == "c", "all else is current")
         #expect(DisruptiveChange(from: held, to: fresh.config) != nil, "it counts as outdated")
     }
+
+    @Test func aNewGroupGetsItFromAnotherGroupOfWorkers() async throws {
+        let scene = try await InputLoaderTests.Scene()
+        var config = scene.fixture.inputs.config
+        config.containerRuntime = .containerd
+        for (version, groups) in [("1.30.3", ["control-plane-a", "old"]), ("1.31.4", ["control-plane-a", "nodes"])] {
+            config.kubernetesVersion = version
+            try await scene.publish(config, groups: groups)
+        }
+        var record = EndpointRecord(address: "10.0.0.10", port: 443, updated: InputLoaderTests.now)
+        record.minor = 30
+        try await APIEndpoints(store: scene.store, layout: scene.layout).publish(record, of: "control-plane-1")
+        let access = StoreAccess(of: .node, in: scene.layout).excluding(configurations: ["control-plane-*"])
+        let release = ServedRelease(
+            store: RestrictedStore(scene.store, to: access),
+            fresh: try await scene.acquire().inputs
+        )
+        #expect(try await release.inputs()?.config.kubernetesVersion == "1.30.3")
+    }
 }

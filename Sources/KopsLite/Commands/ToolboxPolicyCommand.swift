@@ -48,9 +48,11 @@ struct ToolboxPolicy: ContextCommand {
             throw CommandFailure("there is no role \(role)", remedy: "use operator, control-plane or node")
         }
         let repository = try state.repository(in: context)
-        let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
+        var cluster = try await ClusterResolver(in: repository).resolvedToInspect(
             try nameOption.resolve(clusterName, in: context)
         )
+        cluster.formerControlPlaneGroups = try await FormerControlPlanes(of: cluster, in: repository.store)
+            .groups(over: CurrentConfiguration(of: cluster.name, in: repository))
         let known = cluster.machines.first { $0.names.contains(machine ?? "") }
         // A host needs its credentials before it is enrolled.
         let isNewHost = cluster.facts.launching == .byEnrollment && known == nil && DNSName.isLabel(machine ?? "")
@@ -64,6 +66,7 @@ struct ToolboxPolicy: ContextCommand {
             instance: machine,
             joins: cluster.facts.launching == .byEnrollment
         )
+        if role == .node { access = access.excluding(configurations: cluster.controlPlaneConfigurations) }
         if cluster.facts.keys == .admission {
             access = cluster.storeAccess(ofAutoscaled: role, at: repository.store.url)
         }
@@ -73,9 +76,10 @@ struct ToolboxPolicy: ContextCommand {
         guard format != .table else {
             let copying = StoreAccess(toCopyBackupsOf: cluster.name).rules[0]
             let rows = access.rules.map { rule in
-                [
+                let exceptions = rule.exceptions.isEmpty ? "" : ", but not \(rule.exceptions.joined(separator: " or "))"
+                return [
                     rule.verbs.map(\.rawValue).joined(separator: ","), rule.pattern.joined(separator: "/"),
-                    rule.purpose,
+                    rule.purpose + exceptions,
                 ]
             }
             let copies = seconds.map { url in

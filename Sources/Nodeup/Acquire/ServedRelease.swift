@@ -40,14 +40,20 @@ struct ServedRelease {
         return nil
     }
 
-    /// The machine's own group, or else any other that has the files for it.
+    /// The machine's own group, or else any other that it may read and that has the files for it.
     private func worker(in generation: Generation) async throws -> NodeConfig? {
         let own = "nodes/\(fresh.boot.instanceGroup).json"
         let names = generation.manifest.objects.keys.filter { $0.hasPrefix("nodes/") }.sorted {
             ($0 == own ? "" : $0) < ($1 == own ? "" : $1)
         }
         for name in names {
-            let config = try JSONDecoder().decode(NodeConfig.self, from: Data(try await generation.object(named: name)))
+            let bytes: [UInt8]
+            do {
+                bytes = try await generation.object(named: name)
+            } catch StoreError.refused(let refusal) where refusal.code == "store-denied" && name != own {
+                continue
+            }
+            let config = try JSONDecoder().decode(NodeConfig.self, from: Data(bytes))
             guard config.publishedArchitectures.contains(.current),
                 config.containerRuntime == fresh.config.containerRuntime
             else {

@@ -238,7 +238,8 @@ struct GCEMachineTests {
             try await bench.create()
             let url = bench.world.store.url
             let own = try openStore(url, context: await machine(of: role.rawValue, in: bench).context)
-            let access = BucketLocation.access(ofAutoscaled: role, in: ClusterLayout(clusterName: cluster), at: url)
+            var access = BucketLocation.access(ofAutoscaled: role, in: ClusterLayout(clusterName: cluster), at: url)
+            if role == .node { access = access.excluding(configurations: ["control-plane-*"]) }
             let names = [
                 "status/a/nodeup.json", "status/a/protokube.json", "admission/a.json", "etcd/main/record.json",
                 "etcd/main/backups/a", "discovery/api.json",

@@ -80,6 +80,7 @@ extension GCEProvider {
                     remedy: "remove it from new clusters"
                 )
             )
+            warnings += ControlPlaneFiles(in: check).warnings(because: "all machines have one service account")
         }
         if full.api?.loadBalancer?.subnets.contains(where: { $0.name != full.subnets.first?.name }) == true {
             warnings.append(

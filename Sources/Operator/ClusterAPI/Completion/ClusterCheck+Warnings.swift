@@ -16,7 +16,7 @@ extension ClusterCheck {
             clouds.addons.warnings(in: self), cluster.metadata.architectureWarnings(isOfGroup: false),
             apiWarnings(), bastionWarnings(), schedulingWarnings(), BalancerAddresses(of: full).warnings(),
             groups.flatMap(sizeWarnings), zoneWarnings(), chartWarnings(), nodePortWarnings(),
-            EtcdMetricsCheck.warnings(of: full),
+            EtcdMetricsCheck.warnings(of: full), ControlPlaneFiles(in: self).warningsInSpaces(),
             [store.flatMap { rules.conflict(of: cluster, withStore: $0) }].compactMap(\.self),
         ]
         return all.flatMap { $0 }

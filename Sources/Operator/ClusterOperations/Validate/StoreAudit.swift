@@ -91,6 +91,7 @@ package struct StoreAudit {
             )
         }
         var warnings = try await checking("the keyring", weaknesses)
+        warnings += try await checking("the encryption of Secrets") { try await plainSecrets(in: current) }
         warnings += try await checking("the list of objects", missing)
         warnings += try await checking("the keysets") { try await certificates() + trust(current) }
         warnings += try await checking("the API servers' addresses") {
@@ -223,6 +224,18 @@ package struct StoreAudit {
         return expected.subtracting(try await store.read(Array(expected)).keys).sorted().map {
             "\($0) is missing; \(remedies[$0] ?? "run \(update)")"
         }
+    }
+
+    /// A cluster that has begun without encryption keeps that, until its spec decides.
+    private func plainSecrets(in current: Generation) async throws -> [String] {
+        guard cluster.cluster.spec.encryptionConfig == nil, let published = try await current.controlPlane(),
+            published.encryptsSecrets != true
+        else { return [] }
+        return [
+            "Secrets are in plain text on etcd's disks; first run kopslite set cluster \(cluster.name)"
+                + " spec.encryptionConfig=true, and \(update) --wait 10m; then write them again with"
+                + " kubectl get secrets -A -o json | kubectl replace -f -"
+        ]
     }
 
     private func certificates() async throws -> [String] {

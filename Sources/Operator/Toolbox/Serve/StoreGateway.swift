@@ -50,7 +50,7 @@ package struct StoreGateway: Sendable {
                 let holder = try await directory.holder(of: String(header.dropFirst("Bearer ".count)))
             else { return Reply(status: 401) }
             if holder.machine?.hasQuota == true, try await exceedsQuota() { return Reply(status: 413) }
-            return try await reply(from: holder.view(of: directory.objects))
+            return try await reply(to: holder)
         } catch {
             return Self.reply(to: error)
         }
@@ -66,7 +66,8 @@ package struct StoreGateway: Sendable {
         return present.count >= Self.quota.count && !present.contains(key)
     }
 
-    private func reply(from store: any StateStore) async throws -> Reply {
+    private func reply(to holder: TokenHolder) async throws -> Reply {
+        let store = holder.view(of: directory.objects)
         let key = try key()
         let isIndex = key.parts.last == HTTPSStore.index
         switch variables["REQUEST_METHOD"] {
@@ -78,6 +79,7 @@ package struct StoreGateway: Sendable {
             return Reply(status: 200, body: try encodeForStore(names))
         case "GET":
             guard let object = try await store.read(key) else { return Reply(status: 404) }
+            guard holder.mayHave(object, at: key) else { return Reply(status: 403) }
             return Reply(status: 200, version: object.version, body: object.bytes)
         case "PUT":
             guard body.count <= StoredObject.sizeLimit else { return Reply(status: 413) }

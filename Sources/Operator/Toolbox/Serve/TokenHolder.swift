@@ -38,6 +38,16 @@ package struct TokenHolder: Codable, Sendable {
         return "\(name).\(cluster)"
     }
 
+    /// Whether it may have an object that its ``view(of:)`` covers.
+    ///
+    /// A token names no group, so a worker gets a group's configuration only if that says that it is for workers.
+    func mayHave(_ object: StoredObject, at key: StoreKey) -> Bool {
+        guard machine?.role == .node, key.parts.dropFirst().first == "generations",
+            key.parts.dropFirst(3).starts(with: ["objects", "nodes"])
+        else { return true }
+        return (try? JSONValue(parsing: object.bytes))?["role"]?.string == InstanceRole.node.rawValue
+    }
+
     /// The store as this holder may use it.
     func view(of store: any StateStore) -> any StateStore {
         guard let machine else { return store }

@@ -16,7 +16,17 @@ struct AWSPolicy {
             guard !rules.isEmpty else { continue }
             statements.append(verb == .list ? list(rules) : objects(verb, rules))
         }
-        return ["Version": "2012-10-17", "Statement": .array(statements + [decryption])]
+        return ["Version": "2012-10-17", "Statement": .array(statements + denials + [decryption])]
+    }
+
+    private var denials: [JSONValue] {
+        access.rules.filter { !$0.exceptions.isEmpty }.map { rule in
+            let folder = "\(arn)/\(location.path(rule).dropLast())"
+            return [
+                "Effect": "Deny", "Action": .array(rule.verbs.map { .string(action($0)) }),
+                "Resource": .array(rule.exceptions.map { .string(folder + $0) }),
+            ]
+        }
     }
 
     /// Any key that the bucket is encrypted with, but only through S3 and for this bucket.

@@ -26,9 +26,15 @@ public struct StoreAccess: Sendable, Equatable {
         public let verbs: [Verb]
         /// What the access is needed for.
         public let purpose: String
+        /// The last parts of the keys that it leaves out; one that ends in `*` stands for all that begin like it.
+        package var exceptions: [String] = []
 
         /// Whether the rule applies to a key.
         public func covers(_ key: StoreKey) -> Bool {
+            let name = key.parts.last ?? ""
+            if exceptions.contains(where: { $0.hasSuffix("*") ? name.hasPrefix($0.dropLast()) : name == $0 }) {
+                return false
+            }
             guard pattern.last != "**" else {
                 let fixed = pattern.dropLast()
                 return key.parts.count > fixed.count && Self.matches(fixed, key.parts.prefix(fixed.count))
@@ -52,7 +58,7 @@ public struct StoreAccess: Sendable, Equatable {
     package static let joinRole = "join"
 
     /// The rules; anything they do not allow is denied.
-    public let rules: [Rule]
+    public internal(set) var rules: [Rule]
 
     /// Creates the access of a role's machines, or of one of them.
     ///
@@ -127,6 +133,15 @@ public struct StoreAccess: Sendable, Equatable {
         rules = [
             Rule(pattern: [SecondStore.folder, cluster, "**"], verbs: Verb.allCases, purpose: "copies of backups")
         ]
+    }
+
+    /// The same without the configurations of some instance groups in any generation, as ``Rule/exceptions`` names them.
+    package func excluding(configurations names: [String]) -> Self {
+        var access = self
+        for index in rules.indices where rules[index].pattern.suffix(3) == ["objects", "nodes", "*"] {
+            access.rules[index].exceptions = names
+        }
+        return access
     }
 
     /// Whether an operation on an object is allowed.

@@ -33,6 +33,22 @@ import Testing
 
     private func key(_ path: String) throws -> StoreKey { try StoreKey("demo.example.com/\(path)") }
 
+    @Test func aWorkerReadsNothingOfTheControlPlanesInAnyGeneration() async throws {
+        var bench = bench
+        bench.environment["KOPS_CLUSTER_NAME"] = "demo.example.com"
+        let file = #"spec.fileAssets=[{"name":"a","roles":["ControlPlane"],"content":"hush"}]"#
+        let hook = #"spec.hooks=[{"name":"a","roles":["ControlPlane"],"manifest":"ExecStart=/hush"}]"#
+        try await bench.succeed("set cluster \(file) \(hook)", "update cluster --yes")
+        try await bench.succeed("unset cluster demo.example.com spec.fileAssets spec.hooks", "update cluster --yes")
+        let worker = try await enroll()
+        let all = try await #require(bench.secondBucket).list(StoreKey("demo.example.com"))
+        var readable: [String] = []
+        for key in all where (try? await worker.read(key)) != nil { readable.append("\(key)") }
+        let groups = readable.filter { $0.contains("/objects/nodes/") }
+        #expect(groups == (1...3).map { "demo.example.com/generations/\($0)/objects/nodes/nodes.json" })
+        for name in readable { #expect(try await worker.read(StoreKey(name))?.bytes.contains("hush".utf8) == false) }
+    }
+
     @Test func aWorkerReadsOnlyItsOwnUntilItIsDeleted() async throws {
         let worker = try await enroll()
         _ = try await enroll()

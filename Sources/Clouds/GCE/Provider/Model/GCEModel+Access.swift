@@ -30,7 +30,7 @@ extension GCEModel {
         return GCSPolicy(access: launch.storeAccess(of: role, at: context.store.url), location: location).bindings.map {
             binding(
                 BucketBinding.self,
-                "\(role.rawValue)-\($0.verb.rawValue)",
+                "\(role.rawValue)-\($0.name)",
                 .text($0.role),
                 for: role,
                 if: $0.expression
