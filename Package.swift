@@ -83,8 +83,8 @@ let ofMachines: [Target.Dependency] = [
     cryptoExtras, system,
 ]
 let ofProviders: [Target.Dependency] = [
-    "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "HTTP", "HostFiles", "NodeAPI",
-    "NodeProtocols", "ObjectStores", "Platform", "Processes", "StateStore", system, yams,
+    "CLinux", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "HTTP", "HostFiles",
+    "NodeAPI", "NodeProtocols", "ObjectStores", "Platform", "Processes", "StateStore", system, yams,
 ]
 
 /// The two halves of a cloud: the agents link only the first.

@@ -40,6 +40,21 @@ import Testing
         }
     }
 
+    @Test(arguments: ["--admin", "--auth-plugin", "--username bob"], ["", "--auth-plugin"])
+    func aColleagueReplacesNobody(own: String, option: String) async throws {
+        try await withHome { bench, user in
+            try await bench.succeed("\(Self.export) \(own)")
+            let before = try user()
+            let colleague = "\(Self.export) --username ann \(option)"
+            let refusal = await bench.run(colleague)
+            #expect(refusal.code == 1 && refusal.notes.contains("--kubeconfig FILE"), "\(refusal.text)")
+            // Her own file can be renewed.
+            let toFile = "\(colleague) --kubeconfig \(try #require(bench.keyringDirectory))/ann"
+            #expect(try await !bench.succeed(toFile, toFile).contains("your kubectl"))
+            #expect(try user() == before)
+        }
+    }
+
     @Test func thePluginKeepsTheProfileButNoSecret() async throws {
         try await withHome { bench, user in
             bench.environment["AWS_PROFILE"] = "work"

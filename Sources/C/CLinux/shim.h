@@ -12,4 +12,12 @@ int memfd_create(const char *name, unsigned int flags);
 // <stdio.h> declares this only for _GNU_SOURCE.
 int renameat2(int fromDirectory, const char *from, int toDirectory, const char *to, unsigned int flags);
 
+// The C library has no wrapper for bpf(2), and Swift cannot call syscall(2).
+#include <linux/bpf.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+static inline int kopslite_bpf(enum bpf_cmd command, union bpf_attr *attributes) {
+    return (int)syscall(SYS_bpf, command, attributes, sizeof *attributes);
+}
+
 #endif

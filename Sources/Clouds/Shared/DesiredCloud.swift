@@ -23,6 +23,8 @@ public struct DesiredCloud: Sendable, Equatable {
     package var nodeup: [UInt8]?
     /// The URLs of the second stores; the local cloud mounts directories into its control planes.
     package var secondStores: [String] = []
+    /// The ranges of pods and Services; the local cloud lets no packet for them leave the host.
+    package var clusterRanges: [String] = []
     /// What else the cloud needs for its way to launch machines.
     package var launch = MachineLaunch.asListed
 

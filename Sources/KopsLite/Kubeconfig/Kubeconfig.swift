@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterState
+import Foundation
+import PKI
 import Yams
 
 /// A kubeconfig, in which only single fields are changed.
@@ -36,6 +38,23 @@ struct Kubeconfig {
     }
 
     func has(_ section: Section, _ name: String) -> Bool { entries(section).contains { Self.name(of: $0) == name } }
+
+    /// The entry of `users` that a context has; `nil` if there is no such context, or it has none.
+    func user(ofContext name: String) -> String? { body(.context, name)?["user"]?.scalar?.string }
+
+    /// Whether an entry of `users` has credentials that are not known to be somebody's.
+    func hasCredentials(_ entry: String, ofOtherThan username: String) -> Bool {
+        guard let user = body(.user, entry), user.mapping?.isEmpty == false else { return false }
+        if let arguments = user["exec"]?["args"]?.sequence {
+            return !arguments.contains { $0.scalar?.string == "--username=\(username)" }
+        }
+        let pem = user["client-certificate-data"]?.scalar.flatMap { Data(base64Encoded: $0.string) } ?? Data()
+        return (try? CertificateInspector.inspect(pem: String(decoding: pem, as: UTF8.self)))?.commonName != username
+    }
+
+    private func body(_ section: Section, _ name: String) -> Node? {
+        entries(section).first { Self.name(of: $0) == name }?[section.rawValue]
+    }
 
     /// Changes some fields of an entry, which is added if it is missing; a field without a value is removed.
     mutating func set(_ section: Section, _ name: String, _ fields: KeyValuePairs<String, String?>) {

@@ -18,6 +18,7 @@ struct KubeconfigExport {
     var precedesResources = false
 
     func run(for cluster: ResolvedCluster, in repository: ClusterRepository, _ context: CommandContext) async throws {
+        if let identity { try configuration.refuseReplacement(by: identity.name, in: cluster.name) }
         let spec = cluster.cluster.spec
         var world = context.world as? RedirectedWorld ?? RedirectedWorld(context.world)
         let isChosen = world.server != nil
@@ -37,8 +38,17 @@ struct KubeconfigExport {
         }
         // They may be from a CA that the cluster no longer has.
         CredentialCache(of: cluster.name, environment: world.environment)?.clear()
-        try await configuration.set(credentials, as: cluster.name, user: user, clock: context.world.clock)
-        context.console.line("kopslite has set your kubectl context to \(cluster.name)")
+        // Nobody's kubectl becomes another user's by itself.
+        let isOthers = identity != nil && configuration.namedFile == nil
+        let isCurrent = !isOthers || configuration.currentContext ?? cluster.name == cluster.name
+        try await configuration.set(credentials, as: cluster.name, user: user, isCurrent: isCurrent, clock: world.clock)
+        if let file = configuration.namedFile, identity != nil {
+            context.console.line("kopslite has written the context \(cluster.name) to \(file)")
+        } else if isCurrent {
+            context.console.line("kopslite has set your kubectl context to \(cluster.name)")
+        } else {
+            context.console.line("kopslite has added a context; to use it: kubectl config use-context \(cluster.name)")
+        }
         if let identity, case .admin = user {
             let expiry = (world.now + lifetime / .seconds(1)).formatted(.iso8601)
             context.console.line("It signs in as \(identity.name) until \(expiry).")

@@ -7,8 +7,13 @@ import Foundation
 /// - Source: client-go `tools/clientcmd`, `ModifyConfig`.
 struct KubectlConfiguration {
     private let files: [KubeconfigFile]
+    /// The file that the operator has named instead of kubectl's own.
+    private(set) var namedFile: String?
 
-    init(path: String) { files = [KubeconfigFile(path: path)] }
+    init(path: String) {
+        files = [KubeconfigFile(path: path)]
+        namedFile = path
+    }
 
     /// The files in `KUBECONFIG`, or else `~/.kube/config`; `nil` without a home directory.
     init?(environment: [String: String]) {
@@ -31,6 +36,25 @@ struct KubectlConfiguration {
         files.first { (try? $0.read(toWrite: false))?.has(.context, name) == true }?.path
     }
 
+    /// Throws if a user's credentials for a cluster would take the place of somebody else's.
+    func refuseReplacement(by username: String, in cluster: String) throws {
+        let configs = try files.map { try $0.read(toWrite: true) }
+        let entries = [cluster] + configs.compactMap { $0.user(ofContext: cluster) }.prefix(1)
+        for (file, config) in zip(files, configs) {
+            let isMachines = URL(fileURLWithPath: file.path).resolvingSymlinksInPath().path == Self.machineFile
+            guard isMachines || entries.contains(where: { config.hasCredentials($0, ofOtherThan: username) }) else {
+                continue
+            }
+            throw CommandFailure(
+                "\(file.path) has other credentials, which those of \(username) would replace",
+                remedy: "write them to a file of their own with --kubeconfig FILE"
+            )
+        }
+    }
+
+    /// The administrator's kubeconfig on a control plane, to which root's own is a link.
+    private static let machineFile = "/etc/kubernetes/admin.conf"
+
     /// Who a context signs in as.
     enum User {
         /// The certificate in the credentials, which is an administrator's unless it has replaced that.
@@ -43,8 +67,14 @@ struct KubectlConfiguration {
         case unchanged
     }
 
-    /// Sets the fields by which a cluster is reached, and makes its context the current one.
-    func set(_ credentials: AdminCredentials, as name: String, user: User, clock: any Clock<Duration>) async throws {
+    /// Sets the fields by which a cluster is reached, and on request makes its context the current one.
+    func set(
+        _ credentials: AdminCredentials,
+        as name: String,
+        user: User,
+        isCurrent: Bool = true,
+        clock: any Clock<Duration>
+    ) async throws {
         let primary = files.firstIndex(where: \.exists) ?? files.count - 1
         files[primary].createDirectory()
         try await change(by: clock) { configs in
@@ -98,7 +128,7 @@ struct KubectlConfiguration {
             case .unchanged:
                 if isNew, owner(.user, name) != nil { set(.context, ["user": name]) }
             }
-            configs[primary].currentContext = name
+            if isCurrent { configs[primary].currentContext = name }
         }
     }
 

@@ -14,7 +14,7 @@ public enum NodeGraph {
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), DriftBuilder(),
         FollowBuilder(), RenewBuilder(), OperatorTasksBuilder(), RegistryBuilder(), ShutdownBuilder(), TimeBuilder(),
         UpdatesBuilder(), NetworkdBuilder(),
-        TokenWebhookBuilder(), MonitorBuilder(),
+        TokenWebhookBuilder(), MonitorBuilder(), PrivateDirectoriesBuilder(),
     ]
 
     /// The tasks for a machine, which depend only on its inputs.

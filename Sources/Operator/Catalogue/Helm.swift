@@ -99,7 +99,7 @@ package struct Helm: Sendable {
         command.isConfidential = true
         let result = try await SubprocessRunner().result(of: command)
         guard result.code == 0 else {
-            let secrets = rendering.values.flatMap { Self.secrets(in: $0, isSecret: false) }
+            let secrets = rendering.values.flatMap { ChartValues.secrets(in: $0) }.filter { $0.count >= 4 }
             let errors = String(decoding: result.errors, as: UTF8.self)
             let reason = secrets.reduce(errors) { $0.replacing($1, with: Secrets.mask) }
                 .split(whereSeparator: \.isWhitespace).joined(separator: " ")
@@ -111,16 +111,6 @@ package struct Helm: Sendable {
             )
         }
         return result.text
-    }
-
-    /// The texts below keys such as `password`.
-    private static func secrets(in values: JSONValue, isSecret: Bool) -> [String] {
-        switch values {
-        case .string(let text): isSecret && text.count >= 4 ? [text] : []
-        case .array(let elements): elements.flatMap { secrets(in: $0, isSecret: isSecret) }
-        case .object(let members): members.flatMap { secrets(in: $0.value, isSecret: Secrets.isName($0.key)) }
-        default: []
-        }
     }
 
     /// The difference itself is likely to be a key.

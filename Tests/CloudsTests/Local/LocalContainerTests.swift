@@ -93,8 +93,11 @@ struct LocalFirewallTests {
         let names = try LocalNames(clusterName: "a.example.com")
         let other = try LocalNames(clusterName: "b.example.com")
         let subnet = try IPv4CIDR(ofMachines: "10.3.0.0/24")
+        func rules(_ names: LocalNames) -> [LocalFirewall.Rule] {
+            LocalFirewall.rules(of: LocalNetwork(names: names, subnet: subnet, clusterRanges: ["100.64.0.0/13"]))
+        }
         func listing(_ names: LocalNames, quote: String) -> String {
-            LocalFirewall.rules(names, subnet).map { rule in
+            rules(names).map { rule in
                 "-A \(rule.chain) "
                     + rule.specification.map { $0 == names.tag ? quote + $0 + quote : $0 }.joined(separator: " ")
             }.joined(separator: "\n")
@@ -106,7 +109,7 @@ struct LocalFirewallTests {
             let words: [[String]] = found.map { [$0.program] + $0.arguments }
             #expect(
                 words
-                    == LocalFirewall.rules(names, subnet).map {
+                    == rules(names).map {
                         ["iptables", "-w", "-t", "nat", "-D", $0.chain] + $0.specification
                     }
             )

@@ -45,7 +45,7 @@ import Testing
     @Test func anotherRuntimeOrRoleNeedsAnotherMachine() throws {
         for change in [change { $0.containerRuntime = .docker }, change { $0.role = .controlPlane }] {
             let hint = try #require(change?.failure(of: "node-1", in: "demo.example.com", generation: 7).hint)
-            #expect(hint.contains("kopslite delete instance node-1 --name demo.example.com --yes"))
+            #expect(hint.contains("kopslite delete instance node-1 --name demo.example.com;"))
         }
     }
 }

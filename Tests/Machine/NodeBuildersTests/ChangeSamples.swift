@@ -125,6 +125,7 @@ enum ChangeSamples {
         "imageKeys": config { $0.imageKeys = ["a"] },
         "mounts": config { $0.mounts = ["/sys/fs/bpf": "bpf"] },
         "addonDigests": config { $0.addonDigests = ["network": "b"] },
+        "privateDirectories": config { $0.privateDirectories = ["/opt/claims"] },
         "addonChains": config { $0.addonChains = [] },
         "kubeletConfiguration": config { $0.kubeletConfiguration = ["shutdownGracePeriod": "30s"] },
         "tasks": config { $0.tasks = [task("b")] },
@@ -188,6 +189,7 @@ enum ChangeSamples {
         "controlPlane.awaitsSnapshot": plane { $0.awaitsSnapshot = true },
         "controlPlane.drain": plane { $0.drain = DrainSettings(deregistration: 5) },
         "controlPlane.maintenance": plane { $0.maintenance = MaintenanceConfig() },
+        "controlPlane.pinsLocalClaims": plane { $0.pinsLocalClaims = true },
         "controlPlane.parkedMembers": plane { $0.parkedMembers = ["c"] },
     ]
 

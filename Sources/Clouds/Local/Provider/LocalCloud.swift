@@ -137,7 +137,7 @@ public struct LocalCloud: Cloud, ForegroundExecution {
         try Self.checkUnique(machineNames, "machine")
         try Self.checkUnique(desired.volumes.map(\.name), "volume")
         let subnet = try IPv4CIDR(ofMachines: desired.networkCIDR)
-        let network = LocalNetwork(names: host.names, subnet: subnet)
+        let network = LocalNetwork(names: host.names, subnet: subnet, clusterRanges: desired.clusterRanges)
         let volumes = try desired.volumes.map(LocalVolume.init)
 
         let surplus = host.machineNames().filter { !machineNames.contains($0) && !desired.retained.contains($0) }
@@ -246,7 +246,12 @@ extension LocalCloud: MachineControl {
         try await LocalLock.hold(host.layout.cluster) {
             if let network = try host.reader.networkRecord() {
                 let subnet = try IPv4CIDR(ofMachines: network.networkCIDR)
-                try await LocalObjects(declared: [LocalNetwork(names: host.names, subnet: subnet)]).apply(on: host)
+                let declared = LocalNetwork(
+                    names: host.names,
+                    subnet: subnet,
+                    clusterRanges: network.clusterRanges ?? []
+                )
+                try await LocalObjects(declared: [declared]).apply(on: host)
             }
             try await host.start(machine)
         }

@@ -6,7 +6,8 @@ import Processes
 ///
 /// All rules have the cluster's tag, by which they are found for deletion. Traffic between machines stays on the
 /// bridge. If br_netfilter passes it through the packet filter, the first rule accepts it whatever the policy of
-/// FORWARD is, and it is not masqueraded, so pods keep their addresses.
+/// FORWARD is, and it is not masqueraded, so pods keep their addresses. A packet for a pod or a Service that
+/// no machine serves would follow the default route to whoever else has that address, so it is rejected.
 enum LocalFirewall: Sendable, Equatable {
     case iptables
     /// Only used without iptables, since its rules cannot accept what another table drops.
@@ -34,9 +35,18 @@ enum LocalFirewall: Sendable, Equatable {
         var check: Command { Command.onHost(["iptables", "-w", "-t", table, "-C", chain] + specification) }
     }
 
-    static func rules(_ names: LocalNames, _ subnet: IPv4CIDR) -> [Rule] {
+    /// In the order in which they are added, so that a later one of `filter` takes precedence.
+    static func rules(of network: LocalNetwork) -> [Rule] {
+        let (names, subnet) = (network.names, network.subnet)
         let comment = ["-m", "comment", "--comment", names.tag]
         let answers = ["-m", "conntrack", "--ctstate", "RELATED,ESTABLISHED"]
+        func leaving(for destination: String, _ verdict: String) -> Rule {
+            let match = ["-d", destination, "-i", names.bridge, "!", "-o", names.bridge]
+            return Rule(table: "filter", chain: "FORWARD", specification: match + comment + ["-j", verdict])
+        }
+        let fence =
+            network.clusterRanges.map { leaving(for: "\($0)", "REJECT") }
+            + network.enclosedNameServers.map { leaving(for: "\($0)", "ACCEPT") }
         return [
             Rule(
                 table: "nat",
@@ -49,34 +59,42 @@ enum LocalFirewall: Sendable, Equatable {
                 chain: "FORWARD",
                 specification: ["-o", names.bridge] + answers + comment + ["-j", "ACCEPT"]
             ),
-        ]
+        ] + fence
     }
 
     private static func nftTable(_ names: LocalNames) -> String { "kopslite_" + names.id }
 
-    func isComplete(_ names: LocalNames, _ subnet: IPv4CIDR) async throws -> Bool {
+    func isComplete(_ network: LocalNetwork) async throws -> Bool {
         switch self {
         case .iptables:
-            for rule in Self.rules(names, subnet) where try await rule.check.result().code != 0 { return false }
+            for rule in Self.rules(of: network) where try await rule.check.result().code != 0 { return false }
             return true
         case .nft:
-            return try await Command.onHost("nft", "list", "table", "ip", Self.nftTable(names)).result().code == 0
+            let listing = try await Command.onHost("nft", "list", "table", "ip", Self.nftTable(network.names)).result()
+            let addresses = network.clusterRanges.map { "\($0)" } + network.enclosedNameServers.map { "\($0)" }
+            return listing.code == 0 && addresses.allSatisfy { listing.text.contains("ip daddr \($0) ") }
         }
     }
 
-    func complete(_ names: LocalNames, _ subnet: IPv4CIDR) async throws {
+    /// Writes all rules anew, since their order matters.
+    func complete(_ network: LocalNetwork) async throws {
+        let names = network.names
         switch self {
         case .iptables:
-            for rule in Self.rules(names, subnet) where try await rule.check.result().code != 0 {
-                try await rule.addition.run()
-            }
+            _ = try await remove(names)
+            for rule in Self.rules(of: network) { try await rule.addition.run() }
         case .nft:
-            let chain = "add chain ip \(Self.nftTable(names)) out { type nat hook postrouting priority 100 ; }"
-            let rule = "ip saddr \(subnet) oifname != \"\(names.bridge)\" masquerade comment \"\(names.tag)\""
-            try await Command.onHost(
-                "nft",
-                "add table ip \(Self.nftTable(names)) ; \(chain) ; add rule ip \(Self.nftTable(names)) out \(rule)"
-            ).run()
+            let (table, leaving) = ("ip \(Self.nftTable(names))", "oifname != \"\(names.bridge)\"")
+            let verdicts =
+                network.enclosedNameServers.map { "\($0) accept" } + network.clusterRanges.map { "\($0) reject" }
+            let commands =
+                [
+                    "add table \(table)", "flush table \(table)",
+                    "add chain \(table) out { type nat hook postrouting priority 100 ; }",
+                    "add rule \(table) out ip saddr \(network.subnet) \(leaving) masquerade comment \"\(names.tag)\"",
+                    "add chain \(table) fence { type filter hook forward priority 0 ; }",
+                ] + verdicts.map { "add rule \(table) fence iifname \"\(names.bridge)\" \(leaving) ip daddr \($0)" }
+            try await Command.onHost("nft", commands.joined(separator: " ; ")).run()
         }
     }
 

@@ -152,6 +152,14 @@ struct LocalHost: Sendable {
         arguments += groups.directories(of: group).map(\.string) + ["--"] + container.arguments
         try FileTree.host.remove(layout.ended(name))
         try await Command.onHost(arguments).run()
+        _ = try await wait(.seconds(60)) { groups.isPopulated(group) || layout.ended(name).exists }
+        // systemd makes the group only now, and it takes systemd-nspawn far longer to start the machine.
+        for directory in groups.directories(of: group) where directory.appending("cgroup.events").exists {
+            do { try SysctlFilter.attach(to: directory) } catch {
+                groups.kill(group)
+                throw error
+            }
+        }
         _ = try await wait(.seconds(60)) { groups.leader(of: group) != nil || layout.ended(name).exists }
         guard groups.leader(of: group) != nil else {
             let lines = (layout.console(name).kernelText ?? "").split(separator: "\n").suffix(3)

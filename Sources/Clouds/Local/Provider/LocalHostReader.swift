@@ -30,8 +30,9 @@ struct LocalHostReader: Sendable {
 
     func networkRecord() throws -> NetworkRecord? { try LocalJSON.decode(NetworkRecord.self, from: layout.network) }
 
-    func network(_ subnet: IPv4CIDR) async throws -> LocalNetwork {
-        var found = LocalNetwork(names: names, subnet: subnet)
+    func network(like declared: LocalNetwork) async throws -> LocalNetwork {
+        let subnet = declared.subnet
+        var found = declared
         found.hasAddress = false
         found.record = try networkRecord()
         found.hasBridge = hasBridge
@@ -47,7 +48,7 @@ struct LocalHostReader: Sendable {
             }
         }
         // Without the bridge there are at most rules left by a crash, and adding does not duplicate them.
-        found.hasRules = found.hasBridge ? try await LocalFirewall.ofHost().isComplete(names, subnet) : false
+        found.hasRules = found.hasBridge ? try await LocalFirewall.ofHost().isComplete(declared) : false
         return found
     }
 

@@ -5,7 +5,7 @@ import HostFiles
 import Processes
 import SystemPackage
 
-/// The machines' bridge, the host's address on it, and masquerading.
+/// The machines' bridge, the host's address on it, and their way out of the host.
 struct LocalNetwork: CloudObject {
     static let kind = "network"
     /// The limit for all machines together: systemd, Docker and kubelet need dozens each, and the default of 128 is not
@@ -14,6 +14,8 @@ struct LocalNetwork: CloudObject {
 
     let names: LocalNames
     let subnet: IPv4CIDR
+    /// The ranges of pods and Services.
+    let clusterRanges: [IPv4CIDR]
     var record: NetworkRecord?
     var hasBridge = true
     var hasAddress = true
@@ -25,14 +27,22 @@ struct LocalNetwork: CloudObject {
     /// The address of another interface that is in the same network.
     var conflict: String?
 
-    init(names: LocalNames, subnet: IPv4CIDR) {
+    init(names: LocalNames, subnet: IPv4CIDR, clusterRanges: [String]) {
         self.names = names
         self.subnet = subnet
+        self.clusterRanges = clusterRanges.compactMap { IPv4CIDR($0) }
         record = NetworkRecord(clusterName: names.clusterName, bridge: names.bridge, networkCIDR: subnet.description)
+        record?.clusterRanges = clusterRanges
     }
 
     var name: String { names.clusterName }
     var isComplete: Bool { record != nil }
+    /// The host's name servers within the ``clusterRanges``, such as Tailscale's, which the machines have to reach.
+    var enclosedNameServers: [IPv4Address] {
+        LocalRootFileSystem.resolverConfiguration().split(whereSeparator: \.isWhitespace)
+            .compactMap { IPv4Address(String($0)) }.filter { address in clusterRanges.contains { $0.contains(address) }
+            }
+    }
     private var address: String { "\(subnet.gateway)/\(subnet.prefix)" }
 
     var attributes: [String: AttributeValue] {
@@ -47,7 +57,7 @@ struct LocalNetwork: CloudObject {
         if hasBridgeNetfilter { all["br_netfilter"] = .text("loaded") }
         if hasBridge { all["bridge"] = .text(names.bridge) }
         if hasAddress { all["address"] = .text(address) }
-        if hasRules { all["masquerading"] = .text("on") }
+        if hasRules { all["packet filter"] = .text("on") }
         return all
     }
 
@@ -71,11 +81,11 @@ struct LocalNetwork: CloudObject {
         }
     }
 
-    func find(in host: LocalHostReader) async throws -> LocalNetwork? { try await host.network(subnet) }
+    func find(in host: LocalHostReader) async throws -> LocalNetwork? { try await host.network(like: self) }
 
     func write(_ changed: Set<String>, over found: LocalNetwork?, in host: LocalHost) async throws {
         if changed.contains("br_netfilter") { try await Self.loadBridgeNetfilter() }
-        if changed.contains("network"), let record {
+        if !changed.isDisjoint(with: ["network", "packet filter"]), let record {
             try host.layout.cluster.makeDirectory()
             try FileTree.host.write(LocalJSON.encode(record), to: host.layout.network)
         }
@@ -92,7 +102,7 @@ struct LocalNetwork: CloudObject {
         if changed.contains("fs.inotify.max_user_instances") {
             try LocalHostReader.inotify.overwrite(with: String(inotifyInstances))
         }
-        if changed.contains("masquerading") { try await LocalFirewall.ofHost().complete(names, subnet) }
+        if changed.contains("packet filter") { try await LocalFirewall.ofHost().complete(self) }
     }
 
     private static func loadBridgeNetfilter() async throws {

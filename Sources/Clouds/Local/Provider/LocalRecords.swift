@@ -9,6 +9,8 @@ struct NetworkRecord: Codable, Sendable, Equatable {
     var clusterName: String
     var bridge: String
     var networkCIDR: String
+    /// The ranges of pods and Services; `nil` if an earlier release has written it.
+    var clusterRanges: [String]?
 }
 
 /// The record of a machine, in `machines/<name>/machine.json`, written before the machine is created.

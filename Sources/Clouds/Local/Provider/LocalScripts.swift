@@ -78,6 +78,11 @@ enum LocalScripts {
             case $type in cgroup | cgroup2) mount -o remount,bind,rw "$path" ;; esac
         done </proc/mounts
 
+        # These are the host's. Where the kernel can, a filter also keeps privileged pods from them.
+        for setting in /proc/sys/kernel/*bpf*; do
+            [ ! -e "$setting" ] || mount -o bind,ro "$setting" "$setting"
+        done
+
         # All machines share the kernel's loop devices, and there is no udevd to create their nodes.
         number=0
         while [ "$number" -lt "$LOOP_DEVICES" ]; do

@@ -55,7 +55,7 @@ public enum DisruptiveChange: Sendable, Equatable {
                 (
                     "the machine has to be replaced, because \(reason)",
                     "kubectl drain \(machine) --ignore-daemonsets --delete-emptydir-data; then kopslite delete instance"
-                        + " \(machine) --name \(cluster) --yes; then kopslite update cluster \(cluster) --yes"
+                        + " \(machine) --name \(cluster); then kopslite update cluster \(cluster) --yes"
                         + "; on bare metal, reset and enroll it again instead of updating"
                 )
             }

@@ -117,7 +117,7 @@ package struct ImageReceipt: Codable, Equatable {
             code: "image-altered",
             "this machine's image has been changed since it was baked: \(paths.prefix(5).joined(separator: ", "))",
             hint: "bake it again from a clean image, and leave its programs alone afterwards; on bare metal, "
-                + "`nodeup reset --yes` discards the receipt, and the machine counts as not baked"
+                + "`nodeup reset` discards the receipt, and the machine counts as not baked"
         )
     }
 }

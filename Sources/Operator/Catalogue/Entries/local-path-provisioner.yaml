@@ -25,3 +25,6 @@ patches:
       annotations:
         defaultVolumeType: local
         storageclass.kubernetes.io/is-default-class: ${settings.defaultClass | text}
+# Each claim's directory is open to all, since its pod may run as any user.
+needs:
+  privateDirectories: [/opt/local-path-provisioner]

@@ -22,6 +22,7 @@ extension DesiredCloud {
             volumes: DesiredVolumes(cluster: cluster).all
         )
         secondStores = Set(cluster.secondStores(beside: repository.store.url).values).sorted()
+        clusterRanges = [cluster.network.podCIDR, cluster.network.serviceCIDR]
         groups = Set(cluster.groups.map(\.metadata.name))
     }
 }

@@ -154,7 +154,8 @@ package struct Replacement {
                     ? ["! the stored spec is damaged or forged, so what others have changed in it is lost"]
                     : FieldChange.between(theirs ?? result.document, and: result.document).flatMap(\.change.lines),
                 kept: FieldChange.between(ours, and: result.document).map {
-                    "\($0.path): theirs is \(FieldChange.text($0.new)), yours is \(FieldChange.text($0.old))"
+                    "\($0.path): theirs is \(FieldChange.text($0.new, at: $0.path)), yours is"
+                        + " \(FieldChange.text($0.old, at: $0.path))"
                 }
             )
         )

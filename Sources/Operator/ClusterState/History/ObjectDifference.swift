@@ -23,6 +23,9 @@ package struct ObjectDifference {
     package init(from old: [String: [UInt8]], to new: [String: [UInt8]]) {
         let index = new[AddonIndex.objectName].flatMap { try? AddonIndex(json: $0) }
         let hasOverrides = index != nil || old[AddonIndex.objectName] != nil
+        let secrets = ChartSecrets(
+            in: [old, new].compactMap { try? JSONValue(parsing: $0["spec/cluster.json"] ?? []) }
+        )
         entries = Set(old.keys).union(new.keys).sorted().compactMap { name -> Entry? in
             guard old[name] != new[name] else { return nil }
             var entry = Entry(sign: new[name] == nil ? "-" : old[name] == nil ? "+" : "~", name: name)
@@ -47,6 +50,7 @@ package struct ObjectDifference {
             if name.hasPrefix("nodes/") { documents = documents.map(Self.abridgingSuccessor) }
             if !name.hasPrefix("spec/") { documents = documents.map(Self.keyed) }
             entry.fields = FieldChange.between(documents[0], and: documents[1])
+            if AddonIndex.key(of: name) != nil { entry.fields = entry.fields.map(secrets.hidden) }
             return entry
         }
     }

@@ -14,8 +14,8 @@ struct ThreeWayMerge {
         let theirs: JSONValue?
 
         var line: String {
-            "\(path): was \(FieldChange.text(base)), theirs is \(FieldChange.text(theirs)), yours is"
-                + " \(FieldChange.text(ours))"
+            let texts = [base, theirs, ours].map { FieldChange.text($0, at: path) }
+            return "\(path): was \(texts[0]), theirs is \(texts[1]), yours is \(texts[2])"
         }
     }
 

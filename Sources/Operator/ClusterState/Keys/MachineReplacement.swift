@@ -16,7 +16,7 @@ package struct MachineReplacement {
     package func failure(_ problem: String) -> CommandFailure {
         CommandFailure(
             "these machines \(problem): \(machines.joined(separator: ", "))",
-            remedy: "replace them one at a time: kopslite delete instance \(machines[0]) --name \(cluster) --yes;"
+            remedy: "replace them one at a time: kopslite delete instance \(machines[0]) --name \(cluster);"
                 + " kopslite update cluster \(cluster) --yes; on bare metal, run nodeup reset and enroll each again"
         )
     }

@@ -37,23 +37,12 @@ struct FieldChange: Equatable {
     /// The change as a plan shows it; of a text of several lines, only those that differ.
     var change: Change {
         let name = path.description.onOneLine
-        let old = self.old.map { Self.masking($0, below: path.names) }
-        let new = self.new.map { Self.masking($0, below: path.names) }
+        let old = self.old.map { ChartSecrets.hidden(in: $0, below: path.names) }
+        let new = self.new.map { ChartSecrets.hidden(in: $0, below: path.names) }
         if let before = old?.string, let after = new?.string, (before + after).contains("\n") {
             return Change("~", "\(name):", parts: Self.difference(from: before, to: after))
         }
         return Change(name, from: old.map { .json(Self.text($0)) }, to: new.map { .json(Self.text($0)) })
-    }
-
-    /// The value without the passwords among a chart's values, since plans end up in the logs of pipelines.
-    private static func masking(_ value: JSONValue, below names: [String]) -> JSONValue {
-        guard ["spec", "addons"].starts(with: names.prefix(2)) else { return value }
-        if let elements = value.array { return .array(elements.map { masking($0, below: names) }) }
-        if let members = value.object {
-            return .object(members.reduce(into: [:]) { $0[$1.key] = masking($1.value, below: names + [$1.key]) })
-        }
-        let isSecret = names.contains("values") && names.last.map { Secrets.isName($0) } == true
-        return isSecret && value.string != nil ? .string(Secrets.mask) : value
     }
 
     /// The lines that differ between two texts, without context; removed lines come before added ones.
@@ -69,6 +58,11 @@ struct FieldChange: Equatable {
         return edits.sorted { $0.place < $1.place }.map {
             Change($0.sign, $0.line.trimmingCharacters(in: .whitespaces))
         }
+    }
+
+    /// A spec's value as a message may show it.
+    static func text(_ value: JSONValue?, at path: SpecPath) -> String {
+        text(value.map { ChartSecrets.hidden(in: $0, below: path.names) })
     }
 
     /// A value in one line of JSON.

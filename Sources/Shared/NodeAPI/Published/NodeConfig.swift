@@ -88,6 +88,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var imageKeys: [String]?
     /// The types of the file systems that add-ons need, by their mount points; `nil` if they need none.
     package var mounts: [String: String]?
+    /// The directories that only root may enter, since add-ons keep data there; `nil` if there are none.
+    package var privateDirectories: [String]?
     /// The digests of the add-ons that take effect only when the node is drained, by name; `nil` if there are none.
     package var addonDigests: [String: String]?
     /// The chains of iptables that show that add-ons work; `nil` if there are none.
