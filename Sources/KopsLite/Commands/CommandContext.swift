@@ -50,8 +50,7 @@ struct CommandContext: Sendable {
         let name = declaration.clusterName
         if choice == true { try KeyringMove(of: name, in: repository).refuseNamedFile() }
         let vault = repository.sharedKeyrings
-        let isDefault =
-            vault != nil && vault?.cloud == nil || dialect == .kops && vault?.cloud == cluster.spec.cloudProvider
+        let isDefault = vault != nil && [nil, cluster.spec.cloudProvider].contains(vault?.cloud)
         let advice = try await repository.beginKeyring(of: name, now: world.now, isShared: choice ?? isDefault)
         guard !advice.isEmpty else { return }
         for line in advice + [""] { console.line(line) }

@@ -18,6 +18,7 @@ struct AWSCommonClusterTests {
         let shown = try await bench.succeed("create cluster --zones us-east-1a --dry-run -o yaml")
         var documents = try YamlDocument.all(in: shown, file: "f").map(\.value)
         documents[0]["spec"]?["networkCIDR"] = .none
+        documents[0]["spec"]?["addonOverrides"] = DefaultAddons.overrides(for: "--zones us-east-1a")
         documents[0] = CloudSurface.setting(fields, in: documents[0])
         try await bench.succeed("create -f f", input: try YamlText.documents(documents))
     }

@@ -15,7 +15,7 @@ import Testing
 
 /// A world in which moto's autoscaling groups launch and terminate the machines of a ``Fleet``.
 struct AWSFleetWorld: World {
-    let bench: AWSBench
+    var bench: AWSBench
     let fleet: Fleet
     let clock: any Clock<Duration>
     let hooks = Bench.Recorder()
@@ -72,7 +72,7 @@ struct AWSFleetWorld: World {
             return 0
         }
         let code = await Runner(context: context, parse: ParsedCommands.parse).run(
-            line.split(separator: " ").map(String.init)
+            DefaultAddons.leavingOut(in: line)
         )
         try? await wire.inform()
         return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)

@@ -32,8 +32,8 @@ struct AWSNetworkTests {
     {
         try await AWSBench.run { bench in
             try await bench.succeed("create cluster --zones us-east-1a --topology private --bastion")
-            try await bench.counted("update cluster --yes", atMost: 128)
-            #expect(try await bench.counted("update cluster", atMost: 33) == Self.unchanged)
+            try await bench.counted("update cluster --yes", atMost: 164)
+            #expect(try await bench.counted("update cluster", atMost: 49) == Self.unchanged)
             #expect(try await bench.server().hasSuffix(".elb.amazonaws.com:443"))
             try await neighbours(of: bench)
             try await bench.succeed("set ig bastions spec.role=Node")
@@ -140,7 +140,9 @@ struct AWSNetworkTests {
 
     /// Another cluster plans no change to this one, and cannot have the names of its load balancers.
     private func neighbours(of bench: AWSBench) async throws {
-        try await bench.succeed("create cluster --name demo-example.com --zones us-east-1a")
+        try await bench.succeed(
+            "create cluster --name demo-example.com --zones us-east-1a --set spec.nodeTerminationHandler.enabled=false"
+        )
         let plan = try await bench.succeed("update cluster --name demo-example.com")
         #expect(!plan.contains("Will delete") && modifiedResources(in: plan) == ["declaration"], "\(plan)")
         try #require(await bench.edit("cluster --name demo-example.com", "dns: {}", "loadBalancer: {}").code == 0)

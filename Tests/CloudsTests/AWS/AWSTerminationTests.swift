@@ -31,11 +31,11 @@ struct AWSTerminationTests {
         return answer.list("LifecycleHooks").map { $0["LifecycleHookName"] }
     }
 
-    @Test("they cost nothing until they are declared, converge, deliver, and go again", .tier(.aws)) func life()
+    @Test("they cost nothing until they are turned on, converge, deliver, and go again", .tier(.aws)) func life()
         async throws
     {
         try await AWSBench.run { bench in
-            try await bench.succeed(Self.create)
+            try await bench.succeed("\(Self.create) --set spec.nodeTerminationHandler.enabled=false")
             try await bench.converge()
             #expect(Set(bench.wire.takeCalls()).isDisjoint(with: ["GetQueueUrl", "DescribeRule"]))
 
@@ -147,7 +147,7 @@ struct AWSTerminationTests {
         let idle = await bench.run("\(Self.field).enableRebalanceDraining=true").notes
         #expect(idle.contains("spec.nodeTerminationHandler: has no effect without enabled: true"))
         let empty = await bench.run("\(Self.field)={}").notes
-        #expect(empty.contains("has no effect without enabled: true; set that, or remove the whole field"))
+        #expect(empty.contains("has no effect without enabled: true; set that, or enabled: false"))
         try await bench.succeed("\(Self.field).enabled=false")
         try await bench.succeed("\(Self.field).enabled=true")
         #expect(

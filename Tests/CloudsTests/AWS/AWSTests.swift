@@ -32,7 +32,7 @@ struct AWSTests {
             var plans = try await bench.succeed("update cluster")
             try await bench.succeed("update cluster --yes")
             #expect(try await bench.left().count == Self.resourceCount)
-            #expect(try await bench.counted("update cluster", atMost: 27) == Self.unchanged)
+            #expect(try await bench.counted("update cluster", atMost: 43) == Self.unchanged)
             for (object, old, new) in Self.changes {
                 try #require(await bench.edit(object, old, new).code == 0)
                 plans += "\n# \(new)\n" + (try await bench.succeed("update cluster"))
@@ -62,8 +62,8 @@ struct AWSTests {
 
             // Counted last, since the templates above had already published a generation and created the secret.
             try await bench.succeed(Self.create)
-            try await bench.counted("update cluster --yes", atMost: 80)
-            #expect(try await bench.counted("update cluster", atMost: 27) == Self.unchanged)
+            try await bench.counted("update cluster --yes", atMost: 116)
+            #expect(try await bench.counted("update cluster", atMost: 43) == Self.unchanged)
         }
     }
 

@@ -43,7 +43,8 @@ struct AWSWarmPoolTests {
 
     @Test("a pool is created, changed and removed, and goes with its cluster", .tier(.aws)) func life() async throws {
         try await AWSBench.run { bench in
-            try await bench.succeed(Self.create)
+            // The handler has a hook of its own.
+            try await bench.succeed("\(Self.create) --set spec.nodeTerminationHandler.enabled=false")
             let base = try await bench.succeed("get all -o yaml")
             let shown = [
                 "warm-pool=1 to 4", "kops-warmpool=launching/600s/ABANDON", "autoscaling:CompleteLifecycleAction",

@@ -24,7 +24,7 @@ package struct AddonNeeds: Sendable, Equatable {
     /// The names that an entry may have below `needs`.
     package static let members: Set<String> = [
         "chains", "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions",
-        "ports", "serviceAccount", "sysctls", "tokenWebhook", "tolerations", "workload",
+        "ports", "privateDirectories", "serviceAccount", "sysctls", "tokenWebhook", "tolerations", "workload",
     ]
 
     /// Whether a text can be one of the ``ports``.
@@ -50,6 +50,8 @@ package struct AddonNeeds: Sendable, Equatable {
     package var mounts: [String: String] { texts("mounts") }
     package var files: [String: String] { texts("files") }
     package var kubeletFlags: [String: String] { texts("kubelet") }
+    /// The directories in which it keeps data that is no business of the machine's other accounts.
+    package var privateDirectories: [String] { needs.texts("privateDirectories") }
     /// The labels that the nodes of control planes need.
     package var controlPlaneLabels: [String: String] { texts("controlPlaneLabels") }
 

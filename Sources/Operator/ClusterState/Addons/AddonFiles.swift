@@ -69,20 +69,22 @@ struct AddonFiles {
                     : "copy the file from \(file.url) again"
             )
         }
+        let remedy =
+            "try again, or copy \(file.url) to \(file.path) in the file repository or one of spec.assets.mirrors;"
+            + " kopslite get assets --copy --to URL copies all files; to do without it, give it enabled: false in spec.addonOverrides"
         guard !hasFailed else {
             throw Failure(
                 .transient,
                 code: "addon-download-failed",
                 "cannot download the add-on \(addon) (\(outages.joined(separator: ", ")))",
-                hint:
-                    "try again, copy \(file.url) to \(file.path) in the file repository, or do without the add-on by enabled: false in spec.addonOverrides"
+                hint: remedy
             )
         }
         throw Failure(
             .transient,
             code: "addon-unavailable",
             "cannot read the add-on \(addon) (\(outages.isEmpty ? "the cluster is sealed" : outages.joined(separator: ", ")))",
-            hint: "try again, or copy \(file.url) to \(file.path) in the file repository or one of spec.assets.mirrors"
+            hint: remedy
         )
     }
 

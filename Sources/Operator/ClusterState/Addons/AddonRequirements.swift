@@ -37,34 +37,25 @@ extension AssetLock.Entry {
         var entries: [Self] = []
         for addon in resolver.chosen where addon.isManaged {
             let locked = earlier?.index.addons[Addon.Origin.catalogue.key(of: addon.name)]?.files ?? []
-            var own: [Self] = []
-            do {
-                for file in addon.files {
-                    var entry = locked.first { $0.path == file.path && $0.sha256 == file.sha256 ?? $0.sha256 }
-                    do {
-                        if entry == nil { entry = try await files.fetch(file, of: addon.name, locked: nil).entry }
-                    } catch let failure as Failure where AddonFiles.isUnread(failure) && addon.isStated {
-                        // The list is also what somebody needs to fill a mirror.
-                        guard let digest = file.sha256 else { throw failure }
-                        entry = Self(
-                            name: "addon:\(addon.name)",
-                            sha256: digest,
-                            size: nil,
-                            path: file.path,
-                            sources: [],
-                            roles: []
-                        )
-                    }
-                    entry?.sources = files.sources(of: file)
-                    own += entry.map { [$0] } ?? []
+            for file in addon.files {
+                var entry = locked.first { $0.path == file.path && $0.sha256 == file.sha256 ?? $0.sha256 }
+                do {
+                    if entry == nil { entry = try await files.fetch(file, of: addon.name, locked: nil).entry }
+                } catch let failure as Failure where AddonFiles.isUnread(failure) {
+                    // The list is also what somebody needs to fill a mirror.
+                    guard let digest = file.sha256 else { throw failure }
+                    entry = Self(
+                        name: "addon:\(addon.name)",
+                        sha256: digest,
+                        size: nil,
+                        path: file.path,
+                        sources: [],
+                        roles: []
+                    )
                 }
-            } catch let failure as Failure
-                where failure.code == AddonReader.unavailable && earlier == nil && !addon.isStated
-            {
-                // An update would leave it out too.
-                continue
+                entry?.sources = files.sources(of: file)
+                entries += entry.map { [$0] } ?? []
             }
-            entries += own
         }
         return entries
     }

@@ -78,8 +78,6 @@ package struct AddonResolver {
         }
     }
 
-    private static let decision = "give it enabled: true or false in spec.addonOverrides"
-
     /// The names of the defaults that a running cluster lacks, although its spec does not say so.
     private var undecided: [String] {
         let present = chosen.map(\.name)
@@ -118,7 +116,8 @@ package struct AddonResolver {
         }
         for name in undecided {
             result.warnings.append(
-                "the cluster was made without the add-on \(name), which new clusters get; to decide about it, \(Self.decision)"
+                "the cluster was made without the add-on \(name), which new clusters get; to decide about it,"
+                    + " give it enabled: true or false in spec.addonOverrides"
             )
         }
         try await CustomAddons(resolver: self).add(to: &result)
@@ -177,11 +176,6 @@ package struct AddonResolver {
                     )
                 }
             } catch let failure as Failure where AddonFiles.isUnread(failure) {
-                if earlier == nil, !addon.isStated, failure.code == AddonReader.unavailable {
-                    return result.warnings.append(
-                        "\(failure.message), so the new cluster is made without it; to decide that yourself, \(Self.decision)"
-                    )
-                }
                 guard isUrgent, let kept = old.entry, let manifest = old.manifest else { throw failure }
                 (result.published.manifests[key], entry) = (manifest, kept)
                 result.warnings.append("\(failure.message), so it stays as it is")

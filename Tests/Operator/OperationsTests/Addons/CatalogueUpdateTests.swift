@@ -48,10 +48,7 @@ struct CatalogueUpdateTests {
             "it needs no source while it is unchanged"
         )
         #expect(try await resolve("", files: files, after: ResolvedAddons()).published == PublishedAddons())
-        let offline = try await resolve("", files: [:], after: nil)
-        #expect(
-            offline.published == PublishedAddons() && offline.warnings.first?.contains("is made without it") == true
-        )
+        await #expect(throws: Failure.self) { try await resolve("", files: [:], after: nil) }
         let off = try await resolve(
             "addonOverrides: [{name: metrics-server, enabled: false}]",
             files: files,

@@ -155,13 +155,18 @@ import Testing
         #expect(failure?.code == "addon-download-failed" && failure?.message.contains(Self.origin) == true)
     }
 
-    @Test(arguments: [404, 1]) func whatWasLeftOutStaysAWarningUntilSomebodyDecides(fault: Int) async throws {
-        let first = try await addons("", in: failing(Bench(), at: 1, times: .max, with: fault), after: nil)
-        let second = try await addons("", in: Bench(), after: first.published)
-        for result in [first, second] {
-            #expect(result.published == PublishedAddons())
-            #expect(result.warnings.count == 1 && result.warnings.joined().contains("metrics-server"))
-        }
+    @Test(arguments: [404, 1]) func aDefaultThatCannotBeHadStopsOnlyTheUpdateThatNeedsIt(fault: Int) async throws {
+        let offline = { failing(Bench(), at: 1, times: .max, with: fault) }
+        let failure = await #expect(throws: Failure.self) { try await addons("", in: offline(), after: nil) }
+        #expect(["spec.assets.mirrors", "spec.addonOverrides"].allSatisfy { failure?.hint?.contains($0) == true })
+        let published = try await addons("", in: Bench(), after: nil).published
+        #expect(try await addons("", in: offline(), after: published).published == published)
+    }
+
+    @Test func whatARunningClusterLacksStaysAWarningUntilSomebodyDecides() async throws {
+        let second = try await addons("", in: Bench(), after: PublishedAddons())
+        #expect(second.published == PublishedAddons())
+        #expect(second.warnings.count == 1 && second.warnings.joined().contains("metrics-server"))
         for isEnabled in [true, false] {
             let fields = "addonOverrides: [{name: metrics-server, enabled: \(isEnabled)}]"
             let decided = try await addons(fields, in: Bench(), after: second.published)

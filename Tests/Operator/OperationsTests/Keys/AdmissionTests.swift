@@ -126,9 +126,9 @@ extension Bench {
     static func withAdmission() async throws -> Bench {
         var bench = Bench(store: TestStore(url: "s3://state"))
         bench.environment["KOPS_STATE_STORE"] = "s3://state"
-        try await bench.succeed(
+        let line =
             "create cluster demo.example.com --zones us-east-1a --target store --yes --file-repository \(RepositoryHTTP.url)"
-        )
+        try await bench.succeed(DefaultAddons.leavingOut(in: line).joined(separator: " "))
         return bench
     }
 }

@@ -60,7 +60,7 @@ import Testing
             #expect(await bench.run(delete).notes.contains("is not deleted: the keyring"))
             #expect(await bench.store.objects == before)
             #expect(await bench.cloud.deleted == [])
-            try await bench.succeed(PrintedHint.command("delete cluster", in: bench.run(delete).notes))
+            try await bench.succeed(PrintedHint.command("delete cluster", in: bench.run(delete).notes) + " --yes")
             #expect(await bench.store.keys == [])
         }
     }

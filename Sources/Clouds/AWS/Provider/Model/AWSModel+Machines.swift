@@ -146,13 +146,28 @@ extension AWSModel {
         throw group.refusal("user-data-too-large", "additionalUserData", reason, hint: hint)
     }
 
-    private func autoscalingGroup(_ name: String, of group: InstanceGroup, _ tags: Tags) throws -> AutoscalingGroup {
-        let (settings, placement) = (group.spec.cloudSettings, placement(of: group))
-        let (balancers, suspended) = (settings.parts("externalLoadBalancers"), settings.texts("suspendProcesses"))
-        if case .cloudFormation = target, !suspended.isEmpty {
-            let reason = "CloudFormation cannot suspend processes"
+    /// To even out its zones, a group terminates machines, and no drain saves their local claims.
+    private func suspendedProcesses(of group: InstanceGroup) throws -> Set<String> {
+        let stated = Set(group.spec.cloudSettings.texts("suspendProcesses"))
+        let isPinned =
+            cluster.defaults.pinsLocalClaims && cluster.hasLocalPathProvisioner && group.spec.role == SpecRole(.node)
+        guard case .cloudFormation = target else { return stated.union(isPinned ? ["AZRebalance"] : []) }
+        let reason = "CloudFormation cannot suspend processes"
+        guard stated.isEmpty else {
             throw group.refusal("target-lacks", "suspendProcesses", reason, hint: "remove it, or use another target")
         }
+        guard isPinned, Set(spec.subnets(of: group).map(\.zone)).count > 1 else { return [] }
+        throw group.refusal(
+            "target-lacks",
+            "subnets",
+            "\(reason), so AWS would delete machines with local claims to even out the zones",
+            hint: "use a group for each zone, or another target"
+        )
+    }
+
+    private func autoscalingGroup(_ name: String, of group: InstanceGroup, _ tags: Tags) throws -> AutoscalingGroup {
+        let (settings, placement) = (group.spec.cloudSettings, placement(of: group))
+        let balancers = settings.parts("externalLoadBalancers")
         return AutoscalingGroup(
             name: name,
             minSize: group.spec.minSize ?? 0,
@@ -164,7 +179,7 @@ extension AWSModel {
             ),
             loadBalancers: Set(balancers.compactMap { $0.text("loadBalancerName") }),
             mix: MixedInstances(of: group.spec),
-            suspendedProcesses: Set(suspended),
+            suspendedProcesses: try suspendedProcesses(of: group),
             rebalances: settings.flag("capacityRebalance") ?? false,
             protectsMachines: settings.flag("instanceProtection") ?? false,
             lifetime: settings.seconds("maxInstanceLifetime") ?? 0,

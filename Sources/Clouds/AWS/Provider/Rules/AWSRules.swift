@@ -77,7 +77,12 @@ extension AWSProvider {
     }
 
     package func warnings(in check: ClusterCheck) -> [SpecProblem] {
-        check.egressWarnings() + check.awsSettingWarnings() + check.controllerWarnings()
+        func profiles(of role: InstanceRole) -> Set<String> {
+            Set(check.groups.filter { $0.spec.role == SpecRole(role) }.compactMap(\.spec.instanceProfile))
+        }
+        let isShared = !profiles(of: .node).isDisjoint(with: profiles(of: .controlPlane))
+        return check.egressWarnings() + check.awsSettingWarnings() + check.controllerWarnings()
+            + (isShared ? ControlPlaneFiles(in: check).warnings(because: "both roles have one iam.profile") : [])
     }
 
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] {
@@ -124,6 +129,20 @@ extension AWSProvider {
     }
     package var balancerKinds: [BalancerKind] { [NetworkBalancer.kind] }
     package var timeServers: [String] { ["169.254.169.123"] }
+
+    package func complete(_ spec: inout ClusterSpec, with defaults: PublishedDefaults) {
+        guard defaults.drainsOnNotice, spec.leavesTerminationHandlerOpen else { return }
+        spec.cloudSettings.values["nodeTerminationHandler"] = ["enabled": true]
+    }
+
+    package func warnings(about cluster: ResolvedCluster) -> [String] {
+        let spot = cluster.groups.filter(\.spec.hasSpotInstances).map(\.metadata.name)
+        guard cluster.cluster.spec.leavesTerminationHandlerOpen, !spot.isEmpty else { return [] }
+        return [
+            "AWS takes the spot instances of \(spot.joined(separator: ", ")) away without a drain; to drain them, as new"
+                + " clusters do: kopslite set cluster \(cluster.name) spec.nodeTerminationHandler.enabled=true"
+        ]
+    }
 
     package func terminationSettings(of cluster: Cluster) -> TerminationSettings {
         var settings = TerminationSettings()

@@ -12,10 +12,8 @@ extension ClusterCheck {
             problems.append(SpecProblem(path.key("sshKeyName"), "names one of the cluster's own", remedy: remedy))
         }
         // An empty one counts too, since it turns draining on in kops.
-        if let handler = settings.part("nodeTerminationHandler"), handler.flag("enabled") != true,
-            handler.values != ["enabled": JSONValue.bool(false)]
-        {
-            let (field, remedy) = (path.key("nodeTerminationHandler"), "set that, or remove the whole field")
+        if let handler = settings.part("nodeTerminationHandler"), handler.flag("enabled") == nil {
+            let (field, remedy) = (path.key("nodeTerminationHandler"), "set that, or enabled: false")
             problems.append(SpecProblem(field, "has no effect without enabled: true", remedy: remedy))
         }
         for field in ["additionalPolicies", "externalPolicies"]

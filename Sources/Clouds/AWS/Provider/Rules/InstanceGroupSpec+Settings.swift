@@ -10,6 +10,11 @@ extension InstanceGroupSpec {
 
     /// The instance types that the group may launch, in the order of preference; empty for just its `machineType`.
     var mixedInstanceTypes: [String] { cloudSettings.part("mixedInstancesPolicy")?.texts("instances") ?? [] }
+
+    var hasSpotInstances: Bool {
+        guard let mix = cloudSettings.part("mixedInstancesPolicy") else { return cloudSettings.text("maxPrice") != nil }
+        return mix.number("onDemandAboveBase") ?? 100 < 100
+    }
 }
 
 extension InstanceRole {
@@ -29,6 +34,8 @@ extension InstanceRole {
 }
 
 extension ClusterSpec {
+    var leavesTerminationHandlerOpen: Bool { cloudSettings.part("nodeTerminationHandler") == nil }
+
     /// The fields of `nodeTerminationHandler`; `nil` unless it is enabled.
     var terminationHandler: CloudSettings? {
         cloudSettings.part("nodeTerminationHandler").flatMap { $0.flag("enabled") == true ? $0 : nil }

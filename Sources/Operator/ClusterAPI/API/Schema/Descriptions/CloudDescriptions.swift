@@ -55,7 +55,7 @@ enum CloudDescriptions {
             enableSQSTerminationDraining = `true` # States that notices come through a queue; false only gets a warning.
             enableScheduledEventDraining = `true` # Drains a machine for which the cloud has scheduled maintenance.
             enableSpotInterruptionDraining = `true` # Drains a spot machine whose interruption is announced.
-            enabled = `false` # Creates the queue for the cloud's notices, and has protokube act on them.
+            enabled = `true` in a new cluster, and otherwise what is published # Creates the queue for the cloud's notices, and has protokube act on them.
             excludeFromLoadBalancers = `false` # Takes a node out of the Services' load balancers before it is drained.
             managedASGTag # Gives the autoscaling groups a tag with this key.
             podTerminationGracePeriod = each pod's own # Sets the seconds that pods get to stop in such a drain.

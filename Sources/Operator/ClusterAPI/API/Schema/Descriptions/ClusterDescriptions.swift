@@ -37,7 +37,7 @@ enum ClusterDescriptions {
             dnsZone # Names the existing DNS zone in which the cluster's names are published.
             drain # Sets how long drains wait for load balancers, also for those that no Service names.
             egressProxy # Sends the machines' requests to the outside through an HTTP proxy.
-            encryptionConfig = `false` # Encrypts Secrets before the API servers write them to etcd.
+            encryptionConfig = `true` in a new cluster, and otherwise what is published # Encrypts Secrets before the API servers write them to etcd.
             etcdClusters = the cluster main, with a member in each control-plane group # Declares the etcd cluster main, and optionally a second one for events.
             fileAssets # Writes these files on the machines.
             hooks # Runs these units of systemd, or containers, on the machines.
