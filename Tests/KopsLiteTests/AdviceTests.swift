@@ -69,7 +69,7 @@ import Testing
         let refused = await scene.bench.run(Self.update)
         let command = try #require(Remedy.commands(in: refused.notes).last)
         #expect(refused.code == 1 && command.hasPrefix("delete instancegroup one two"), "\(refused.text)")
-        let deleted = await scene.bench.run(command)
+        let deleted = await scene.bench.run(command, "--yes")
         #expect(deleted.code == 0, "\(deleted.text)")
         #expect(await machines(scene.bench) == before)
         #expect(await scene.bench.run(Self.update).output == "No changes need to be applied\n")

@@ -172,7 +172,7 @@ struct CreateTests {
         #expect(await bench.run("create cluster demo.example.com").code == 1)
         await bench.store.failAfter(writes: .max)
         let followed = try await bench.obey("create cluster demo.example.com --zones local-b")
-        #expect(followed == ["delete cluster demo.example.com --yes"])
+        #expect(followed == ["delete cluster demo.example.com"])
     }
 
     @Test("running an interrupted create again finishes it", arguments: [0, 1, 2])

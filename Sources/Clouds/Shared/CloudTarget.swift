@@ -20,6 +20,15 @@ package enum CloudTarget: Sendable {
         }
     }
 
+    /// The options of `update` that choose it, each after a space.
+    package var options: String {
+        switch self {
+        case .direct: ""
+        case .terraform(let directory), .cloudFormation(let directory):
+            " --target \(name)" + (directory == "out/\(name)" ? "" : " --out \(directory.shellQuoted)")
+        }
+    }
+
     /// What a cloud needs for it; `nil` if every cloud has it.
     package var feature: FieldSupport.Feature? {
         switch self {

@@ -15,8 +15,8 @@ struct DeleteInstanceCommand: ContextCommand {
         discussion: """
             If the machine is part of the cluster's spec, the next update cluster --yes creates it again, or its \
             group launches a successor. If it no longer exists, its reports and its Node are cleaned up. A control plane \
-            waits for its turn, and is not deleted while the others cannot do without it. A bare-metal machine only leaves the cluster: \
-            clean it up with nodeup reset.
+            waits for its turn, and is not deleted while the others cannot do without it. A bare-metal machine only leaves the cluster, \
+            and keeps the directories of its claims: clean it up with nodeup reset.
             """
     )
 
@@ -54,10 +54,10 @@ struct DeleteInstanceCommand: ContextCommand {
         if host != nil, try await ServerRecord(in: repository.store) != nil {
             hadToken = try await repository.store.read(ClusterLayout(clusterName: cluster).token(of: machine)) != nil
         }
-        if deletion.isThere {
-            try await checkVolumes(of: cluster, in: repository, context)
-        }
+        let found = launched.first { $0.name == machine }
+        let guarded = try await guarded(found, of: cluster, in: repository, context)
         guard yes else {
+            for line in try await guarded?.rule.warnings() ?? [] { context.console.note("warning: \(line)") }
             context.console.line(
                 deletion.isThere ? "machine/\(machine)" : "leftovers of machine/\(machine), which no longer exists"
             )
@@ -68,10 +68,11 @@ struct DeleteInstanceCommand: ContextCommand {
             context.console.line()
             return context.console.line("Must specify --yes to delete instance")
         }
-        if let found = launched.first(where: { $0.name == machine }) {
-            try await takeTurn(for: found, of: cluster, in: repository, context)
-            try await draining.drain(found, of: cluster, in: repository, context)
-            try await takeTurn(for: found, of: cluster, in: repository, context)
+        if let found, let (resolved, rule) = guarded {
+            for line in try await rule.require(progress: context.console.note) {
+                context.console.note("warning: \(line)")
+            }
+            try await draining.drain(found, of: resolved, guardedBy: rule, in: repository, context)
             // etcd may have lost another member meanwhile.
             if found.role == .controlPlane {
                 deletion = try await checked(among: cloud.inventory(of: cluster).machines)
@@ -98,43 +99,33 @@ struct DeleteInstanceCommand: ContextCommand {
         }
     }
 
-    private func takeTurn(
-        for machine: CloudInventory.Machine,
+    /// The rule for a machine that exists; `nil` also if the specs cannot be read, which only `--cloudonly` gets past.
+    private func guarded(
+        _ machine: CloudInventory.Machine?,
         of cluster: String,
         in repository: ClusterRepository,
         _ context: CommandContext
-    ) async throws {
-        guard !draining.cloudonly else { return }
-        try await DeletionTurn.take(
-            for: machine,
-            of: cluster,
-            in: repository,
-            context.world,
-            note: context.console.note
-        )
-    }
-
-    /// Refuses to lose volumes.
-    private func checkVolumes(
-        of cluster: String,
-        in repository: ClusterRepository,
-        _ context: CommandContext
-    ) async throws {
-        // A machine can be deleted even if the specs cannot be read.
+    ) async throws -> (cluster: ResolvedCluster, rule: DeletionGuard)? {
+        guard let machine else { return nil }
         guard let resolved = try await ClusterResolver(in: repository).resolvedIfUsable(cluster) else {
-            return context.console.note(
-                "warning: the specs cannot be read, so local volumes and reboots are not checked; see why: kopslite update cluster \(cluster)"
+            if draining.cloudonly { return nil }
+            throw CommandFailure(
+                reasons: [
+                    "\(machine.name) can be neither drained nor checked for local volumes, because the specs cannot be read"
+                ],
+                details: [
+                    "to see why: kopslite update cluster \(cluster)", "to delete it without either, add --cloudonly",
+                ]
             )
         }
-        let machine = argument.machine
-        let loss = await VolumeLoss(
-            on: [machine],
-            of: resolved,
+        let rule = DeletionGuard(
+            of: [machine],
+            in: resolved,
             isCloudOnly: draining.cloudonly,
-            in: repository,
+            command: "kopslite delete instance \(machine.name) --name \(cluster)",
+            repository,
             context.world
         )
-        if yes { try loss.refuse() }
-        for line in loss.warnings { context.console.note("warning: \(line)") }
+        return (resolved, rule)
     }
 }

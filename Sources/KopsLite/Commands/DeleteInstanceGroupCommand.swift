@@ -25,8 +25,7 @@ struct DeleteInstanceGroupCommand: PlanningCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Delete the instance groups.")
     var yes = false
-    @Flag(help: "Delete the machines without draining them; etcd members still leave first.")
-    var cloudonly = false
+    @OptionGroup var deletion: CloudOnlyOption
     @OptionGroup var scope: TargetOption
     @OptionGroup var rollback: RollbackOption
     @OptionGroup var digests: DigestOption
@@ -55,7 +54,7 @@ struct DeleteInstanceGroupCommand: PlanningCommand {
             await context.warnOfRemainingSteps(of: name, in: repository)
         case .update(var request):
             request.leavesMachines = scope.leavesMachines
-            request.skipsDrain = cloudonly
+            request.isCloudOnly = deletion.cloudonly
             request.acceptsRollback = rollback.acceptRollback
             request.allowsDowngrade = rollback.allowDowngrade
             digests.apply(to: &request)

@@ -7,10 +7,10 @@ import ClusterState
 
 /// What `delete instance` does before and after it deletes a machine.
 struct DrainOptions: ParsableArguments {
-    @Flag(help: "Skip the drain, the turn and its live check, and wait for nothing.")
+    @Flag(help: "Skip the drain and the turn, wait for nothing, and go on even if the API does not answer.")
     var cloudonly = false
     @Flag(inversion: .prefixedNo, help: "Keep a machine that cannot be drained.")
-    var failOnDrainError = false
+    var failOnDrainError = true
     @Option(help: "How long pods may take to leave; defaults to 2m.")
     var drainTimeout: DurationArgument?
     @Option(help: "How long to wait after the drain.")
@@ -26,48 +26,33 @@ struct DrainOptions: ParsableArguments {
 
     private var patience: Duration { validationTimeout?.duration ?? RolloutOptions().validationTimeout }
 
+    /// Takes a machine out of service; throws if it has to stay.
     func drain(
         _ machine: CloudInventory.Machine,
-        of cluster: String,
+        of cluster: ResolvedCluster,
+        guardedBy rule: DeletionGuard,
         in repository: ClusterRepository,
         _ context: CommandContext
     ) async throws {
-        guard !cloudonly else { return }
-        func complain(_ problem: String?, stops: Bool) throws {
-            guard let problem else { return }
-            if stops {
+        let (world, note) = (context.world, context.console.note)
+        guard !cloudonly, let retirement = InstanceRetirement(of: machine, in: cluster, repository, world) else {
+            return
+        }
+        try await DeletionTurn.take(for: machine, of: cluster, in: repository, world, note: note)
+        if surge, let problem = try await retirement.surge(within: patience, progress: note) {
+            if failOnValidateError {
                 throw CommandFailure(
                     problem,
-                    remedy: "it was not deleted; to delete it without a drain, add --cloudonly"
+                    remedy: "it was not deleted; see kopslite validate cluster \(cluster.name), or add --no-surge"
                 )
             }
-            context.console.note("warning: \(problem); it is deleted all the same")
+            note("warning: \(problem); it is drained all the same")
         }
-        let drain: MachineDrain?
-        do {
-            drain = try await MachineDrain(of: machine, of: cluster, in: repository, context.world)
-        } catch let error where !(error is CancellationError) {
-            return try complain(
-                "\(machine.name) cannot be drained: \(CommandFailure.lines(of: error).joined(separator: "; "))",
-                stops: failOnDrainError
-            )
-        }
-        guard let drain else { return }
-        if surge {
-            try complain(
-                await drain.surge(within: patience, progress: context.console.note),
-                stops: failOnValidateError
-            )
-        }
-        try complain(
-            await drain.empty(
-                within: drainTimeout?.duration ?? .seconds(120),
-                pausing: postDrainDelay?.duration,
-                takesBack: failOnDrainError,
-                progress: context.console.note
-            ),
-            stops: failOnDrainError
-        )
+        let limit = drainTimeout?.duration ?? .seconds(120)
+        try await rule.drain([machine.name], within: limit, isOptional: !failOnDrainError, progress: note)
+        if let postDrainDelay { try await world.clock.sleep(for: postDrainDelay.duration) }
+        await retirement.handOverNode(progress: note)
+        try await DeletionTurn.take(for: machine, of: cluster, in: repository, world, note: note)
     }
 
     func awaitSuccessor(in name: String, in repository: ClusterRepository, _ context: CommandContext) async throws {

@@ -85,7 +85,8 @@ struct StateOption: ParsableArguments {
 struct SharingOption: ParsableArguments {
     @Flag(
         inversion: .prefixedNo,
-        help: "Keep the keyring in the secret manager of AWS or GCE, so that colleagues and CI jobs need no copy."
+        help:
+            "Keep the keyring in the secret manager of AWS or GCE, as is the default, so that no computer has the only copy."
     )
     var shareKeyring: Bool?
 }

@@ -176,7 +176,7 @@ struct InitRecovery {
             return true
         }
         context.console.line(
-            "These workers know another store. On each, run nodeup reset --yes, and then enroll it here again:"
+            "These workers know another store. On each, run nodeup reset, and then enroll it here again:"
         )
         for worker in workers {
             context.console.line(

@@ -37,6 +37,7 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var rollback: RollbackOption
     @OptionGroup var preflight: PreflightOptions
     @OptionGroup var urgency: UrgencyOption
+    @OptionGroup var deletion: CloudOnlyOption
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
     var wait: DurationArgument?
     @OptionGroup var digests: DigestOption
@@ -79,6 +80,8 @@ struct UpdateClusterCommand: ContextCommand {
         rollback.apply(to: &request)
         preflight.apply(to: &request)
         request.isUrgent = urgency.urgent
+        request.isCloudOnly = deletion.cloudonly
+        request.reliesOnTerminationHandler = context.dialect == .kops
         digests.apply(to: &request)
         let chosen = try selection.select(from: cluster)
         if chosen.count == cluster.groups.count + cluster.bastions.count {

@@ -10,7 +10,7 @@ enum Dialect: String, Sendable {
     private static let kopsDefaults = [
         "create": "--validate=warn",
         "create instancegroup": "--edit",
-        "delete instance": "--surge --fail-on-drain-error --drain-timeout=15m --post-drain-delay=5s --validate-count=2",
+        "delete instance": "--surge --drain-timeout=15m --post-drain-delay=5s --validate-count=2",
         "delete secret": "--yes",
         "delete sshpublickey": "--yes",
         "replace": "--validate=warn",

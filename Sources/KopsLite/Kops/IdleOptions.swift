@@ -22,7 +22,7 @@ struct IdleOptions {
           --count --interval --wait --region --project ~ with --unregister
         delete instance
           --drain-timeout --post-drain-delay --surge --validate-count --validation-timeout ~ with --cloudonly
-          --fail-on-drain-error --fail-on-validate-error --no-fail-on-validate-error ~ with --cloudonly
+          --no-fail-on-drain-error --fail-on-validate-error --no-fail-on-validate-error ~ with --cloudonly
           --validation-timeout --no-fail-on-validate-error ~ without --surge or --validate-count
         etcd restore
           --backup --lost ~ with --abandon
@@ -36,8 +36,12 @@ struct IdleOptions {
           --full ~ without --output
         get instances
           --list ~ here, since instances are always printed as a list
+        reconcile cluster
+          --drain-timeout --post-drain-delay ~ with --cloudonly
         replace
           --force-conflicts ~ with --force
+        revert
+          --cloudonly ~ with --urgent or --target=store
         rolling-update cluster
           --drain-timeout --post-drain-delay ~ with --cloudonly
           --force --reboot --instance-group --instance-group-roles --interactive ~ with --pause or --abort
@@ -54,6 +58,7 @@ struct IdleOptions {
           --template --format-yaml --out ~ with --config-value
         update cluster
           --validity ~ without --admin
+          --cloudonly ~ with --urgent or --target=store
           --no-create-kube-config ~ with --admin or --user or --internal
         upgrade cluster
           --drain-timeout --post-drain-delay --validation-timeout --validate-count --interactive ~ without --to

@@ -78,6 +78,9 @@ struct UpdateReport {
         console.line()
         let progress = try await FollowProgress(of: update.cluster, head: head, in: update.repository)
         for line in progress.outlook { console.line(line) }
+        guard plan.removal.spared.isEmpty else {
+            return console.line("Cluster changes have been published, but the cloud was left as it is.")
+        }
         if let target = update.request.cloudTarget {
             return console.line("Cluster changes have been published; now apply the template with \(target.name).")
         }

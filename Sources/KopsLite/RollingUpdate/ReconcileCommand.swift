@@ -30,6 +30,10 @@ struct ReconcileClusterCommand: ContextCommand {
     var yes = false
     @OptionGroup var approval: PlanOption
     @OptionGroup var rollout: RolloutArguments
+    @Flag(
+        help: "Do without the Kubernetes API: drain nothing, and delete machines even if it does not answer."
+    )
+    var cloudonly = false
     @OptionGroup var rollback: RollbackOption
     @OptionGroup var preflight: PreflightOptions
     @OptionGroup var digests: DigestOption
@@ -46,12 +50,15 @@ struct ReconcileClusterCommand: ContextCommand {
         )
         request.expectedPlan = approval.expectPlan
         request.isPreview = !yes
+        request.reliesOnTerminationHandler = context.dialect == .kops
+        var options = rollout.options
+        options.isCloudOnly = cloudonly
         rollback.apply(to: &request)
         preflight.apply(to: &request)
         digests.apply(to: &request)
         try await context.declareFoundSettings(in: &request)
         let reconciliation = try await context.reviewed(request, changes: \Reconciliation.changes) {
-            try await Reconciliation(request, options: rollout.options, in: context.world)
+            try await Reconciliation(request, options: options, in: context.world)
         }
         await context.shareKeyringIfDue(of: name, in: repository, isConfirmed: yes)
         let console = context.console
@@ -70,7 +77,7 @@ struct ReconcileClusterCommand: ContextCommand {
         }
         console.line(
             outcome == .completed
-                ? "Your cluster \(name) is up to date and ready"
+                ? "Your cluster \(name) is up to date\(cloudonly ? "" : " and ready")"
                 : outcome.text(for: name, options: reconciliation.options)
         )
     }

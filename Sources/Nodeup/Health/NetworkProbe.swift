@@ -46,7 +46,7 @@ struct NetworkProbe {
             code: "address-missing",
             "no link of this machine has its address \(boot.address)",
             hint:
-                "give it that address again, or run kopslite delete instance \(boot.instance) --name \(boot.clusterName) --yes; then \(successor)"
+                "give it that address again, or run kopslite delete instance \(boot.instance) --name \(boot.clusterName); then \(successor)"
         )
         return [Symptom(.fault(after: .seconds(10)), of: "address", failure)]
     }

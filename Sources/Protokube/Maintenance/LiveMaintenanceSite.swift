@@ -135,7 +135,7 @@ struct LiveMaintenanceSite: MaintenanceSite {
     func instances() async throws -> [CloudInstance]? { try await cloud?.instances() }
 
     func localVolumes(on node: String) async throws -> [LocalVolume] {
-        try await LocalVolume.all(on: [node], among: api.client().list(LocalVolume.collection))
+        try await LocalVolume.all(on: [node]) { try await api.client().list($0) }
     }
 
     func report(of machine: String) async throws -> AgentStatus? {

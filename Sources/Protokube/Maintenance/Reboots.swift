@@ -150,7 +150,7 @@ struct Reboots {
             .permanent,
             code: "reboot-stuck",
             "\(turn.machine) \(state), so no other machine is rebooted or repaired",
-            hint: "mend and reboot it, or run kopslite delete instance \(turn.machine) --name \(site.clusterName) --yes"
+            hint: "mend and reboot it, or run kopslite delete instance \(turn.machine) --name \(site.clusterName)"
         )
     }
 

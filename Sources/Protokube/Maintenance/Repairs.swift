@@ -78,7 +78,7 @@ struct Repairs {
 
     private func objection(to machine: CloudInstance) async throws -> Failure? {
         let hint =
-            "if only that machine is at fault, run kopslite delete instance \(machine.name) --name \(site.clusterName) --yes"
+            "if only that machine is at fault, run kopslite delete instance \(machine.name) --name \(site.clusterName)"
         if pass.rules.contains(.clusterLimit), let share = excess(among: machines) {
             return Failure(
                 .waiting,

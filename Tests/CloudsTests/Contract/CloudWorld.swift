@@ -137,7 +137,7 @@ struct CloudWorld: World {
         let transcript = Transcript()
         let context = CommandContext(world: self, console: transcript.console()) { _ in Array(input.utf8) }
         let code = await Runner(context: context, parse: ParsedCommands.parse).run(
-            line.split(separator: " ").map(String.init) + (wire.secrets.isTracing ? ["-v", "10"] : [])
+            DefaultAddons.leavingOut(in: line) + (wire.secrets.isTracing ? ["-v", "10"] : [])
         )
         wire.secrets.check(transcript.output + transcript.notes, of: line, in: environment)
         let notes = transcript.notes.split(separator: "\n", omittingEmptySubsequences: false)

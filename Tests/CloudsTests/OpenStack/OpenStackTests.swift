@@ -236,6 +236,21 @@ struct OpenStackTests {
         }
     }
 
+    @Test(.tier(.tickets)) func aServerInErrorThatHasRunIsNotTakenForStopped() async throws {
+        try await TicketBench.run(.openStack) { bench in
+            try await bench.declare()
+            try await bench.converge()
+            for path in try await bench.objects() where path.hasPrefix("servers/") {
+                for (field, value) in ["status": "ERROR", "OS-SRV-USG:launched_at": "2026-01-01T00:00:00.000000"] {
+                    let edit = ["path": path, "pointer": "/\(field)", "value": value]
+                    try await bench.fake("edit", .object(edit.mapValues(JSONValue.string)))
+                }
+            }
+            let machines = try await bench.cloud().inventory(of: CloudWorld.cluster).machines
+            #expect(Set(machines.map(\.state)) == ["error"])
+        }
+    }
+
     @Test(.tier(.tickets)) func anExistingNetworkIsUsedAndStaysAsItIs() async throws {
         try await TicketBench.run(.openStack) { bench in
             let client = try await bench.project().client

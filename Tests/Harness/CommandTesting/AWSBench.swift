@@ -144,7 +144,7 @@ struct AWSBench: World {
         let transcript = Transcript()
         let context = CommandContext(world: self, console: transcript.console()) { _ in Array(input.utf8) }
         let code = await Runner(context: context, parse: ParsedCommands.parse).run(
-            line.split(separator: " ").map(String.init)
+            DefaultAddons.leavingOut(in: line)
         )
         return Bench.Result(code: code, output: transcript.output, notes: transcript.notes)
     }

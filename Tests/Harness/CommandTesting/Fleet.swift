@@ -5,6 +5,7 @@ import ClusterAPI
 import Core
 import EtcdManager
 import Foundation
+import HTTP
 import KubeAPI
 import NodeBuilders
 import Operations
@@ -18,6 +19,7 @@ import Testing
 /// Simulated machines with their agents, and the Kubernetes on them; time passes in ticks.
 ///
 /// It runs a deployment with a disruption budget, and records an issue for whatever would hurt it or etcd.
+/// As in Kubernetes, an evicted pod takes time to end, a dead kubelet never confirms that, and what does not exist is refused.
 actor Fleet: MachineControl, KubernetesAPI {
     struct Killed: Error {}
 
@@ -54,6 +56,14 @@ actor Fleet: MachineControl, KubernetesAPI {
         var labels: [String: JSONValue] = [:]
     }
 
+    /// How the API fails.
+    enum Outage {
+        /// No request gets a connection.
+        case away
+        /// The first request for each path gets this status.
+        case once(Int)
+    }
+
     static let cluster = "demo.example.com"
     static let bootTicks = 3
     nonisolated let name = "local"
@@ -64,6 +74,8 @@ actor Fleet: MachineControl, KubernetesAPI {
     private(set) var nodes: [String: Node] = [:]
     /// The nodes of the deployment's pods; `nil` for a pod that is not running yet.
     private(set) var pods: [String?] = [nil, nil, nil]
+    /// The nodes of the evicted pods that have yet to end.
+    private var terminating: [String] = []
     private var minAvailable = 2
     /// What has been done to machines, such as `delete nodes-1`.
     private(set) var log: [String] = []
@@ -84,7 +96,12 @@ actor Fleet: MachineControl, KubernetesAPI {
     private var boots = 0
     private var followed: Int?
     private var system: TestSystem?
+    private var outage: Outage?
+    private var struck: Set<String> = []
+    /// Whether the test has asked for machines to be deleted under their pods.
+    private var allowsUndrained = false
     private var volumes: [JSONValue] = []
+    private var storageClasses: [JSONValue] = []
     private var services: [JSONValue] = []
     /// What protokube's live check finds.
     private var survey = JSONValue.null
@@ -100,9 +117,20 @@ actor Fleet: MachineControl, KubernetesAPI {
     func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.launchDigest[.image] = image }
     func pretend(system: TestSystem?) { self.system = system }
     func pretend(volumes: [JSONValue]) { self.volumes = volumes }
+    func pretend(storageClasses: [JSONValue]) { self.storageClasses = storageClasses }
+    func pretend(outage: Outage?) { (self.outage, struck) = (outage, []) }
+    func allowUndrainedDeletion() { allowsUndrained = true }
+    /// Ends a machine's kubelet for good, while the cloud calls it running.
+    func crash(_ name: String) { (machines[name]!.isDead, machines[name]!.isReady) = (true, false) }
     func pretend(noAnswerFor path: String) { silentPath = path }
     func pretend(survey: JSONValue) { self.survey = survey }
     func pretend(trials: Trials) { self.trials = trials }
+    /// Has the pods scheduled anew once all machines that have been launched are ready.
+    func spreadPods() async throws {
+        for _ in 0...Self.bootTicks { try await tick() }
+        pods = pods.map { _ in nil }
+        try await tick()
+    }
     func removePods() { pods = [] }
     func clearLog() { log = [] }
 
@@ -121,6 +149,17 @@ actor Fleet: MachineControl, KubernetesAPI {
         if isKilled { throw Killed() }
     }
 
+    /// Every request to the API passes here.
+    private func admit(_ method: String, _ path: String) throws {
+        try admit(isChange: method != "GET")
+        switch outage {
+        case .away: throw FetchError(.transient, code: "refused", "\(method) \(path): connection refused")
+        case .once(let status) where struck.insert(method + path).inserted:
+            throw KubeError(code: status, reason: "", message: "\(method) \(path): status \(status)")
+        default: break
+        }
+    }
+
     /// Has the machines' timers find a new generation.
     func follow() async throws {
         let head = try await repository.generations(of: Self.cluster).head()?.head.generation
@@ -131,6 +170,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     func tick() async throws {
         ticks += 1
         advanceTrials()
+        terminating.removeAll { machines[$0]?.isDead != true }
         for (name, node) in nodes
         where node.annotations[NodeAnnotation.reboot]?.string == "\(machines[name]?.boot ?? -1)" { reboot(name) }
         for (name, machine) in machines.sorted(by: { $0.key < $1.key }) {
@@ -282,7 +322,10 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     private func destroy(_ name: String) {
         if isAnotherOnTrial(than: name) { disturbedEarly.append(name) }
-        #expect(!pods.contains(name), "\(name) was deleted under its pods")
+        let works = machines[name].map { !$0.isDead && $0.found.state == "running" } ?? false
+        #expect(allowsUndrained || !works || !(pods + terminating).contains(name), "\(name) was deleted under its pods")
+        pods = pods.map { $0 == name ? nil : $0 }
+        terminating.removeAll { $0 == name }
         if machines.removeValue(forKey: name)?.found.role == .controlPlane {
             let others = machines.values.filter { $0.found.role == .controlPlane }
             #expect(others.count != 1 && others.allSatisfy(\.isReady), "\(name) was needed for the quorum")
@@ -305,10 +348,14 @@ actor Fleet: MachineControl, KubernetesAPI {
     // MARK: Kubernetes
 
     func get(_ path: String) throws -> JSONValue {
-        try admit(isChange: false)
+        try admit("GET", path)
         if path == silentPath { throw Failure(.transient, code: "timeout", "no answer") }
         if TestSystem.serves(path) { return (system ?? TestSystem(nodes: nodes.keys.sorted())).list(at: path) }
         if path == "/api/v1/persistentvolumes" { return ["items": .array(volumes)] }
+        if path == "/apis/storage.k8s.io/v1/storageclasses" { return ["items": .array(storageClasses)] }
+        if let name = path.split(separator: "/api/v1/nodes?fieldSelector=metadata.name%3D").first, name != path {
+            return ["items": .array(nodes.keys.filter { $0 == name }.map(node))]
+        }
         if path == "/api/v1/services" { return ["items": .array(services)] }
         if path == "/version" { return ["gitVersion": "v1.20.2"] }
         if path == "/api/v1/nodes" { return ["items": .array(nodes.keys.sorted().map(node))] }
@@ -318,13 +365,31 @@ actor Fleet: MachineControl, KubernetesAPI {
             return ["items": .array(nodes.keys.sorted().map(node).filter(\.isControlPlane))]
         }
         if path.hasPrefix("/api/v1/nodes/") { return node(String(path.dropFirst(14))) }
-        guard let name = path.split(separator: "nodeName%3D").dropFirst().first else { return ["items": []] }
+        guard let name = path.split(separator: "nodeName%3D").dropFirst().first else {
+            guard Self.emptyLists.contains(where: { path.prefix { $0 != "?" }.hasSuffix("/\($0)") }) else {
+                Issue.record("the API has no path \(path)")
+                return .null
+            }
+            return ["items": []]
+        }
+        let ending = terminating.filter { $0 == name }.map { _ -> JSONValue in
+            ["metadata": ["name": "web-old", "namespace": "default", "deletionTimestamp": "2023-11-14T22:13:20Z"]]
+        }
         let own = pods.indices.filter { pods[$0] == String(name) }.map { index -> JSONValue in
             ["metadata": ["name": .string("web-\(index)"), "namespace": "default"]]
         }
         let daemon: JSONValue = ["metadata": ["name": "agent", "ownerReferences": [["kind": "DaemonSet"]]]]
-        return ["items": .array(own + [daemon])]
+        return ["items": .array(own + ending + [daemon])]
     }
+
+    /// The kinds of which the cluster has no object.
+    private static let emptyLists = [
+        "apiservices", "configmaps", "ingresses", "leases", "mutatingwebhookconfigurations", "namespaces",
+        "networkpolicies",
+        "persistentvolumeclaims", "pods", "resourcequotas", "secrets", "validatingadmissionpolicybindings",
+        "validatingwebhookconfigurations",
+        "volumeattachments",
+    ]
 
     func text(at path: String) -> String { "served at \(path)\n" }
 
@@ -348,9 +413,12 @@ actor Fleet: MachineControl, KubernetesAPI {
     }
 
     func merge(_ patch: JSONValue, into path: String) throws {
-        try admit(isChange: true)
+        try admit("PATCH", path)
         if path.contains("/leases/") { return try leases.patch(path, with: patch) }
+        // The doorbell's ConfigMap.
+        guard path.hasPrefix("/api/v1/nodes/") else { return }
         let name = String(path.dropFirst(14))
+        guard nodes[name] != nil else { throw KubeError(code: 404, reason: "NotFound", message: "PATCH \(path)") }
         if let value = patch["spec"]?["unschedulable"] { nodes[name]?.isCordoned = value == .bool(true) }
         if patch["spec"]?["unschedulable"] == JSONValue.bool(true), isAnotherOnTrial(than: name) {
             drainedEarly.append(name)
@@ -366,18 +434,20 @@ actor Fleet: MachineControl, KubernetesAPI {
     }
 
     func create(_ object: JSONValue, in path: String) throws {
-        try admit(isChange: true)
+        try admit("POST", path)
         if path.hasSuffix("/leases") { return try leases.post(object, to: path) }
         let index = try #require(object["metadata"]?["name"]?.string?.last?.wholeNumberValue)
+        guard let node = pods[index] else { throw KubeError(code: 404, reason: "NotFound", message: "POST \(path)") }
         guard pods.count(where: { $0 != nil }) > minAvailable else {
             let message = "POST \(path): The disruption budget web needs \(minAvailable) healthy pods"
             throw KubeError(code: 429, reason: "TooManyRequests", message: message)
         }
         pods[index] = nil
+        terminating.append(node)
     }
 
     func delete(_ path: String) throws {
-        try admit(isChange: true)
+        try admit("DELETE", path)
         nodes[String(path.dropFirst(14))] = nil
     }
 }

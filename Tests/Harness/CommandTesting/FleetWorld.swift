@@ -57,6 +57,7 @@ struct FleetWorld: World {
     func run(_ line: String) async -> Bench.Result {
         let transcript = Transcript()
         var context = CommandContext(world: self, console: transcript.console())
+        context.readFile = { Array(try #require(bench.files[$0]).utf8) }
         context.readAnswer = { answer }
         context.runProgram = { arguments, variables in
             hooks.add((arguments + [variables["KOPSLITE_COST"] ?? ""]).joined(separator: " "))

@@ -41,7 +41,7 @@ struct PrintedHint {
             let parts: [String] = try Self.command(beginning, in: printed).split(separator: " ").map { String($0) }
             let filled = parts.map { placeholders[$0] ?? $0 }.joined(separator: " ")
             // watch would never end, and validate is suggested for the problems that it finds.
-            let result = await bench.run(filled, beginning == "watch" ? "--once" : "")
+            let result = await bench.run(Remedy.confirmed(filled), beginning == "watch" ? "--once" : "")
             let expected: Int32 = beginning == "validate" ? 2 : 0
             #expect(result.code == expected, "\(line), then \(filled): \(result.text)")
         }

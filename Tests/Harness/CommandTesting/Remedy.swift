@@ -11,6 +11,11 @@ enum Remedy {
     /// The characters that end a command in a message.
     private static let ends: Set<Character> = [";", ",", "`", "'", "\n", ")", "\t"]
 
+    /// A suggested command as the operator repeats it after its preview, if it is a deletion.
+    static func confirmed(_ command: String) -> String {
+        command.hasPrefix("delete ") && !command.contains("--yes") ? "\(command) --yes" : command
+    }
+
     /// The commands in a text, without the program's name.
     static func commands(in text: String) -> [String] {
         text.split(separator: "kopslite ", omittingEmptySubsequences: false).dropFirst().compactMap { rest in
@@ -37,7 +42,7 @@ extension Bench {
             try #require(!hints.isEmpty, "\(line) fails and names no command:\n\(result.text)")
             for hint in hints {
                 try #require(!followed.contains(hint), "\(line) leads in circles, by \(followed):\n\(result.text)")
-                followed = try await obey(hint, after: followed + [hint])
+                followed = try await obey(Remedy.confirmed(hint), after: followed + [hint])
             }
         }
     }

@@ -187,7 +187,10 @@ struct TestKube: KubernetesAPI {
 
     func delete(_ path: String) { removals.add(path) }
     func merge(_ patch: JSONValue, into path: String) {}
-    func create(_ object: JSONValue, in path: String) throws { throw CommandFailure("\(path) is read-only") }
+    /// Nobody else ever has the turn.
+    func create(_ object: JSONValue, in path: String) throws {
+        guard path.hasSuffix("/kube-system/leases") else { throw CommandFailure("\(path) is read-only") }
+    }
 }
 
 /// A clock that only advances when somebody sleeps, and runs a closure each time.

@@ -143,6 +143,12 @@ resource "aws_autoscaling_group" "control-plane-us-east-1c-masters-demo-example-
   }
 
   tag {
+    key                 = "kopslite.io/hook/control-plane-us-east-1c-NTHLifecycleHook"
+    propagate_at_launch = true
+    value               = "1"
+  }
+
+  tag {
     key                 = "kopslite.io/launched-from"
     propagate_at_launch = true
     value               = "SSH-key=0944d67c additionalUserData=44136fa3 disk=afa07184 image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=e64ad3dc"
@@ -215,6 +221,12 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
   }
 
   tag {
+    key                 = "kopslite.io/hook/nodes-NTHLifecycleHook"
+    propagate_at_launch = true
+    value               = "1"
+  }
+
+  tag {
     key                 = "kopslite.io/launched-from"
     propagate_at_launch = true
     value               = "SSH-key=0944d67c additionalUserData=44136fa3 disk=38a1183f image=ami-00000000000000003 machine-type=0edddd72 nodeup=30a101d4 reader-key=… setting=e64ad3dc"
@@ -231,6 +243,98 @@ resource "aws_autoscaling_group" "nodes-demo-example-com" {
     propagate_at_launch = true
     value               = "a"
   }
+}
+
+resource "aws_autoscaling_lifecycle_hook" "control-plane-us-east-1c-NTHLifecycleHook-control-plane-us-east-1c-masters-demo-example-com" {
+  autoscaling_group_name = aws_autoscaling_group.control-plane-us-east-1c-masters-demo-example-com.name
+  default_result         = "CONTINUE"
+  heartbeat_timeout      = 300
+  lifecycle_transition   = "autoscaling:EC2_INSTANCE_TERMINATING"
+  name                   = "control-plane-us-east-1c-NTHLifecycleHook"
+}
+
+resource "aws_autoscaling_lifecycle_hook" "nodes-NTHLifecycleHook-nodes-demo-example-com" {
+  autoscaling_group_name = aws_autoscaling_group.nodes-demo-example-com.name
+  default_result         = "CONTINUE"
+  heartbeat_timeout      = 300
+  lifecycle_transition   = "autoscaling:EC2_INSTANCE_TERMINATING"
+  name                   = "nodes-NTHLifecycleHook"
+}
+
+resource "aws_cloudwatch_event_rule" "demo-example-com-ASGLifecycle" {
+  depends_on    = [aws_sqs_queue.demo-example-com-nth]
+  event_pattern = file("${path.module}/data/aws_cloudwatch_event_rule_demo-example-com-ASGLifecycle_event_pattern")
+  name          = "demo.example.com-ASGLifecycle"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo.example.com-ASGLifecycle"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
+  }
+}
+
+resource "aws_cloudwatch_event_rule" "demo-example-com-InstanceScheduledChange" {
+  depends_on    = [aws_sqs_queue.demo-example-com-nth]
+  event_pattern = file("${path.module}/data/aws_cloudwatch_event_rule_demo-example-com-InstanceScheduledChange_event_pattern")
+  name          = "demo.example.com-InstanceScheduledChange"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo.example.com-InstanceScheduledChange"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
+  }
+}
+
+resource "aws_cloudwatch_event_rule" "demo-example-com-InstanceStateChange" {
+  depends_on    = [aws_sqs_queue.demo-example-com-nth]
+  event_pattern = file("${path.module}/data/aws_cloudwatch_event_rule_demo-example-com-InstanceStateChange_event_pattern")
+  name          = "demo.example.com-InstanceStateChange"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo.example.com-InstanceStateChange"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
+  }
+}
+
+resource "aws_cloudwatch_event_rule" "demo-example-com-SpotInterruption" {
+  depends_on    = [aws_sqs_queue.demo-example-com-nth]
+  event_pattern = file("${path.module}/data/aws_cloudwatch_event_rule_demo-example-com-SpotInterruption_event_pattern")
+  name          = "demo.example.com-SpotInterruption"
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo.example.com-SpotInterruption"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
+  }
+}
+
+resource "aws_cloudwatch_event_target" "demo-example-com-ASGLifecycle-Target" {
+  arn       = aws_sqs_queue.demo-example-com-nth.arn
+  rule      = aws_cloudwatch_event_rule.demo-example-com-ASGLifecycle.name
+  target_id = "1"
+}
+
+resource "aws_cloudwatch_event_target" "demo-example-com-InstanceScheduledChange-Target" {
+  arn       = aws_sqs_queue.demo-example-com-nth.arn
+  rule      = aws_cloudwatch_event_rule.demo-example-com-InstanceScheduledChange.name
+  target_id = "1"
+}
+
+resource "aws_cloudwatch_event_target" "demo-example-com-InstanceStateChange-Target" {
+  arn       = aws_sqs_queue.demo-example-com-nth.arn
+  rule      = aws_cloudwatch_event_rule.demo-example-com-InstanceStateChange.name
+  target_id = "1"
+}
+
+resource "aws_cloudwatch_event_target" "demo-example-com-SpotInterruption-Target" {
+  arn       = aws_sqs_queue.demo-example-com-nth.arn
+  rule      = aws_cloudwatch_event_rule.demo-example-com-SpotInterruption.name
+  target_id = "1"
 }
 
 resource "aws_ebs_volume" "c-etcd-events-demo-example-com" {
@@ -490,6 +594,7 @@ resource "aws_security_group" "masters-demo-example-com" {
     "KubernetesCluster"                      = "demo.example.com"
     "Name"                                   = "masters.demo.example.com"
     "kopslite.io/cluster/demo.example.com"   = "masters.demo.example.com"
+    "kopslite.io/termination-queue"          = "1"
     "kubernetes.io/cluster/demo.example.com" = "owned"
     "team"                                   = "a"
   }
@@ -597,6 +702,20 @@ resource "aws_security_group_rule" "nodes-demo-example-com-egress" {
   security_group_id = aws_security_group.nodes-demo-example-com.id
   to_port           = 0
   type              = "egress"
+}
+
+resource "aws_sqs_queue" "demo-example-com-nth" {
+  depends_on                = [aws_security_group.masters-demo-example-com]
+  message_retention_seconds = 300
+  name                      = "demo-example-com-nth"
+  policy                    = file("${path.module}/data/aws_sqs_queue_demo-example-com-nth_policy")
+
+  tags = {
+    "KubernetesCluster"                      = "demo.example.com"
+    "Name"                                   = "demo-example-com-nth"
+    "kubernetes.io/cluster/demo.example.com" = "owned"
+    "team"                                   = "a"
+  }
 }
 
 resource "aws_subnet" "us-east-1c-demo-example-com" {

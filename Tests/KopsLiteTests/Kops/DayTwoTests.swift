@@ -77,8 +77,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("kops", "", false), ("kops", "--fail-on-drain-error=false", true), ("kops", "--cloudonly", true),
-        ("kopslite", "", true), ("kopslite", "--fail-on-drain-error", false),
+        ("kops", "", false), ("kops", "--fail-on-drain-error=false", false), ("kops", "--cloudonly", true),
+        ("kopslite", "", false), ("kopslite", "--cloudonly", true),
     ])
     func aMachineThatCannotBeDrained(dialect: String, option: String, isDeleted: Bool) async throws {
         var bench = try await Bench.withGeneration()
@@ -96,7 +96,7 @@ import Testing
         bench.environment["KOPSLITE_COMPAT"] = dialect
         let result = await bench.run("delete instance nodes-1 --name \(name) --yes \(option)")
         #expect(await bench.cloud.machines.isEmpty == isDeleted && (result.code == 0) == isDeleted)
-        #expect(result.notes.contains("cannot be drained") == (option != "--cloudonly"))
+        #expect(result.notes.contains("can be neither drained nor") == (option != "--cloudonly"))
     }
 
     @Test func aBudgetKeepsTheMachineInService() async throws {

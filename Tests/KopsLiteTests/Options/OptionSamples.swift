@@ -116,10 +116,11 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         delete file -f spare.yaml
           --yes
           --filename=none.yaml !
+          --cloudonly > DeletionGuardTests everyCommandKeepsTheRule
         delete instance
           --yes --post-drain-delay > DayTwoTests aMachineIsDrainedBeforeItIsDeleted
           --drain-timeout --fail-on-drain-error > DayTwoTests aBudgetKeepsTheMachineInService
-          --cloudonly > VolumeLossTests aFailingStoreDeletesNoMachine
+          --cloudonly > DeletionGuardTests everyCommandKeepsTheRule
           --surge --validate-count --validation-timeout --fail-on-validate-error > AWSKopsScriptTests aDeletedWorkerIsSucceeded
           --api-server --use-kubeconfig as validate cluster
         delete instancegroup spare
@@ -239,6 +240,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --limit=1 --output=json
         reconcile cluster
           --yes --expect-plan > PlanDigestTests reconciliation
+          --cloudonly > DeletionGuardTests everyCommandKeepsTheRule
           --full as update cluster
           --drain-timeout=1s --validation-timeout=1s --post-drain-delay=1s --node-interval=1s request
           --control-plane-interval=1s --validate-count=3 request
@@ -266,6 +268,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --yes
           --target=store --accept-rollback --allow-downgrade request
           --urgent
+          --cloudonly > DeletionGuardTests everyCommandKeepsTheRule
           --skip-preflight --allow-removed-settings as update cluster
           --full as update cluster
         rolling-update cluster
@@ -333,6 +336,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --wait=0 !
           --expect-plan > PlanDigestTests
           --full > TerminalPlanTests
+          --cloudonly > DeletionGuardTests everyCommandKeepsTheRule
           --user --internal --kubeconfig --validity as export kubeconfig
           --api-server --use-kubeconfig as validate cluster
         upgrade cluster

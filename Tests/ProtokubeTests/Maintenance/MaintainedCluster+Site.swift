@@ -121,14 +121,15 @@ extension MaintainedCluster: MaintenanceSite, MachineLeases {
         )
     }
 
-    func localVolumes(on node: String) -> [LocalVolume] {
+    func localVolumes(on node: String) async throws -> [LocalVolume] {
         let term: JSONValue = [
             "matchExpressions": [["key": "kubernetes.io/hostname", "operator": "In", "values": [.string(node)]]]
         ]
         let volume: JSONValue = [
             "spec": ["claimRef": [:], "nodeAffinity": ["required": ["nodeSelectorTerms": [term]]]]
         ]
-        return LocalVolume.all(on: [node], among: machines[node]?.traits.contains(.localVolume) == true ? [volume] : [])
+        let volumes = machines[node]?.traits.contains(.localVolume) == true ? [volume] : []
+        return try await LocalVolume.all(on: [node]) { $0.hasSuffix("/persistentvolumes") ? volumes : [] }
     }
 
     func report(of machine: String) async throws -> AgentStatus? {

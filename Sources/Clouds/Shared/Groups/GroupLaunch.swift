@@ -47,7 +47,23 @@ extension ResolvedCluster {
     package func storeAccess(ofAutoscaled role: InstanceRole, at url: String) -> StoreAccess {
         let layout = ClusterLayout(clusterName: name)
         let access = BucketLocation.access(ofAutoscaled: role, in: layout, at: url)
-        return role == .controlPlane && !repairDelays.isEmpty
-            ? StoreAccess(forRepairBesides: access, in: layout) : access
+        guard role == .controlPlane else { return access.excluding(configurations: controlPlaneConfigurations) }
+        return repairDelays.isEmpty ? access : StoreAccess(forRepairBesides: access, in: layout)
+    }
+
+    /// The objects of a generation that workers must not read, since they have the control planes' files, hooks and tasks.
+    ///
+    /// The usual names are closed as a whole, which also covers a group that is published before the policy has changed.
+    package var controlPlaneConfigurations: [String] {
+        func names(of role: InstanceRole) -> [String] {
+            groups.filter { $0.spec.role.role == role }.map(\.metadata.name)
+        }
+        let prefixes = ["control-plane-", "master-"].filter { prefix in
+            !names(of: .node).contains { $0.hasPrefix(prefix) }
+        }
+        let others = Set(names(of: .controlPlane) + formerControlPlaneGroups).filter {
+            !prefixes.contains(where: $0.hasPrefix)
+        }
+        return prefixes.map { "\($0)*" } + others.sorted().map { "\($0).json" }
     }
 }

@@ -49,7 +49,7 @@ package struct LaunchModel {
     /// Throws if a machine that has been launched with a volume would get a blank one, since its own is not listed.
     func requireVolumesOfLaunchedMachines() throws {
         for order in orders {
-            guard let old = found(machine: order.machine.name)?.machine, ["running", "stopped"].contains(old.state)
+            guard let old = found(machine: order.machine.name)?.machine, !["launching", "failed"].contains(old.state)
             else { continue }
             // The digest covers the names of a machine's volumes, and every control plane has the main one.
             let hadAll = old.launchDigest[.disk] == order.machine.launchDigest[.disk]
@@ -61,7 +61,7 @@ package struct LaunchModel {
             throw Failure.cloudRefused(
                 "the cloud does not list the volume \(lost.name), although its machine \(old.name) exists, and a new one would be blank",
                 hint:
-                    "try again later, or put the volume back where it was; if it is really lost, first run kopslite delete instance \(old.name) --name \(cluster.name) --yes"
+                    "try again later, or put the volume back where it was; if it is really lost, first run kopslite delete instance \(old.name) --name \(cluster.name)"
             )
         }
     }

@@ -42,7 +42,7 @@ extension LaunchedMachine {
         // A plan compares attributes, and those are read from the document.
         resource.document["kopslite"] = [
             "failed": .bool(machine.state == .failed),
-            "launched": .bool(machine.state == .running || machine.state == .stopped),
+            "launched": .bool(machine.state != .launching && machine.state != .failed),
             "volumes": .array(volumes.map(JSONValue.string)),
         ]
         return resource

@@ -24,6 +24,7 @@ struct RevertCommand: PlanningCommand {
     @OptionGroup var rollback: RollbackOption
     @OptionGroup var preflight: PreflightOptions
     @OptionGroup var urgency: UrgencyOption
+    @OptionGroup var deletion: CloudOnlyOption
     @OptionGroup var detail: DetailOption
 
     func run(in context: CommandContext) async throws {
@@ -34,6 +35,7 @@ struct RevertCommand: PlanningCommand {
         rollback.apply(to: &request)
         preflight.apply(to: &request)
         request.isUrgent = urgency.urgent
+        request.isCloudOnly = deletion.cloudonly
         if !request.discardedChanges.isEmpty {
             context.console.note("warning: going back discards these changes, which were never published:")
             for line in request.discardedChanges { context.console.note("  \(line)") }

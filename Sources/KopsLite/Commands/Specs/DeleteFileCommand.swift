@@ -15,6 +15,7 @@ struct DeleteFileCommand: ContextCommand {
     @OptionGroup var state: StateOption
     @Flag(name: [.short, .long], help: "Delete them.")
     var yes = false
+    @OptionGroup var deletion: CloudOnlyOption
 
     func validate() throws {
         guard !input.filenames.isEmpty else {
@@ -58,6 +59,7 @@ struct DeleteFileCommand: ContextCommand {
         }
         let existing = try await repository.groups(of: name)
         let groups = try declaration.groups.map { try existing.named($0.metadata.name, in: name).metadata.name }
-        return try DeleteInstanceGroupCommand.parse(groups + options.compactMap(\.self))
+        let override = deletion.cloudonly ? ["--cloudonly"] : []
+        return try DeleteInstanceGroupCommand.parse(groups + options.compactMap(\.self) + override)
     }
 }

@@ -5,6 +5,8 @@ package import FoundationEssentials
 package struct LaunchedMachine: Sendable {
     package enum State: String, Sendable {
         case launching, running, stopped
+        /// It has run, and the cloud does not know whether it still does.
+        case error
         /// It will never run, so that an update replaces it.
         case failed
     }

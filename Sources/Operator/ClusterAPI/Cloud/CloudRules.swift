@@ -19,6 +19,8 @@ package protocol CloudRules: Sendable {
 
     /// Adds the cloud's own defaults to a spec that has the common ones.
     func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec)
+    /// Fills the cloud's own fields that a complete spec leaves to what is published.
+    func complete(_ spec: inout ClusterSpec, with defaults: PublishedDefaults)
     /// Adds the cloud's own defaults to a group that has the common ones.
     func complete(_ spec: inout InstanceGroupSpec)
     /// The architecture of the machines that a spec launches; `nil` if the spec does not tell.
@@ -32,6 +34,8 @@ package protocol CloudRules: Sendable {
     func problems(in check: GroupCheck) -> [SpecProblem]
     /// The fields that are accepted, although they deserve a word.
     func warnings(in check: ClusterCheck) -> [SpecProblem]
+    /// What a running cluster risks for want of a default that new ones get.
+    func warnings(about cluster: ResolvedCluster) -> [String]
     /// Why the cloud's machines cannot use a state store; `nil` if they can.
     func problem(ofStore url: String) -> SpecProblem?
     /// Why an update will refuse a cluster in a state store, although it can be declared there; `nil` if it will not.
@@ -62,12 +66,14 @@ package protocol CloudRules: Sendable {
 extension CloudRules {
     package func region(ofZone zone: String) -> String? { nil }
     package func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec) {}
+    package func complete(_ spec: inout ClusterSpec, with defaults: PublishedDefaults) {}
     package func complete(_ spec: inout InstanceGroupSpec) {}
     package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
         facts.launching == .byEnrollment ? nil : facts.launching == .onThisHost ? .current : .amd64
     }
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] { [] }
     package func warnings(in check: ClusterCheck) -> [SpecProblem] { [] }
+    package func warnings(about cluster: ResolvedCluster) -> [String] { [] }
     package func problem(ofStore url: String) -> SpecProblem? { nil }
     package func conflict(of cluster: Cluster, withStore url: String) -> SpecProblem? { nil }
     package func launchSettings(of spec: ClusterSpec) -> [String: JSONValue] { [:] }

@@ -10,7 +10,7 @@ public struct ClusterCheck: Sendable {
     package let groups: [InstanceGroup]
     /// The spec with its defaults.
     package let full: ClusterSpec
-    let store: String?
+    package let store: String?
     let clouds: KnownClouds
     /// Those of the standard cloud stand in while the spec names none that is known.
     package let rules: any CloudRules

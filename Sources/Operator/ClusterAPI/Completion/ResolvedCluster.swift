@@ -36,6 +36,10 @@ public struct ResolvedCluster: Sendable, Equatable {
     package var foundArchitectures: [String: [Architecture]] = [:]
     /// By instance group, the digests under which earlier releases have launched machines, by today's for the same settings.
     package var launchAliases: [String: [String: String]] = [:]
+    /// What the cluster has where its spec is silent, which only an update knows.
+    package internal(set) var defaults = PublishedDefaults()
+    /// The groups that have had control planes in some generation and are no longer declared.
+    package var formerControlPlaneGroups: [String] = []
     /// `nil` unless the cluster is being taken over from kops.
     package var takeover: Takeover?
     /// `nil` unless the cluster has come from kops.
@@ -111,6 +115,12 @@ public struct ResolvedCluster: Sendable, Equatable {
         var result = self
         result.network.apiAddress = apiAddress
         return result
+    }
+
+    /// Whether the catalogue's provisioner gives claims a directory on a machine.
+    package var hasLocalPathProvisioner: Bool {
+        let stated = cluster.spec.addonSettings.part("localPathProvisioner")?.flag("enabled")
+        return cluster.spec.override(of: "local-path-provisioner")?.enabled ?? stated ?? false
     }
 
     /// The cluster with the twins that its cloud has, which is more certain than the store's list of addresses.

@@ -221,7 +221,7 @@ public struct Enrollment: Sendable {
     private func adding(_ host: EnrolledHost, to hosts: [EnrolledHost]) throws -> [EnrolledHost] {
         let others = hosts.filter { ($0.name, $0.group, $0.login.address) != (host.name, host.group, login.address) }
         func deletion(of other: EnrolledHost) -> String {
-            "first run kopslite delete instance \(other.name) --name \(cluster.name) --yes"
+            "first run kopslite delete instance \(other.name) --name \(cluster.name)"
         }
         if let other = others.first(where: { $0.name == host.name || $0.login.address == login.address }) {
             throw CommandFailure(
@@ -252,7 +252,7 @@ public struct Enrollment: Sendable {
         throw CommandFailure(
             "machine \(report.machine) still runs member \(member) of etcd",
             remedy:
-                "to replace it, run nodeup reset on it or turn it off, then kopslite delete instance \(report.machine) --name \(cluster.name) --yes"
+                "to replace it, run nodeup reset on it or turn it off, then kopslite delete instance \(report.machine) --name \(cluster.name)"
         )
     }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Clouds
-import ClusterAPI
+package import ClusterAPI
 package import ClusterState
 import Core
 import KubeAPI
@@ -10,62 +10,59 @@ import Turns
 package enum DeletionTurn {
     /// As long as the longest turn of an agent.
     private static let timeout = Duration.seconds(600)
+    /// How long the API may fail to answer.
+    private static let patience = Duration.seconds(30)
 
     /// Waits while another machine has the turn.
     ///
-    /// - Throws: ``CommandFailure`` if the cluster cannot spare the machine now.
+    /// - Throws: ``CommandFailure`` if the cluster cannot spare the machine now, or the API does not say.
     package static func take(
         for machine: CloudInventory.Machine,
-        of name: String,
-        in repository: ClusterRepository,
-        _ world: any World,
-        note: (String) -> Void
-    ) async throws {
-        guard machine.role == .controlPlane, machine.state == "running",
-            let cluster = try await ClusterResolver(in: repository).resolvedIfUsable(name)
-        else { return }
-        let elapsed = world.stopwatch()
-        var said: Obstacle?
-        while let obstacle = try await obstacle(to: machine, of: cluster, in: repository, world, note: note) {
-            guard obstacle.isBrief, elapsed() < timeout else {
-                throw CommandFailure(
-                    "machine \(machine.name) is not deleted, because \(obstacle)",
-                    remedy: "wait until that is over, or add --cloudonly"
-                )
-            }
-            if obstacle != said { note("waiting: \(obstacle)") }
-            said = obstacle
-            try await world.clock.sleep(for: .seconds(2))
-        }
-    }
-
-    /// Without the API, the members' reports alone decide, unless a reboot may be about to begin.
-    private static func obstacle(
-        to machine: CloudInventory.Machine,
         of cluster: ResolvedCluster,
         in repository: ClusterRepository,
         _ world: any World,
         note: (String) -> Void
-    ) async throws -> Obstacle? {
-        do {
-            let api = try await world.kubeAPI(of: cluster, in: repository)
-            // A worker's reboot takes no turn, and its drain needs the API.
-            let nodes = cluster.maintenance?.reboots == nil ? [] : try await api.get("/api/v1/nodes")["items"]?.array
-            if let other = nodes?.first(where: { $0.objectName != machine.name && RebootCordon(of: $0) != nil }) {
-                return .rebooting(other.objectName)
+    ) async throws {
+        guard machine.role == .controlPlane, !machine.isStopped else { return }
+        let elapsed = world.stopwatch()
+        var answered = Duration.zero
+        var said = ""
+        while true {
+            let reason: String
+            let mayWait: Bool
+            do {
+                guard let obstacle = try await obstacle(to: machine, of: cluster, in: repository, world) else { return }
+                answered = elapsed()
+                (reason, mayWait) = ("\(obstacle)", obstacle.isBrief && answered < timeout)
+            } catch let error where !(error is CancellationError) {
+                let cause = CommandFailure.lines(of: error).joined(separator: "; ")
+                reason = "the API does not say whether the other machines can spare it: \(cause)"
+                mayWait = elapsed() - answered < patience
             }
-            return try await OperatorTurn(of: cluster, through: api, in: repository, world)?
-                .take(for: .deletion, on: machine.name, at: machine.address)
-        } catch let error where !(error is CancellationError) {
-            guard cluster.maintenance?.reboots == nil else {
+            guard mayWait else {
                 throw CommandFailure(
-                    "the API does not say whether another machine reboots",
-                    remedy: "try again, or add --cloudonly"
+                    "machine \(machine.name) is not deleted, because \(reason)",
+                    remedy: "wait until that is over, or add --cloudonly"
                 )
             }
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
-            if cluster.etcd.etcdMembers.count >= 3 { note("warning: \(machine.name) cannot take the turn: \(reason)") }
-            return nil
+            if exchange(&said, with: reason) != reason { note("waiting: \(reason)") }
+            try await world.clock.sleep(for: .seconds(2))
         }
+    }
+
+    private static func obstacle(
+        to machine: CloudInventory.Machine,
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws -> Obstacle? {
+        let api = try await world.kubeAPI(of: cluster, in: repository)
+        // A worker's reboot takes no turn, and its drain needs the API.
+        let nodes = cluster.maintenance?.reboots == nil ? [] : try await api.get("/api/v1/nodes")["items"]?.array
+        if let other = nodes?.first(where: { $0.objectName != machine.name && RebootCordon(of: $0) != nil }) {
+            return .rebooting(other.objectName)
+        }
+        return try await OperatorTurn(of: cluster, through: api, in: repository, world)?
+            .take(for: .deletion, on: machine.name, at: machine.address)
     }
 }

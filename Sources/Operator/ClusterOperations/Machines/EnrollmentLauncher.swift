@@ -8,6 +8,7 @@ import StateStore
 struct EnrollmentLauncher: Launcher {
     let namesMachines = false
     let providesMachines = false
+    let deletesDisks = false
     let entersMachines = true
     let defaultSurge = 0
     let comeback = "a machine with its data is enrolled"
@@ -22,7 +23,7 @@ struct EnrollmentLauncher: Launcher {
     func requireReplaceable(_ machine: String, of cluster: String, reason: String) throws {
         throw CommandFailure(
             "\(machine) has to be replaced (\(reason)), which only you can do on bare metal",
-            remedy: "drain it; then kopslite delete instance \(machine) --name \(cluster) --yes; then run nodeup"
+            remedy: "drain it; then kopslite delete instance \(machine) --name \(cluster); then run nodeup"
                 + " reset on it, and enroll it again"
         )
     }
@@ -38,7 +39,7 @@ struct EnrollmentLauncher: Launcher {
     /// Kubernetes cannot revoke a certificate, so a deleted machine that still runs can register again.
     func problem(ofNodeWithoutMachine node: String, of cluster: String) -> String? {
         "node \"\(node)\" is not an enrolled machine; run nodeup reset on it, or if you cannot, rotate"
-            + " kubernetes-ca and node-reader; then kopslite delete instance \(node) --name \(cluster) --yes"
+            + " kubernetes-ca and node-reader; then kopslite delete instance \(node) --name \(cluster)"
     }
 
     func remedy(forLostAddressesOf cluster: String) -> String? {

@@ -13,6 +13,8 @@ protocol Launcher: Sendable {
     var namesMachines: Bool { get }
     /// Whether a machine that is missing gets launched, without an operator who provides it.
     var providesMachines: Bool { get }
+    /// Whether a machine's disks, and so its local volumes, go when it is deleted.
+    var deletesDisks: Bool { get }
     /// Whether a group launches a machine's successor by itself, and deletes its machines when it shrinks.
     var launchesSuccessors: Bool { get }
     /// Whether kopslite can run a command on a machine; if not, a machine that needs one is replaced.
@@ -76,6 +78,7 @@ protocol Launcher: Sendable {
 extension Launcher {
     var namesMachines: Bool { true }
     var providesMachines: Bool { true }
+    var deletesDisks: Bool { true }
     var launchesSuccessors: Bool { false }
 
     func launch(

@@ -97,7 +97,7 @@ package struct MachineDeletion {
             guard isDeclared else {
                 throw CommandFailure(
                     "machine \(machine) is no longer declared, but still runs member \(member.name) of etcd \(name)",
-                    remedy: "to remove the member, then the machine: kopslite update cluster \(cluster) --yes"
+                    remedy: "to remove the member, then the machine: kopslite update cluster \(cluster)"
                 )
             }
             if let objection = etcdState.objection(toLosing: machine) { throw objection }

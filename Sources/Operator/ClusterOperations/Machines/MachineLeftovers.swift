@@ -52,7 +52,7 @@ struct MachineLeftovers: Sendable {
         }
         return left.map { machine in
             "node/\(machine) was not deleted, because the API server does not answer: \(reason); once it does: kopslite"
-                + " delete instance \(machine) --name \(clusterName) --yes"
+                + " delete instance \(machine) --name \(clusterName)"
         }
     }
 

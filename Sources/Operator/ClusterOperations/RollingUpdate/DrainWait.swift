@@ -4,7 +4,7 @@ import Eviction
 import FoundationEssentials
 import NodeAPI
 
-/// Empties nodes outside of a rolling update.
+/// Empties the nodes of machines that are to be deleted outside of a rolling update.
 struct DrainWait {
     enum Outcome {
         case drained
@@ -16,9 +16,8 @@ struct DrainWait {
     let kubeAPI: () async throws -> any KubernetesAPI
     let world: any World
     let policy: DrainPolicy
-    var limit = RolloutOptions().drainTimeout
-    /// Whether nodes that could not be drained are put back into service.
-    var takesBack = true
+    /// How long pods may take to leave.
+    let limit: Duration
     /// How long the API server may take to answer at all.
     private static let patience = Duration.seconds(30)
     private static let interval = Duration.seconds(1)
@@ -36,7 +35,7 @@ struct DrainWait {
                 let connected =
                     if let drain { drain } else { NodeDrain(api: try await kubeAPI(), now: now, policy: policy) }
                 drain = connected
-                let state = try await connected.empty(machines)
+                let state = try await connected.empty(machines, deleting: Set(machines))
                 if case .done(let warnings) = state {
                     for warning in warnings { progress("warning: \(warning)") }
                     return .drained
@@ -57,11 +56,15 @@ struct DrainWait {
             }
             try await world.clock.sleep(for: Self.interval)
         } while elapsed() < deadline
-        for machine in machines where takesBack {
+        return .blocked("\(names) could not be drained within \(limit.components.seconds) s: \(said)")
+    }
+
+    /// Puts nodes back into service.
+    func takeBack(_ machines: [String], progress: (String) -> Void) async {
+        for machine in machines {
             do { try await NodeDrain(api: kubeAPI()).uncordon(machine) } catch {
                 progress(NodeDrain.stillCordoned(machine, after: error))
             }
         }
-        return .blocked("\(names) could not be drained within \(limit.components.seconds) s: \(said)")
     }
 }

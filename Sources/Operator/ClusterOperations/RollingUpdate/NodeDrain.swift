@@ -76,9 +76,16 @@ struct NodeDrain {
     func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
 
     /// Takes the next step of the drain of some nodes.
-    func empty(_ names: [String]) async throws -> Drain.State {
+    ///
+    /// A node that is to be deleted and is not ready serves nobody, so no budget keeps its pods.
+    func empty(_ names: [String], deleting doomed: Set<String>) async throws -> Drain.State {
         let state = try await drain.advance(names)
         guard case .blocked = state else { return state }
+        var working = names
+        for name in names where doomed.contains(name) {
+            if try await node(name)?.isReady == false { working.removeAll { $0 == name } }
+        }
+        guard working == names else { return try await empty(working, deleting: []) }
         for pod in try await eviction.strandedDNS(on: names, among: { try await Array(nodes().values) }) {
             try await api.delete(pod)
         }

@@ -55,12 +55,19 @@ public struct RollingUpdate: Sendable {
             {}
         }
         var plan = try planner.plan()
-        plan.volumeLoss = await volumeLoss(on: plan.doomed)
+        try await plan.submit(to: deletionGuard(for: plan.doomed, among: launched))
         return plan
     }
 
-    func volumeLoss(on machines: [String]) async -> VolumeLoss {
-        await VolumeLoss(on: machines, of: cluster, isCloudOnly: options.isCloudOnly, in: repository, world)
+    func deletionGuard(for names: [String], among launched: [CloudInventory.Machine]) -> DeletionGuard {
+        DeletionGuard(
+            of: launched.filter { names.contains($0.name) },
+            in: cluster,
+            isCloudOnly: options.isCloudOnly,
+            command: options.preview(for: cluster.name),
+            repository,
+            world
+        )
     }
 
     /// Carries out a plan; if an earlier update is not finished, what is left of it is planned again.
@@ -71,6 +78,9 @@ public struct RollingUpdate: Sendable {
     public func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
         try await requireSuccessors(in: plan)
         try await refuseWorkersAhead(in: plan)
+        // An unfinished update may have to bring the API back, and a reconciliation has asked before it published.
+        let isFresh = plan.unfinished == nil && !options.resizes
+        try await plan.deletionGuard?.require(awaitingAPI: isFresh, progress: observer.progress)
         let outcome = try await leased(observer) { try await $0.run(plan) }
         guard outcome == .completed, !options.isForced, let rest = try await latecomers(after: plan) else {
             return outcome
@@ -117,7 +127,6 @@ public struct RollingUpdate: Sendable {
         for machine in plan.groups.flatMap(\.outdated) where machine.cost == .replace {
             try cluster.launcher.requireReplaceable(machine.name, of: cluster.name, reason: machine.reason)
         }
-        try plan.volumeLoss.refuse()
         try await published.refuseOutdatedGroups(in: plan)
         try await published.prepareSuccessors(in: plan)
     }
@@ -184,7 +193,7 @@ public struct RollingUpdate: Sendable {
             if (error as? RolloutWatch.Timeout)?.isUnanswered == true {
                 advice = [
                     advice[0],
-                    "to repair the control plane without draining: \(command) --cloudonly --instance-group-roles control-plane --yes",
+                    "to repair the control plane without draining: \(command) --cloudonly --instance-group-roles control-plane",
                 ]
             }
             throw CommandFailure(reasons: Array(lines.prefix(1)), details: lines.dropFirst() + advice)

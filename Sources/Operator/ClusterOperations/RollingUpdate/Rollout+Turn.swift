@@ -82,9 +82,11 @@ extension Rollout {
         guard !update.options.isCloudOnly else { return .sequence([]) }
         let names = machines.joined(separator: ", ")
         var state = Drain.State.done(warnings: [])
+        var running = machines
         let evicting = { [self] () -> RolloutStep in
-            watch.wait("\(names) could not be drained", within: update.options.drainTimeout) { (drain: NodeDrain) in
-                state = try await drain.empty(machines)
+            watch.wait("\(names) could not be drained", within: update.options.drainTimeout) {
+                [self] (drain: NodeDrain) in
+                state = try await drain.empty(running, deleting: watch.doomed)
                 guard case .blocked(let reason) = state else { return nil }
                 return reason
             }
@@ -106,12 +108,16 @@ extension Rollout {
             return state.reason
         }
         let volumes = RolloutStep.action { [self] in
-            do { try await refuseVolumeLoss(on: machines.filter(watch.doomed.contains), isFinal: true) } catch {
+            do { try await requireDeletable(machines.filter(watch.doomed.contains), awaitingAPI: true) } catch {
                 await takeBackDrain(of: machines)
                 throw error
             }
         }
-        let announcement = RolloutStep.action { [self] in observer.progress("draining \(names)") }
+        let announcement = RolloutStep.action { [self] in
+            let stopped = watch.launched.filter(\.isStopped).map(\.name)
+            running.removeAll(where: stopped.contains)
+            observer.progress("draining \(names)")
+        }
         return .sequence([watch.untilBalancersHaveSettled(), announcement, guarded, volumes])
     }
 
@@ -154,14 +160,13 @@ extension Rollout {
             )
         }
         try await watch.refuseFailures()
-        try await refuseVolumeLoss(on: machines.filter { $0.cost == .replace }.map(\.name))
+        try await requireDeletable(machines.filter { $0.cost == .replace }.map(\.name), awaitingAPI: false)
     }
 
     /// Volumes may have been made since the plan.
-    func refuseVolumeLoss(on machines: [String], isFinal: Bool = false) async throws {
-        if update.cluster.hasLocalPathProvisioner {
-            try await update.volumeLoss(on: machines).refuse(alsoInDoubt: isFinal)
-        }
+    private func requireDeletable(_ machines: [String], awaitingAPI: Bool) async throws {
+        try await update.deletionGuard(for: machines, among: watch.launched)
+            .require(awaitingAPI: awaitingAPI, progress: observer.progress)
     }
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {

@@ -198,8 +198,10 @@ final class Rollout {
     private func retire(_ machines: [String]) async throws {
         guard !machines.isEmpty else { return }
         try await lease.change { $0.leaving = machines }
+        // An abort deletes successors that no plan has doomed.
+        watch.doomed.formUnion(machines)
+        _ = try await watch.machines()
         try await watch.complete(drain(machines))
-
         try await remove(machines)
     }
 

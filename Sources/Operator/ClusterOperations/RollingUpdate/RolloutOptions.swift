@@ -33,13 +33,17 @@ public struct RolloutOptions: Sendable {
     public init() {}
 
     /// The command that updates the same machines in the same way.
-    package func command(for cluster: String) -> String {
-        if resizes { return "kopslite reconcile cluster \(cluster) --yes" }
+    package func command(for cluster: String) -> String { words(for: cluster, confirming: ["--yes"]) }
+
+    /// The command that shows what that one would do.
+    func preview(for cluster: String) -> String { words(for: cluster, confirming: []) }
+
+    private func words(for cluster: String, confirming: [String]) -> String {
         let filters = ["--instance-group": groups, "--instance-group-roles": roles.map(\.rawValue)]
             .filter { !$1.isEmpty }.map { "\($0) \($1.joined(separator: ","))" }.sorted()
         let flags = (isCloudOnly ? ["--cloudonly"] : []) + (reboots ? ["--reboot"] : [])
-        return (["kopslite rolling-update cluster \(cluster) --yes"] + filters + flags)
-            .joined(separator: " ")
+        let command = "kopslite \(resizes ? "reconcile" : "rolling-update") cluster \(cluster)"
+        return ([command] + confirming + filters + flags).joined(separator: " ")
     }
 
     /// The groups to update, control planes first.

@@ -97,12 +97,19 @@ public struct RolloutPlan: Sendable {
     public let groups: [Group]
     /// What became of an earlier rolling update that this one finishes; `nil` if there is none.
     public let unfinished: String?
-    package internal(set) var volumeLoss = VolumeLoss()
+    /// The rule for the machines that it deletes, and what that has found when the plan was made.
+    private(set) var deletionGuard: DeletionGuard?
+    package private(set) var deletionWarnings: [String] = []
     package internal(set) var warnings: [String] = []
 
     /// The machines whose disks are lost.
     var doomed: [String] {
         groups.flatMap { $0.machines.filter { $0.cost == .replace }.map(\.name) + $0.surplus + $0.spares }
+    }
+
+    mutating func submit(to rule: DeletionGuard) async throws {
+        deletionWarnings = try await rule.warnings()
+        deletionGuard = rule
     }
 
     /// Whether there is nothing to do.

@@ -45,6 +45,8 @@ final class RolloutWatch {
 
     /// The published specs, with the machines that groups had launched at the last look.
     private(set) var cluster: ResolvedCluster
+    /// The machines at the last look.
+    private(set) var launched: [CloudInventory.Machine] = []
     var generation: Int { update.published.target.generation }
 
     init(_ update: RollingUpdate, lease: RolloutLease, observer: any RolloutObserver) {
@@ -60,7 +62,10 @@ final class RolloutWatch {
         return machines
     }
 
-    func notice(_ machines: [CloudInventory.Machine]) { cluster = cluster.naming(machines) }
+    func notice(_ machines: [CloudInventory.Machine]) {
+        launched = machines
+        cluster = cluster.naming(machines)
+    }
 
     /// Advances a step until it is done.
     func complete(_ step: RolloutStep) async throws {
@@ -204,7 +209,7 @@ final class RolloutWatch {
             ],
             details: [
                 "if a change is at fault, " + (undo ?? "revert to an earlier generation: kopslite log \(cluster.name)"),
-                "if only that machine is at fault: kopslite delete instance \(report.instance) --name \(cluster.name) --yes",
+                "if only that machine is at fault: kopslite delete instance \(report.instance) --name \(cluster.name)",
             ]
         )
     }

@@ -67,7 +67,9 @@ package struct AccountReview {
     private func survey(at stage: AccountSurvey.Stage) async -> AccountSurvey {
         guard let cloud = try? world.cloud(for: request) as? any AccountSurveying else { return AccountSurvey() }
         let isShared = await request.repository.keyringPlace(of: request.cluster.name).belongsInSecretManager()
-        return await cloud.survey(for: request.cluster, at: stage, sharesKeyring: isShared)
+        let isNew = stage != .existing && !request.isOfTakeover
+        let cluster = isNew ? request.cluster.keeping(.ofNewCluster(in: request.cluster.facts)) : request.cluster
+        return await cloud.survey(for: cluster, at: stage, sharesKeyring: isShared)
     }
 
     private func lines(of survey: AccountSurvey) -> [String] {

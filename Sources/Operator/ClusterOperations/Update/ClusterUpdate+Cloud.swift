@@ -57,7 +57,8 @@ extension ClusterUpdate {
             )
             .run(removal.departures)
         }
-        if !removal.drained.isEmpty { try await drain(removal.drained, progress: progress) }
+        let drained = drainedFirst(in: removal)
+        try await plan.deletionGuard.drain(removal.drained.filter { !drained.contains($0) }, progress: progress)
         for machine in removal.retired {
             progress("delete machine \(machine)")
             try await launcher.withdraw(.retire(machine), of: cluster.name, in: cloud)
@@ -77,24 +78,12 @@ extension ClusterUpdate {
         }
     }
 
-    /// Where API servers share no address, drains control planes before the generation without their etcd members is published.
+    /// Where API servers share no address, control planes are drained before the generation without their etcd members
+    /// is published.
     ///
     /// Their kubelets know only their own API servers, which end with those members.
-    func drainDeparting(_ removal: MachineRemoval, progress: (String) -> Void) async throws {
-        let machines = removal.drained.filter(removal.controlPlanes.contains)
-        guard cluster.facts.apiAddress == .perMachine, !removal.departures.isEmpty, !machines.isEmpty else { return }
-        try await drain(machines, progress: progress)
-    }
-
-    /// Empties nodes, unless Kubernetes does not answer: machines can be deleted from a cluster that is down.
-    private func drain(_ machines: [String], progress: (String) -> Void) async throws {
-        guard !request.skipsDrain else { return }
-        let wait = DrainWait(kubeAPI: kubeAPI, world: world, policy: cluster.drainPolicy)
-        switch try await wait.run(machines, progress: progress) {
-        case .drained: break
-        case .unanswered(let message): progress(message)
-        case .blocked(let message):
-            throw CommandFailure(message, remedy: "\(NodeDrain.remedy); then \(commands.resume)")
-        }
+    func drainedFirst(in removal: MachineRemoval) -> [String] {
+        guard cluster.facts.apiAddress == .perMachine, !removal.departures.isEmpty else { return [] }
+        return removal.drained.filter(removal.controlPlanes.contains)
     }
 }

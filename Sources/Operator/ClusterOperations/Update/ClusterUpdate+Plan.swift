@@ -42,11 +42,26 @@ extension ClusterUpdate {
             survey.images = try await (cloud as? any ImageInspecting)?.imageArchitectures(of: cluster) ?? [:]
         }
         let aliases = try await LaunchAliases.of(stored.standing.generation, for: cluster, in: repository)
-        let update = knowing(survey.surveyed.foundArchitectures, aliases)
-        let checked = try await update.checkSources(beside: stored)
+        let known = knowing(survey.surveyed.foundArchitectures, aliases)
+        let checked = try await known.checkSources(beside: stored)
+        let update = known.keeping(
+            try await defaults(over: inForce, at: stored.standing),
+            formerControlPlanes: try await FormerControlPlanes(of: cluster, in: store).groups(over: inForce)
+        )
         let location = await found?.location()
         let addons = try await resolveAddons(over: stored.standing, account: location?.account, beside: found)
         return try await update.including(addons).plan(checked, over: inForce, beside: stored, found, at: location)
+    }
+
+    /// A revert brings back the defaults of its generation, but only `false` ends the encryption of Secrets.
+    private func defaults(
+        over inForce: CurrentConfiguration?,
+        at standing: GenerationHealth
+    ) async throws -> PublishedDefaults {
+        let current = try await DefaultsReader(of: cluster, over: inForce).defaults(in: standing.generation)
+        guard var past = request.past?.defaults else { return current }
+        if current.encryptsSecrets == true { past.encryptsSecrets = true }
+        return past
     }
 
     private func plan(
@@ -69,7 +84,9 @@ extension ClusterUpdate {
         )
         var changes = try await storeChanges(publishing: desired.objects, checked, beside: stored)
 
-        let removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
+        var removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
+        removal.candidates += try await stranded(among: launched)
+        if request.isUrgent { removal = MachineRemoval(spared: removal.endangered) }
         try await refuseEncryptionBesideOlderMachines()
         var addresses = cluster.recordedAddresses ?? [:]
         for machine in launched { addresses[machine.name] = machine.address }
@@ -78,19 +95,21 @@ extension ClusterUpdate {
             over: stored.standing.generation,
             isRunning: !stored.board.reports.isEmpty
         )
-        let loss = await VolumeLoss(
-            on: Set(removal.machines + removal.parking.machines).sorted(),
-            of: cluster,
-            isCloudOnly: request.skipsDrain,
-            in: repository,
-            world
+        let rule = deletionGuard(
+            for: removal,
+            among: launched,
+            hasTerminationHandler: inForce?.nodes.values.contains { $0.controlPlane?.terminationQueue != nil } == true
+                && cluster.rules.noticeQueue(of: cluster.cluster) != nil
         )
         try OlderMachineCheck(cluster: cluster, board: stored.board).run(publishing: desired.objects, over: inForce)
         changes += try await rollbackChanges(publishing: desired.objects, checked, beside: stored)
 
         desired.cloud.launch = try await launch(of: desired.cloud.machines, after: changes, removal, checked, stored)
-        changes += try await found?.plan(desired.cloud) ?? []
-        changes += try await addressChanges(of: launched)
+        // Any change of a group would also give it its new size.
+        if removal.spared.isEmpty {
+            changes += try await found?.plan(desired.cloud) ?? []
+            changes += try await addressChanges(of: launched)
+        }
         return UpdatePlan(
             changes: changes,
             acceptedDigests: checked.acceptedDigests,
@@ -101,12 +120,15 @@ extension ClusterUpdate {
             lock: checked.lock,
             architectures: cluster.foundArchitectures,
             launchAliases: cluster.launchAliases,
+            defaults: cluster.defaults,
+            formerControlPlaneGroups: cluster.formerControlPlaneGroups,
             standing: stored.standing,
             board: stored.board,
             view: repository,
             desired: desired,
             removal: removal,
-            volumeLoss: loss,
+            deletionGuard: rule,
+            deletionWarnings: try await rule.warnings(),
             found: found,
             location: location,
             scope: request.scope

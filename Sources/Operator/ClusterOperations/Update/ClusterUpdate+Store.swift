@@ -28,6 +28,13 @@ extension ClusterUpdate {
         if request.isUrgent, !request.isPreview {
             lines += UrgentPublication(cluster: cluster, board: plan.board).warnings
         }
+        if !plan.removal.spared.isEmpty {
+            lines.append(
+                "\(Urgency.option) deletes no machine, so it only publishes, and leaves the cloud as it is with"
+                    + " \(TrafficCheck.listing(plan.removal.spared)); afterwards, run kopslite update cluster \(cluster.name)"
+            )
+        }
+        lines += cluster.rules.warnings(about: cluster.keeping(plan.defaults))
         lines += plan.lock.imageWarnings + cluster.schedulingOffer
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
         if let exposure = await repository.keyringExposure(of: cluster.cluster, cluster.groups + cluster.bastions) {

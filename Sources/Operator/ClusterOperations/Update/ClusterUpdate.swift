@@ -62,6 +62,7 @@ public struct ClusterUpdate: Sendable {
             plan.architectures,
             plan.launchAliases
         )
+        .keeping(plan.defaults, formerControlPlanes: plan.formerControlPlaneGroups)
         .carryOut(plan, progress: progress)
         if plan.changes.contains(.endOfTakeover) { try await repository.finishTakeover(of: cluster.name) }
         return generation
@@ -96,11 +97,18 @@ public struct ClusterUpdate: Sendable {
         return update
     }
 
+    /// This update with what earlier generations have decided.
+    func keeping(_ defaults: PublishedDefaults, formerControlPlanes groups: [String]) -> ClusterUpdate {
+        var update = self
+        update.request.cluster = cluster.keeping(defaults)
+        update.request.cluster.formerControlPlaneGroups = groups
+        return update
+    }
+
     private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
-        try plan.volumeLoss.refuse()
-        for line in plan.volumeLoss.warnings { progress("warning: \(line)") }
+        for line in try await plan.deletionGuard.require(progress: progress) { progress("warning: \(line)") }
         try await plan.removal.parking.backUp(cluster.name, beside: plan.board, in: store, world, progress: progress)
-        try await drainDeparting(plan.removal, progress: progress)
+        try await plan.deletionGuard.drain(drainedFirst(in: plan.removal), progress: progress)
         try await confirmStore()
         if let edit = request.edit {
             try await edit.changes.apply(in: plan.view.store)
@@ -143,7 +151,7 @@ public struct ClusterUpdate: Sendable {
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.notes.joined())") }
         let head = published ?? plan.standing.place.number
         let bell = Doorbell(generation: head, machines: machineCount)
-        if request.leavesMachines {
+        if request.leavesMachines || !plan.removal.spared.isEmpty {
             await doorbell?.ring(bell)
             return head
         }

@@ -166,6 +166,9 @@ struct GenerationRenderer {
                 config.files = (config.files ?? []) + [NodeFile(path: path, mode: 0o644, contents: Data(text.utf8))]
             }
             if !needs.mounts.isEmpty { config.mounts = needs.mounts.merging(config.mounts ?? [:]) { $1 } }
+            if !needs.privateDirectories.isEmpty {
+                config.privateDirectories = (config.privateDirectories ?? []) + needs.privateDirectories
+            }
             if !needs.chains.isEmpty { config.addonChains = (config.addonChains ?? []) + needs.chains }
         }
         let digests = addons.digests(rolling: config.role)
@@ -193,6 +196,7 @@ struct GenerationRenderer {
         controlPlane.resources = cluster.cluster.spec.podResources
         if cluster.cluster.spec.omitsKubeProxy { controlPlane.omitsKubeProxy = true }
         controlPlane.terminationQueue = cluster.rules.noticeQueue(of: cluster.cluster)
+        if cluster.defaults.pinsLocalClaims { controlPlane.pinsLocalClaims = true }
         let termination = cluster.rules.terminationSettings(of: cluster.cluster)
         if termination != TerminationSettings() { controlPlane.termination = termination }
         let variables = cluster.components(of: group).map { ($0.rawValue, $1.variables) }.filter { !$1.isEmpty }

@@ -74,7 +74,7 @@ package enum GroupDeletion {
         guard !Parking(of: cluster, among: launched).controlPlanes.isEmpty else { return }
         throw CommandFailure(
             "deleting a group would also park \(cluster.name), because its control planes have been given the size 0",
-            remedy: "restore their sizes, or park it first: kopslite update cluster \(cluster.name) --yes"
+            remedy: "restore their sizes, or park it first: kopslite update cluster \(cluster.name)"
         )
     }
 

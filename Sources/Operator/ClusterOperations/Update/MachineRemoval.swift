@@ -3,6 +3,7 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
+import Core
 import EtcdRecords
 import FoundationEssentials
 import StateStore
@@ -21,6 +22,13 @@ package struct MachineRemoval: Sendable, Equatable {
     /// The running machines among them that this update drains.
     var drained: [String] = []
     var parking = Parking()
+    /// The machines of groups among which the cloud chooses those that go, once this update has taken effect.
+    var candidates: [String] = []
+    /// The machines that an urgent update leaves, and with them the whole cloud.
+    package var spared: [String] = []
+
+    /// Every machine that may be gone afterwards, sorted.
+    var endangered: [String] { Set(machines + parking.machines + candidates).sorted() }
 
     /// The machines to keep until their members and pods have left.
     var retained: Set<String> { Set(drained + retired).union(departures.isEmpty ? [] : controlPlanes) }
@@ -88,7 +96,7 @@ extension ClusterUpdate {
             details: [
                 "if the store has lost it, restore \(store.url)/\(name) from a backup; if the machines belong to"
                     + " another store, pass that with --state URL",
-                "only if the cluster is really gone: kopslite delete cluster \(name) --yes, which deletes its machines"
+                "only if the cluster is really gone: kopslite delete cluster \(name), which deletes its machines"
                     + " and volumes as well; then create it again",
             ]
         )
@@ -103,13 +111,14 @@ extension ClusterUpdate {
         UpdateCommands(
             clusterName: cluster.name,
             leavesMachines: request.leavesMachines,
+            template: request.cloudTarget?.options ?? "",
             past: request.past?.number,
             deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
             overrides: [
                 "--accept-new-digests": request.acceptsNewDigests,
                 "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
                 Urgency.option: request.isUrgent, "--skip-preflight": request.skipsPreflight,
-                "--allow-removed-settings": request.allowsRemovedSettings,
+                "--allow-removed-settings": request.allowsRemovedSettings, "--cloudonly": request.isCloudOnly,
             ].filter(\.value).keys.sorted() + (request.expectedDigests.map { ["--expect-digests \($0)"] } ?? []),
             rehearsed: request.rehearsed
         )
@@ -176,7 +185,9 @@ extension ClusterUpdate {
         var surplus = launched.filter {
             cluster.launcher.namesMachines ? !declared.contains($0.name) : !groups.contains($0.instanceGroup)
         }
-        let excess = try await excess(among: launched)
+        let crowded = try await crowdedGroups(among: launched)
+        // A template takes effect later, and the cloud then chooses.
+        let excess = request.cloudTarget == nil ? crowded.flatMap { $0.members.prefix($0.excess) } : []
         surplus += excess
         let deleted = try await LossCheck(in: repository)
             .deletedControlPlanes(besides: cluster.groups, in: inForce, of: cluster.name)
@@ -188,13 +199,14 @@ extension ClusterUpdate {
             controlPlanes: Set(surplus.filter { $0.role == .controlPlane }.map(\.name)),
             retired: excess.map(\.name)
         )
+        if request.cloudTarget != nil { removal.candidates = crowded.flatMap(\.members).map(\.name) }
         removal.parking = Parking(of: cluster, among: launched)
         try await Parking.refuseMemberChanges(of: cluster, from: records, inForce, in: store)
         // Pods have nowhere to go, and no quorum is needed.
         guard !cluster.isParked else { return removal }
         let parked = cluster.parkedGroups
         if cloud is any MachineDeleting {
-            removal.drained = surplus.filter { $0.state == "running" && ($0.role != .node || !request.defersWorkers) }
+            removal.drained = surplus.filter { !$0.isStopped && ($0.role != .node || !request.defersWorkers) }
                 .map(\.name).sorted()
         }
         for etcd in cluster.cluster.spec.etcdClusters {
@@ -229,19 +241,58 @@ extension ClusterUpdate {
         return removal
     }
 
-    /// The oldest machines of groups that exceed their new maximum, which the cloud would otherwise choose itself.
-    private func excess(among launched: [CloudInventory.Machine]) async throws -> [CloudInventory.Machine] {
+    /// The groups that exceed their new maximum, each with its machines, of which the oldest come first.
+    private func crowdedGroups(
+        among launched: [CloudInventory.Machine]
+    ) async throws -> [(members: [CloudInventory.Machine], excess: Int)] {
         let crowded = cluster.groups.filter { group in
             group.spec.cloudSettings.flag("instanceProtection") != true
                 && launched.count { $0.instanceGroup == group.metadata.name } > group.spec.maxSize ?? .max
         }
-        guard request.cloudTarget == nil, !crowded.isEmpty else { return [] }
+        guard !crowded.isEmpty else { return [] }
         let found = try await cluster.launcher.groups(of: cluster.name, in: cloud)
-        return crowded.flatMap { group in
+        return crowded.compactMap { group in
             let members = found.members(of: group.metadata.name)
+                .sorted { ($0.launched ?? .distantPast, $0.name) < ($1.launched ?? .distantPast, $1.name) }
             let size = min(members.count, found.capacities[group.metadata.name] ?? 0)
-            return members.sorted { ($0.launched ?? .distantPast, $0.name) < ($1.launched ?? .distantPast, $1.name) }
-                .prefix(max(0, size - (group.spec.maxSize ?? size)))
+            let excess = size - (group.spec.maxSize ?? size)
+            return excess > 0 ? (members, excess) : nil
         }
+    }
+
+    /// The machines in zones that this update takes from their groups, which the cloud may then replace by itself.
+    func stranded(among launched: [CloudInventory.Machine]) async throws -> [String] {
+        func isOutsideItsZones(_ machine: CloudInventory.Machine) -> Bool {
+            guard let group = cluster.groups.first(where: { $0.metadata.name == machine.instanceGroup }) else {
+                return false
+            }
+            return !cluster.cluster.spec.subnets(of: group).contains { $0.covers(zone: machine.zone) }
+        }
+        guard launched.contains(where: isOutsideItsZones) else { return [] }
+        // The cloud's groups tell, since a spec may have been published without them.
+        return try await cluster.launcher.groups(of: cluster.name, in: cloud).machines
+            .filter { isOutsideItsZones($0) && !$0.isOutsideItsGroup && !$0.isDetached }.map(\.name)
+    }
+
+    /// The rule for the machines that a removal endangers.
+    func deletionGuard(
+        for removal: MachineRemoval,
+        among launched: [CloudInventory.Machine],
+        hasTerminationHandler: Bool
+    ) -> DeletionGuard {
+        let endangered = Set(removal.endangered)
+        var rule = DeletionGuard(
+            of: launched.filter { endangered.contains($0.name) },
+            in: cluster,
+            isCloudOnly: request.isCloudOnly,
+            command: commands.preview,
+            repository,
+            world
+        )
+        // The handler drains, but saves no volume.
+        if request.reliesOnTerminationHandler, hasTerminationHandler, !cluster.hasLocalPathProvisioner {
+            rule.drainedByCloud = Set(removal.retired + removal.candidates)
+        }
+        return rule
     }
 }

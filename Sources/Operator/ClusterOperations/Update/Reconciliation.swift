@@ -22,18 +22,23 @@ public struct Reconciliation {
         // The digest covers the rolling update, which is planned last.
         let expected = request.expectedPlan
         request.expectedPlan = nil
+        request.isCloudOnly = request.isCloudOnly || options.isCloudOnly
         self.options = options
+        self.options.isCloudOnly = request.isCloudOnly
         self.options.resizes = true
         update = try ClusterUpdate(request, in: world)
         var planned = try await update.plan()
         var rollout = try await update.rollout(after: planned, options: self.options)
-        rollout.volumeLoss = await VolumeLoss(
-            on: rollout.doomed,
-            of: update.cluster,
-            isCloudOnly: options.isCloudOnly,
-            in: update.repository,
+        let doomed = Set(rollout.doomed)
+        let rule = DeletionGuard(
+            of: planned.launched.filter { doomed.contains($0.name) },
+            in: update.cluster,
+            isCloudOnly: request.isCloudOnly,
+            command: self.options.preview(for: update.cluster.name),
+            update.repository,
             world
         )
+        try await rollout.submit(to: rule)
         self.rollout = rollout
         planned.rollout = rollout
         changes = planned
@@ -53,7 +58,7 @@ public struct Reconciliation {
     ) async throws -> RollingUpdate.Outcome {
         let (name, repository, world) = (update.cluster.name, update.repository, update.world)
         try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
-        try rollout.volumeLoss.refuse()
+        try await rollout.deletionGuard?.require(awaitingAPI: rollout.unfinished == nil, progress: progress)
         var update = update
         // The rolling update rings once it has held back the machines that it takes in its own order.
         update.ringsDoorbell = rollout.isEmpty || options.isCloudOnly
@@ -62,7 +67,7 @@ public struct Reconciliation {
         guard !update.cluster.isParked else { return .completed }
         let rolling = try await RollingUpdate(of: name, options: options, in: repository, world)
         let outcome = try await rolling.run(rolling.plan(), observer: observer)
-        guard outcome == .completed else { return outcome }
+        guard outcome == .completed, !options.isCloudOnly else { return outcome }
         let report = try await ValidationReport.validating(
             repository.withHosts(rolling.cluster),
             in: repository,

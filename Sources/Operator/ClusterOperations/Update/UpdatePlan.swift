@@ -21,6 +21,8 @@ public struct UpdatePlan {
     /// The architectures that they are for, by instance group.
     let architectures: [String: [Architecture]]
     let launchAliases: [String: [String: String]]
+    let defaults: PublishedDefaults
+    let formerControlPlaneGroups: [String]
     /// What the next generation replaces; if somebody else has replaced it since, nothing is published.
     let standing: GenerationHealth
     /// The machines' reports when the plan was made.
@@ -30,7 +32,9 @@ public struct UpdatePlan {
     /// The objects for nodes and the resources in the cloud, as far as they do not depend on missing keys.
     package let desired: (objects: [String: [UInt8]], cloud: DesiredCloud)
     package let removal: MachineRemoval
-    let volumeLoss: VolumeLoss
+    let deletionGuard: DeletionGuard
+    /// What that rule has found when the plan was made.
+    let deletionWarnings: [String]
     /// What the cloud had; `nil` if the request leaves it alone.
     package let found: (any CloudSnapshot)?
     /// The account and region that the changes are for; `nil` if the cloud has none.
@@ -60,7 +64,7 @@ public struct UpdatePlan {
             return lines.isEmpty ? nil : ([title] + lines).joined(separator: "\n")
         }
         let steps =
-            removal.order.enumerated().map { "  \($0 + 1). \($1)" } + volumeLoss.warnings.map { "  warning: \($0)" }
+            removal.order.enumerated().map { "  \($0 + 1). \($1)" } + deletionWarnings.map { "  warning: \($0)" }
         return (sections + (steps.isEmpty ? [] : [(["In this order:"] + steps).joined(separator: "\n")]))
             .joined(separator: "\n\n")
     }

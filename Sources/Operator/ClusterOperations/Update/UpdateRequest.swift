@@ -23,8 +23,10 @@ public struct UpdateRequest: Sendable {
     package var withholdsFreeText = false
     /// Whether it is a step of a takeover from kops, during whose switch no other update may run.
     package var isOfTakeover = false
-    /// Whether machines are deleted without being drained.
-    package var skipsDrain = false
+    /// Whether machines are deleted without a drain or a look at their local volumes.
+    public var isCloudOnly = false
+    /// Whether a group may shrink while the API does not answer, if the termination handler drains it, as with kops.
+    package var reliesOnTerminationHandler = false
     /// Whether the plan is only shown, which takes no permission to carry it out.
     package var isPreview = false
     /// Whether adding and removing workers is left to a ``RollingUpdate``, which does so after the control plane.

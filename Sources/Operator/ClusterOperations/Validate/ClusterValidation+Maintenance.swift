@@ -32,7 +32,7 @@ extension ClusterValidation {
             let next =
                 cluster.launcher.providesMachines
                 ? "kopslite update cluster \(cluster.name) --yes" : Enrollment.command(for: group, of: cluster.name)
-            let commands = "kopslite delete instance \(name) --name \(cluster.name) --yes, and then \(next)"
+            let commands = "kopslite delete instance \(name) --name \(cluster.name), and then \(next)"
             return .init(
                 kind: "Repair",
                 name: name,

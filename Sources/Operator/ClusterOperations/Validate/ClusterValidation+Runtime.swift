@@ -19,7 +19,7 @@ extension ClusterValidation {
                 kind: "Pod",
                 name: "\(namespace)/\(name)",
                 message: "pod \"\(name)\" still runs in \(old), but \(node) uses \(runtime); drain the node, and"
-                    + " delete the machine with kopslite delete instance \(node) --name \(cluster.name) --yes"
+                    + " delete the machine with kopslite delete instance \(node) --name \(cluster.name)"
             )
         }
     }

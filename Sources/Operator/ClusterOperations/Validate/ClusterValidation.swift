@@ -88,7 +88,7 @@ struct ClusterValidation {
                 kind: "Machine",
                 name: machine.name,
                 message: "no longer exists, but has left \(machine.left) behind; clean up with kopslite delete instance"
-                    + " \(machine.name) --name \(cluster.name) --yes"
+                    + " \(machine.name) --name \(cluster.name)"
             )
         }
     }

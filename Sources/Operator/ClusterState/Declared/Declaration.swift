@@ -128,7 +128,7 @@ package struct Declaration: Sendable {
         throw CommandFailure(
             "an interrupted create has left \(remains.map(\.description).joined(separator: ", ")) behind",
             remedy:
-                "delete the leftovers with kopslite delete cluster \(clusterName) --yes, then create the cluster again"
+                "delete the leftovers with kopslite delete cluster \(clusterName), then create the cluster again"
         )
     }
 

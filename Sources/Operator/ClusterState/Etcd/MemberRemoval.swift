@@ -110,7 +110,7 @@ package struct MemberRemovalPlan {
             // Other numbers of groups cannot be deleted.
             remedy: EtcdQuorum.sizes.contains(declared.count - groups.count)
                 ? "delete the groups together with their members: kopslite delete instancegroup"
-                    + " \(groups.joined(separator: " ")) --name \(etcdState.clusterName) --yes"
+                    + " \(groups.joined(separator: " ")) --name \(etcdState.clusterName)"
                 : "set minSize and maxSize of \(names) to 1 again\(orUndo)"
         )
     }

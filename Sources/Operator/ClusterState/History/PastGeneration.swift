@@ -15,6 +15,8 @@ package struct PastGeneration: Sendable {
     /// The add-ons as they were published.
     package let addons: PublishedAddons
     package private(set) var lock: AssetLock
+    /// What it had where its specs are silent.
+    package let defaults: PublishedDefaults?
     /// The current specs that the generation does not have, and that going back to it deletes.
     private var obsolete: Set<String> = []
     /// Those among them that were never published, so that no generation has them.
@@ -42,6 +44,7 @@ package struct PastGeneration: Sendable {
         }
         self.declared = declared
         addons = try await PublishedAddons(of: generation)
+        defaults = try await generation.controlPlane().map { PublishedDefaults(in: $0) }
         let bytes = try await generation.object(named: AssetLock.objectName)
         lock = try JSONDecoder().decode(AssetLock.self, from: Data(bytes))
         // nodeup does the work of the image that earlier releases had for the bridge network.

@@ -91,7 +91,7 @@ extension ClusterRepository {
                 "\(cluster) is not deleted: \((error as? Failure)?.message ?? "\(error)")",
                 remedy:
                     "check --state, and pass the keyring with --keyring FILE; if it is lost: kopslite delete cluster"
-                    + " \(cluster) --without-keyring --yes"
+                    + " \(cluster) --without-keyring"
             )
         }
     }

@@ -3,9 +3,12 @@ package import StateStore
 
 extension Generation {
     /// The objects that differ in another generation; those that it does not have are not read.
+    ///
+    /// The cluster's spec is always among them, since it says what a difference has to hide.
     package func objects(unlike other: Generation) async throws -> [String: [UInt8]] {
         var objects: [String: [UInt8]] = [:]
-        for (name, digest) in manifest.objects where other.manifest.objects[name] != digest {
+        for (name, digest) in manifest.objects
+        where other.manifest.objects[name] != digest || name == "spec/cluster.json" {
             objects[name] = other.manifest.objects[name] == nil ? [] : try await object(named: name)
         }
         return objects

@@ -33,7 +33,7 @@ package struct LossCheck {
                     "restore \(repository.store.url)/\(name)/head from a backup or an older version of the object; to restore the rest then:"
                         + " kopslite validate cluster \(name)",
                     "or recover it from an exported file or its backupStore: kopslite recover cluster \(name) --from SOURCE",
-                    "only if the cluster is really gone: kopslite delete cluster \(name) --yes, which deletes its machines,"
+                    "only if the cluster is really gone: kopslite delete cluster \(name), which deletes its machines,"
                         + " volumes and backups as well",
                 ]
             )

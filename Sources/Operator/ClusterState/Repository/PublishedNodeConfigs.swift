@@ -5,17 +5,18 @@ import StateStore
 
 /// The configurations of machines in any generation that the store still has, without verification.
 ///
-/// They only serve to detect existing machines and to refuse changes, which would not help an attacker.
+/// They only serve to detect existing machines, to refuse changes and to narrow policies, which would not help an attacker.
 struct PublishedNodeConfigs {
     let store: any StateStore
     let layout: ClusterLayout
 
-    /// The newest configuration of each instance group.
-    func newest() async throws -> [String: NodeConfig] {
+    /// The newest configuration of each instance group, apart from some that are known.
+    func newest(besides known: Set<String> = []) async throws -> [String: NodeConfig] {
         var nodes: [String: NodeConfig] = [:]
         for key in try await newestFirst() {
-            guard let config = try await config(at: key), nodes[config.instanceGroup] == nil else { continue }
-            nodes[config.instanceGroup] = config
+            let group = String(key.parts[key.parts.count - 1].dropLast(".json".count))
+            guard !known.contains(group), nodes[group] == nil else { continue }
+            nodes[group] = try await config(at: key)
         }
         return nodes
     }

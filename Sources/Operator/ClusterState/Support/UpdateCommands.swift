@@ -5,6 +5,8 @@ package struct UpdateCommands: Sendable, Equatable {
     let clusterName: String
     /// Whether the update only publishes changes, so that these commands must not create machines either.
     var leavesMachines = false
+    /// The options with which the update writes a template, each after a space.
+    var template = ""
     /// The generation to revert to; `nil` if the update applies specs.
     var past: Int?
     /// The instance groups that the update deletes.
@@ -17,6 +19,7 @@ package struct UpdateCommands: Sendable, Equatable {
     package init(
         clusterName: String,
         leavesMachines: Bool = false,
+        template: String = "",
         past: Int? = nil,
         deletedGroups: [String] = [],
         overrides: [String] = [],
@@ -24,6 +27,7 @@ package struct UpdateCommands: Sendable, Equatable {
     ) {
         self.clusterName = clusterName
         self.leavesMachines = leavesMachines
+        self.template = template
         self.past = past
         self.deletedGroups = deletedGroups
         self.overrides = overrides
@@ -31,7 +35,7 @@ package struct UpdateCommands: Sendable, Equatable {
     }
 
     /// Applies the specs in the store.
-    package var update: String { "kopslite update cluster \(clusterName)\(target) --yes" }
+    package var update: String { "kopslite update cluster \(clusterName)\(target)\(template) --yes" }
 
     /// Goes back to a generation.
     package func revert(to generation: Int) -> String {
@@ -39,11 +43,13 @@ package struct UpdateCommands: Sendable, Equatable {
     }
 
     /// Continues the update after an interruption.
-    package var resume: String {
-        if let past { return revert(to: past) }
-        guard !deletedGroups.isEmpty else { return update }
-        return
-            "kopslite delete instancegroup \(deletedGroups.joined(separator: " ")) --name \(clusterName)\(target) --yes"
+    package var resume: String { deletedGroups.isEmpty || past != nil ? "\(preview) --yes" : preview }
+
+    /// Shows the same update's plan, which is all that a remedy may do with one that deletes machines.
+    package var preview: String {
+        if let past { return "kopslite revert \(past) --name \(clusterName)\(target)" }
+        guard !deletedGroups.isEmpty else { return "kopslite update cluster \(clusterName)\(target)\(template)" }
+        return "kopslite delete instancegroup \(deletedGroups.joined(separator: " ")) --name \(clusterName)\(target)"
     }
 
     /// Repeats the update, so that another option can be added.

@@ -34,6 +34,6 @@ package struct MachineAdvice: Sendable, Equatable {
         if startsMachines { return "start it with kopslite toolbox start \(machine) --name \(cluster)" }
         return entersMachines
             ? "switch it on"
-            : "start it in the cloud, or replace it with kopslite rolling-update cluster \(cluster) --yes"
+            : "start it in the cloud, or replace it with kopslite rolling-update cluster \(cluster)"
     }
 }

@@ -68,7 +68,7 @@ import Testing
         #expect(refused.code == 1 && refused.notes.contains("would not trust new keys"), "\(refused.text)")
         #expect(await bench.store.keys.allSatisfy { $0.contains("/spec/") }, "there are new keys")
         for line in Remedy.commands(in: refused.notes) {
-            let followed = await bench.run(line)
+            let followed = await bench.run(Remedy.confirmed(line))
             #expect(followed.code == 0, "\(followed.text)")
         }
         let again = await bench.run(create)

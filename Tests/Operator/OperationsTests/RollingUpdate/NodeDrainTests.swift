@@ -39,7 +39,7 @@ import Testing
             metadata["deletionGracePeriodSeconds"] = .int(grace)
         }
         let drain = NodeDrain(api: OnePod(pod: ["metadata": metadata, "status": ["phase": .string(phase)]]))
-        let reason = try await drain.empty(["nodes-1"]).reason
+        let reason = try await drain.empty(["nodes-1"], deleting: []).reason
         #expect(reason == (deletion.isAwaited ? "pod default/db-0 on nodes-1 is terminating" : nil))
     }
 
@@ -67,7 +67,10 @@ import Testing
                     let spec: JSONValue = ["volumes": [.object(["name": "secret", volume: [:]])]]
                     let api = OnePod(pod: ["metadata": metadata, "spec": spec, "status": status])
                     let isSpent = owner == "ReplicaSet" && volume == "emptyDir" && running == nil
-                    #expect(try await (NodeDrain(api: api).empty(["nodes-1"]).reason == nil) == isSpent, "\(api.pod)")
+                    #expect(
+                        try await (NodeDrain(api: api).empty(["nodes-1"], deleting: []).reason == nil) == isSpent,
+                        "\(api.pod)"
+                    )
                     #expect(api.graces.all == (isSpent ? ["none"] : []), "\(api.pod)")
                 }
             }

@@ -64,7 +64,7 @@ import Testing
         try await world.succeed("update cluster demo.example.com --yes")
         await world.fleet.pretend(noAnswerFor: "/api/v1/nodes")
         let result = await world.run("delete instance \(Self.pending[0]) --name \(Fleet.cluster) --yes")
-        #expect(result.code == 1 && result.notes.contains("whether another machine reboots"), "\(result.text)")
+        #expect(result.code == 1 && result.notes.contains("whether the other machines can spare it"), "\(result.text)")
         #expect(await world.fleet.log == [])
     }
 

@@ -79,7 +79,7 @@ import Testing
         scene.bench.clock = TestClock { _ in for place in places { try? await EtcdScene.leave(place) } }
         let refused = await scene.bench.run("delete instance control-plane-local-b-1 --name demo.example.com --yes")
         #expect(refused.code == 1 && refused.notes.contains("still runs member b"), "\(refused.text)")
-        for hint in Remedy.commands(in: refused.notes) { try await scene.bench.obey(hint) }
+        for hint in Remedy.commands(in: refused.notes) { try await scene.bench.obey("\(hint) --yes") }
         #expect(await scene.bench.cloud.machines.count == 2)
     }
 
@@ -109,7 +109,7 @@ import Testing
         let hints = Remedy.commands(in: first.notes)
         #expect(hints.count == 2)
         for hint in hints {
-            let result = await scene.bench.run(hint)
+            let result = await scene.bench.run(Remedy.confirmed(hint))
             #expect(result.code == 0, "\(hint): \(result.text)")
         }
         #expect(await scene.bench.cloud.machines.count == 2)
@@ -209,7 +209,7 @@ import Testing
         let scene = try await EtcdScene()
         var bench = scene.bench
         bench.kubeFailure = "connection refused"
-        let deleted = await bench.run("delete instance nodes-1 --name demo.example.com --yes")
+        let deleted = await bench.run("delete instance nodes-1 --name demo.example.com --cloudonly --yes")
         #expect(deleted.code == 0 && !deleted.notes.contains("delete instance"), "\(deleted.text)")
     }
 
@@ -221,7 +221,7 @@ import Testing
         let line = "delete instance nodes-9 --name demo.example.com"
         #expect(await bench.run(line).output.hasPrefix("leftovers of machine/nodes-9"))
         let first = await bench.run(line, "--yes")
-        #expect(first.code == 0 && first.notes.contains("once it does: kopslite \(line) --yes"), "\(first.text)")
+        #expect(first.code == 0 && first.notes.contains("once it does: kopslite \(line)\n"), "\(first.text)")
         #expect(await bench.store.keys.count == 3)
         #expect(await bench.run(line).code == 1)
         bench.kubeFailure = nil

@@ -125,7 +125,7 @@ import Testing
     func aDrainDeletesDNSOnlyIfNoOtherNodeCouldRunIt(taint: String) async throws {
         let mark: JSONValue = ["key": .string(taint), "effect": "NoSchedule"]
         let api = Guarded(worker: ["metadata": ["name": "nodes-1"], "spec": ["taints": .array([mark])]])
-        _ = try await NodeDrain(api: api).empty(["cp"])
+        _ = try await NodeDrain(api: api).empty(["cp"], deleting: [])
         #expect(api.removals.all.count == (taint == "dedicated" ? 1 : 0))
     }
 

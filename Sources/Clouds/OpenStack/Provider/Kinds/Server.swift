@@ -66,7 +66,7 @@ enum Server: OpenStackKind {
             // It will be gone in a moment, so it needs a successor.
             case _ where document["OS-EXT-STS:task_state"] == "deleting": .failed
             // One that has run may still do so, after a failed migration for example.
-            case "ERROR": document.text("OS-SRV-USG:launched_at").isEmpty ? .failed : .stopped
+            case "ERROR": document.text("OS-SRV-USG:launched_at").isEmpty ? .failed : .error
             case "BUILD": .launching
             case "SHUTOFF", "PAUSED", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "RESCUE": .stopped
             default: .running
